@@ -27,7 +27,7 @@ public final class AdminTool {
              PROGRAM leave NODE [--force] [--json] [--nodes LIST]
              PROGRAM stay|drain|undrain NODE [--json] [--nodes LIST]
              PROGRAM replicate N [--json] [--nodes LIST]
-
+      MORE_USAGE
         status    shows the partitions of every node.
         backup    writes all data of a running cluster to a file: everything that was acknowledged
                   before the command began, and perhaps some of what came after. Made by the first
@@ -55,9 +55,10 @@ public final class AdminTool {
         replicate changes the number of replicas of each partition, which begins as the number of
                   initial nodes. More are made as soon as there are nodes for them.
 
-        NODE is a node id, such as n1. The last six ask the first of the nodes that can answer.
+      MORE_HELP
+        NODE is a node id, such as n1. Commands for the cluster ask the first node that can answer.
 
-        --json         prints the answer as JSON, for the last six
+        --json         prints the answer as JSON
         --nodes LIST   http://HOST:PORT,...; VARIABLE in the environment sets the default, now
                        NODES
         --help         prints this
@@ -67,6 +68,8 @@ public final class AdminTool {
          1  not done: refused, damaged, or no node could
          2  bad command line
       """;
+
+  private static final List<Subcommand> SUBCOMMANDS = List.of();
 
   private static final int DONE = 0;
   private static final int FAILED = 1;
@@ -118,7 +121,7 @@ public final class AdminTool {
     try {
       if (arguments.contains("--help")) {
         out.print(
-            USAGE
+            usage()
                 .replace("PROGRAM", program)
                 .replace("VARIABLE", variable)
                 .replace("NODES\n", (nodes.isBlank() ? "none" : nodes) + "\n"));
@@ -177,8 +180,29 @@ public final class AdminTool {
             .change(
                 "replicate?factor=" + factor, "each partition is to have " + factor + " replicas");
       }
-      default -> throw new BadArgumentException("'" + command + "' is not a command of " + program);
+      default -> {
+        return subcommand(command)
+            .run(rest, new Subcommand.Context(commands.output(), this::nodes));
+      }
     }
+  }
+
+  private Subcommand subcommand(String name) {
+    return SUBCOMMANDS.stream()
+        .filter(command -> command.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new BadArgumentException("'" + name + "' is not a command of " + program));
+  }
+
+  private static String usage() {
+    StringBuilder forms = new StringBuilder();
+    StringBuilder help = new StringBuilder();
+    for (Subcommand command : SUBCOMMANDS) {
+      command.usage().lines().forEach(form -> forms.append("       PROGRAM " + form + "\n"));
+      help.append("  %-9s %s".formatted(command.name(), command.help().indent(12).stripLeading()));
+    }
+    return USAGE.replace("MORE_USAGE", forms).replace("MORE_HELP", help);
   }
 
   /** Puts what many write before the command behind it. */
