@@ -21,6 +21,7 @@
     <module>raft-persistence-rocksdb</module>
     <module>raft-cluster-bridge</module>
     <module>raft-cluster-bridge/admin</module>
+    <module>raft-cluster-bridge/metrics</module>
     <module>examples</module>
   </modules>
 
@@ -42,6 +43,8 @@
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <netty.version>4.2.22.Final</netty.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -50,6 +53,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <selenium.version>4.53.0</selenium.version>
     <scalatest.version>3.2.20</scalatest.version>
     <scalatest-junit-runner.version>0.2.0</scalatest-junit-runner.version>
 
@@ -100,6 +104,11 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-metrics</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-bom_${scala.binary.version}</artifactId>
         <version>${pekko.version}</version>
@@ -143,6 +152,18 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-codec-http</artifactId>
         <version>${netty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
@@ -200,6 +221,18 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
+        <exclusions>
+          <!-- AssertJ brings it, too. -->
+          <exclusion>
+            <groupId>net.bytebuddy</groupId>
+            <artifactId>byte-buddy</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.scalatest</groupId>
