@@ -2,7 +2,9 @@ package org.raftactors.cluster;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -56,6 +58,32 @@ public final class RaftCluster {
         ? reports.nodes()
         : CompletableFuture.failedStage(
             new IllegalStateException("the node that was asked belongs to no cluster yet"));
+  }
+
+  /**
+   * Counts the partitions of which a replica is being moved. Asks no other node.
+   *
+   * @return the number, without the system partition
+   */
+  public int movingPartitions() {
+    return (int)
+        state.map().partitions().all().stream().filter(each -> each.move().isPresent()).count();
+  }
+
+  /**
+   * Tells for how long this node has not heard each of the others. Asks none of them. Up to three
+   * times {@code raft-actors.node.hello-interval} is usual.
+   *
+   * @return by node, without those that are gone
+   */
+  public Map<NodeId, Duration> silence() {
+    Map<NodeId, Duration> silence = new TreeMap<>();
+    for (MappedNode node : state.map().nodes()) {
+      if (node.standing() != NodeStanding.GONE && !node.id().equals(state.presence().self())) {
+        silence.put(node.id(), state.presence().silence(node.id()));
+      }
+    }
+    return silence;
   }
 
   /**
@@ -138,6 +166,12 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> addLearner(PartitionId partition, NodeId node) {
+    // Before the level is raised, which cannot be undone.
+    if (state.isMapped() && state.map().partition(partition) == null) {
+      return refused(ClusterChange.Reason.INVALID, "there is no partition " + partition);
+    } else if (isUnknown(node)) {
+      return noSuchNode(node);
+    }
     return change(
             map ->
                 map.level() < ClusterMap.MEMBERS_LEVEL
@@ -226,15 +260,8 @@ public final class RaftCluster {
 
   private CompletionStage<ClusterChange> change(
       NodeId node, BiFunction<ClusterMap, MappedNode, Optional<SystemCommand>> command) {
-    if (state.map().version() > 0 && state.map().node(node) == null) {
-      List<NodeId> known =
-          state.map().nodes().stream()
-              .filter(each -> each.standing() != NodeStanding.GONE)
-              .map(MappedNode::id)
-              .toList();
-      return refused(
-          ClusterChange.Reason.NO_SUCH_NODE,
-          "there is no node %s: there are %s".formatted(node, known));
+    if (isUnknown(node)) {
+      return noSuchNode(node);
     }
     return change(
         map -> {
@@ -259,6 +286,21 @@ public final class RaftCluster {
                     : failure == null
                         ? new ClusterChange.Accepted()
                         : new ClusterChange.Unknown(Restoration.reason(failure)));
+  }
+
+  private boolean isUnknown(NodeId node) {
+    return state.map().version() > 0 && state.map().node(node) == null;
+  }
+
+  private CompletionStage<ClusterChange> noSuchNode(NodeId node) {
+    List<NodeId> known =
+        state.map().nodes().stream()
+            .filter(each -> each.standing() != NodeStanding.GONE)
+            .map(MappedNode::id)
+            .toList();
+    return refused(
+        ClusterChange.Reason.NO_SUCH_NODE,
+        "there is no node %s: there are %s".formatted(node, known));
   }
 
   private static CompletionStage<ClusterChange> refused(ClusterChange.Reason reason, String text) {

@@ -36,6 +36,11 @@ public final class Presence {
     this.interval = interval;
   }
 
+  /** The node that hears the others. */
+  public NodeId self() {
+    return self;
+  }
+
   /** An interval is over. Called by one thread. */
   void tick() {
     intervals.incrementAndGet();
