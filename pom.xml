@@ -30,6 +30,9 @@
     <!-- A fixed time stamp makes two builds of one commit identical, byte for byte. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- JVMs with tests are short-lived and share few processors: the second compiler costs more than it gains. -->
+    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m</test.jvm.options>
+
     <!-- Every version of a dependency or plugin stands here and nowhere else. -->
     <scala.version>2.13.18</scala.version>
     <scala.binary.version>2.13</scala.binary.version>
@@ -343,6 +346,10 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <argLine>${test.jvm.options}</argLine>
+            <systemPropertyVariables>
+              <test.fork>${surefire.forkNumber}</test.fork>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -350,6 +357,10 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <argLine>${test.jvm.options}</argLine>
+            <systemPropertyVariables>
+              <test.fork>${surefire.forkNumber}</test.fork>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>

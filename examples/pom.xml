@@ -86,6 +86,11 @@
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -108,7 +113,13 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Tests with processes of their own: last of all, one at a time. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+      <!-- Tests with processes of their own: last of all, and two at a time, since they often wait. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
@@ -121,6 +132,7 @@
               <!-- The nodes get the class path of the tests, which must therefore be a real one. -->
               <useManifestOnlyJar>false</useManifestOnlyJar>
               <runOrder>alphabetical</runOrder>
+              <forkCount>2</forkCount>
             </configuration>
           </execution>
         </executions>

@@ -59,9 +59,6 @@
         <configuration>
           <!-- Most of these tests wait rather than work. -->
           <forkCount>3</forkCount>
-          <systemPropertyVariables>
-            <test.fork>${surefire.forkNumber}</test.fork>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

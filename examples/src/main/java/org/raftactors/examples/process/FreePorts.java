@@ -11,8 +11,13 @@ import java.util.stream.IntStream;
 /**
  * Ports to listen on. Below the range from which systems take the local ports of outgoing
  * connections: otherwise one of those could take the port of a node that is down for a moment.
+ * Tests that run side by side, in JVMs numbered by {@code test.fork}, have a range each.
  */
 public final class FreePorts {
+
+  private static final int FOR_EACH_JVM = 3_500;
+  private static final int FROM = 15_000 + Integer.getInteger("test.fork", 0) % 4 * FOR_EACH_JVM;
+  private static final int TO = FROM + FOR_EACH_JVM;
 
   private FreePorts() {}
 
@@ -25,19 +30,29 @@ public final class FreePorts {
   public static List<Integer> find(int count) {
     List<Integer> found = new ArrayList<>();
     for (int attempt = 0; attempt < 1000 && found.size() < count; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(15_000, 30_000);
+      int port = ThreadLocalRandom.current().nextInt(FROM, TO);
       if (!found.contains(port) && isFree(port)) {
         found.add(port);
       }
     }
     if (found.size() < count) {
-      throw new IllegalStateException("no " + count + " free ports between 15000 and 30000");
+      throw new IllegalStateException("no " + count + " free ports from " + FROM + " to " + TO);
     }
     return found;
   }
 
   /**
    * Finds ports in a row.
+   *
+   * @param count number of ports
+   * @return the first of them
+   */
+  public static int findBlock(int count) {
+    return findBlock(count, FROM, TO);
+  }
+
+  /**
+   * Finds ports in a row within a range.
    *
    * @param count number of ports
    * @param from the lowest

@@ -24,7 +24,7 @@ class DemoTest {
 
   @Test
   void nodes_applyEachCommand_afterOneWasStopped() {
-    int port = FreePorts.findBlock(3, 15_000, 22_000);
+    int port = FreePorts.findBlock(3);
     for (int run = 1; run <= 2; run++) {
       String printed = run(port);
       assertThat(printed).contains("DEL pears: Committed");

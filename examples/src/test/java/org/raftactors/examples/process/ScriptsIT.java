@@ -82,8 +82,8 @@ class ScriptsIT {
 
   @Test
   void kvCluster_servesAfterAKillAndStopsAllItStarted() throws Exception {
-    int port = FreePorts.findBlock(3, 15_000, 22_000);
-    int http = FreePorts.findBlock(3, 22_000, 30_000);
+    int port = FreePorts.findBlock(6);
+    int http = port + 3;
     Path output = ROOT.resolve("cluster.out");
     Process cluster =
         start(

@@ -1,14 +1,18 @@
 package org.raftactors.examples.process;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.process.TestCluster.HOST;
 import static org.raftactors.examples.process.TestCluster.awaiting;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The JVM's archive of the classes that a node loads. The process tests start some fifty nodes, and
@@ -19,22 +23,37 @@ public final class SharedClasses {
   private static final Path SCRIPT = Path.of("bin", "kv-node");
   private static final Path ROOT = Path.of("target", "process-tests", "SharedClasses");
 
-  private static boolean prepared;
-
   private SharedClasses() {}
 
   /**
-   * Makes the archive, once in each run of the tests.
+   * Makes the archive, unless there is one of these jars. Other JVMs with tests wait for it.
    *
    * @throws IOException if files cannot be written
    * @throws InterruptedException if the waiting for the node is interrupted
    */
   public static synchronized void prepare() throws IOException, InterruptedException {
-    if (prepared) {
-      return;
+    Files.createDirectories(ROOT.getParent());
+    try (FileChannel turn = FileChannel.open(ROOT.resolveSibling("archive.lock"), CREATE, WRITE)) {
+      turn.lock();
+      Path archive = NodeProcess.classArchive(SCRIPT);
+      if (archive.toFile().lastModified() <= newestJarMillis()) {
+        make(archive);
+      }
     }
-    prepared = true;
-    Path archive = NodeProcess.classArchive(SCRIPT);
+  }
+
+  private static long newestJarMillis() throws IOException {
+    try (Stream<Path> own = Files.list(Path.of("target"));
+        Stream<Path> libraries = Files.list(Path.of("target", "lib"))) {
+      return Stream.concat(own, libraries)
+          .filter(file -> file.toString().endsWith(".jar"))
+          .mapToLong(jar -> jar.toFile().lastModified())
+          .max()
+          .orElseThrow();
+    }
+  }
+
+  private static void make(Path archive) throws IOException, InterruptedException {
     Files.deleteIfExists(archive);
     TestCluster.delete(ROOT);
     List<Integer> ports = FreePorts.find(2);
