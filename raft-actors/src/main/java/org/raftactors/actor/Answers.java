@@ -180,7 +180,15 @@ final class Answers {
     };
   }
 
-  private static RejectReason reasonOf(Refusal refusal) {
+  /** Number of proposals or reads in a message. */
+  static int requestsIn(RaftPartition.Command message) {
+    if (message instanceof ProposeBatch batch) {
+      return batch.commands().size();
+    }
+    return message instanceof Propose || message instanceof Read ? 1 : 0;
+  }
+
+  static RejectReason reasonOf(Refusal refusal) {
     return switch (refusal) {
       case NOT_LEADER -> RejectReason.NOT_LEADER;
       case OVERLOADED -> RejectReason.OVERLOADED;

@@ -3,8 +3,8 @@ package org.raftactors.actor;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.core.log.Payload;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
 
 /**
  * A leader's look at a command before it enters the log: one whose bytes are damaged, or that this
@@ -13,13 +13,13 @@ import org.slf4j.LoggerFactory;
  */
 final class CommandCheck {
 
-  private static final Logger logger = LoggerFactory.getLogger(CommandCheck.class);
-
+  private final ThrottledLog log;
   private final Codec<?> codec;
   private final String label;
   private final int maxBytes;
 
-  CommandCheck(ReplicaBlueprint<?, ?, ?> blueprint) {
+  CommandCheck(ReplicaBlueprint<?, ?, ?> blueprint, ThrottledLog log) {
+    this.log = log;
     this.codec = blueprint.codecs().command();
     this.label = blueprint.label();
     this.maxBytes = blueprint.settings().core().maxEntryBytes();
@@ -38,7 +38,7 @@ final class CommandCheck {
    */
   @Nullable Object decode(Payload command, Object from) {
     if (!command.isIntact()) {
-      logger.error(
+      log.error(
           "{} refuses a command of {} bytes from {}: they are not those that were proposed. Its"
               + " proposer must not change them afterwards; if it does not, look for bad memory",
           label,
@@ -51,15 +51,15 @@ final class CommandCheck {
       if (decoded != null) {
         return decoded;
       }
-      logger.error("{} refuses a command from {}: it decodes to null", label, from);
+      log.error("{} refuses a command from {}: it decodes to null", label, from);
     } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
-      logger.error(
+      log.error(
           "{} refuses a command of {} bytes from {}, which its codec cannot read. A newer release"
               + " may have written it: upgrade this node",
           label,
           command.length(),
           from,
-          e);
+          LogText.redact(e));
     }
     return null;
   }

@@ -3,8 +3,7 @@ package org.raftactors.actor;
 import org.raftactors.core.CoreStatus;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.StateDigest;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.raftactors.monitoring.ThrottledLog;
 
 /**
  * Tells the other replicas what this one has applied, hears the same of them, and stops it when
@@ -12,14 +11,15 @@ import org.slf4j.LoggerFactory;
  */
 final class Digests {
 
-  private static final Logger logger = LoggerFactory.getLogger(Digests.class);
-
+  private final ThrottledLog log;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final Peers peers;
   private final AlarmCounters alarms;
   private final DigestComparison comparison;
 
-  Digests(ReplicaBlueprint<?, ?, ?> blueprint, Peers peers, AlarmCounters alarms) {
+  Digests(
+      ReplicaBlueprint<?, ?, ?> blueprint, Peers peers, AlarmCounters alarms, ThrottledLog log) {
+    this.log = log;
     this.blueprint = blueprint;
     this.peers = peers;
     this.alarms = alarms;
@@ -52,11 +52,10 @@ final class Digests {
       case FINE -> {}
       case OTHER_DIFFERS -> {
         alarms.stateDiffers();
-        logger.error(
-            "partition={} replica={}: replicas have applied different entries {}; whoever differs"
+        log.error(
+            "{}: replicas have applied different entries {}; whoever differs"
                 + " from a majority stops",
-            blueprint.spec().partition(),
-            blueprint.spec().self(),
+            blueprint.label(),
             comparison.detail());
       }
       case SELF_DIFFERS -> {

@@ -14,18 +14,16 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.message.Heartbeat;
 import org.raftactors.core.write.DurableState;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
  * Does what the core wants done, in order. There is nothing left to decide here, and nothing to
  * wait for.
  */
 final class Effects {
-
-  private static final Logger logger = LoggerFactory.getLogger(Effects.class);
 
   private static final Duration ASK_AGAIN = Duration.ofMillis(50);
 
@@ -38,6 +36,8 @@ final class Effects {
   private final JournalReader journalReader;
   private final SnapshotCoordinator snapshots;
   private final Answers answers;
+  private final ReplicaWatch watch;
+  private final ReplicaMonitor monitor;
   private final ProposalAnswers proposalAnswers = new ProposalAnswers();
   private DurableState durable;
   private long now;
@@ -51,6 +51,7 @@ final class Effects {
       UnansweredRequests unanswered,
       SnapshotCoordinator snapshots,
       Answers answers,
+      ReplicaWatch watch,
       DurableState durable) {
     this.context = context;
     this.blueprint = incarnation.blueprint();
@@ -61,6 +62,8 @@ final class Effects {
     this.journalReader = incarnation.journalReader();
     this.snapshots = snapshots;
     this.answers = answers;
+    this.watch = watch;
+    this.monitor = incarnation.monitor();
     this.durable = durable;
   }
 
@@ -111,6 +114,9 @@ final class Effects {
   private void executeOne(Effect effect) {
     if (effect instanceof Effect.Send send) {
       peers.send(send.to(), send.message(), now);
+      if (send.message() instanceof Heartbeat) {
+        watch.count(Counter.HEARTBEATS_SENT);
+      }
     } else if (effect instanceof Effect.Apply apply) {
       unanswered.add(apply.batch());
       host.tell(new HostMessage.Apply(apply.batch()));
@@ -120,7 +126,7 @@ final class Effects {
       fetch(fetch);
     } else if (effect instanceof Effect.LeadershipChanged change) {
       snapshots.leads(change.role() == Role.LEADER);
-      log(change);
+      watch.leadershipChanged(change, now);
     } else if (effect instanceof Effect.FailStop stop) {
       failStop = stop.reason();
     } else if (effect instanceof Effect.SendSnapshot snapshot) {
@@ -136,6 +142,7 @@ final class Effects {
 
   private void answer(Effect effect) {
     if (effect instanceof Effect.RejectProposal no) {
+      monitor.rejected(Answers.reasonOf(no.refusal()), 1);
       proposalAnswers.tell(no.waiter(), answers.rejected(no.refusal(), no.leader()));
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
       proposalAnswers.tell(unknown.waiter(), Answers.unknown(unknown.uncertainty()));
@@ -161,6 +168,7 @@ final class Effects {
     if (waiter instanceof TakeSnapshot request) {
       Answers.reject(request, refusal);
     } else {
+      monitor.rejected(Answers.reasonOf(refusal), 1);
       answers.reject((Read) waiter, refusal, leader);
     }
   }
@@ -193,27 +201,14 @@ final class Effects {
       throw new IllegalStateException(
           blueprint.label() + " cannot read entries from " + from + " back", failure);
     }
-    logger.warn(
-        "partition={} replica={}: cannot read entries from {} back from the journal{}",
-        blueprint.spec().partition(),
-        blueprint.spec().self(),
-        from,
-        failure == null ? ", which does not have them" : "",
-        failure);
-  }
-
-  private void log(Effect.LeadershipChanged change) {
-    // An election that is under way is for those who look for something.
-    logger
-        .atLevel(change.published() ? Level.INFO : Level.DEBUG)
-        .log(
-            "partition={} replica={} term={} role={} leader={} published={}",
-            blueprint.spec().partition(),
-            blueprint.spec().self(),
-            change.term(),
-            change.role(),
-            change.leader() == null ? "none" : change.leader(),
-            change.published());
+    monitor
+        .failures()
+        .warn(
+            "{} cannot read entries from {} back from the journal{}",
+            blueprint.label(),
+            from,
+            failure == null ? ", which does not have them" : "",
+            failure);
   }
 
   /**

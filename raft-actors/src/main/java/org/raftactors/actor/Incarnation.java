@@ -4,11 +4,13 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
  * All that the parent gives to one incarnation of a replica.
  *
  * @param blueprint of the replica
+ * @param monitor takes its figures and events
  * @param journalReader of its journal
  * @param tenancy of this incarnation, left by the parent at last
  * @param start told how far the start is
@@ -18,6 +20,7 @@ import org.raftactors.core.membership.ReplicaId;
  */
 record Incarnation<C, Q, R>(
     ReplicaBlueprint<C, Q, R> blueprint,
+    ReplicaMonitor monitor,
     JournalReader journalReader,
     Tenancy tenancy,
     StartLimiter.Start start,

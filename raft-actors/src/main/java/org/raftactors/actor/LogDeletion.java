@@ -6,8 +6,8 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.write.DurableState;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
  * Deletes the events that the log does not need any more, one deletion at a time. Belongs to one
@@ -19,14 +19,17 @@ import org.slf4j.LoggerFactory;
  */
 final class LogDeletion {
 
-  private static final Logger logger = LoggerFactory.getLogger(LogDeletion.class);
-
+  private final ReplicaMonitor monitor;
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private long deletedTo;
   private boolean deleting;
 
-  LogDeletion(ActorContext<RaftPartition.Command> context, ReplicaBlueprint<?, ?, ?> blueprint) {
+  LogDeletion(
+      ActorContext<RaftPartition.Command> context,
+      ReplicaBlueprint<?, ?, ?> blueprint,
+      ReplicaMonitor monitor) {
+    this.monitor = monitor;
     this.context = context;
     this.blueprint = blueprint;
   }
@@ -71,14 +74,17 @@ final class LogDeletion {
     Throwable failure = deleted.failure();
     if (failure == null) {
       deletedTo = deleted.to();
+      monitor.node().count(Counter.COMPACTIONS);
     } else {
-      logger.warn(
-          "partition={} replica={}: cannot delete events up to {}, which the log does not need any"
-              + " more; tried again with the next snapshot",
-          blueprint.spec().partition(),
-          blueprint.spec().self(),
-          deleted.to(),
-          failure);
+      monitor.node().count(Counter.COMPACTIONS_FAILED);
+      monitor
+          .failures()
+          .warn(
+              "{}: cannot delete events up to {}, which the log does not need any"
+                  + " more; tried again with the next snapshot",
+              blueprint.label(),
+              deleted.to(),
+              failure);
     }
   }
 }

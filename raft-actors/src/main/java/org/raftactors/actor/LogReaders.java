@@ -15,8 +15,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.write.DurableState;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.raftactors.monitoring.ThrottledLog;
 
 /**
  * Those who follow the log of one incarnation: reads what they ask for beside the replica's work,
@@ -28,8 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogReaders {
 
-  private static final Logger logger = LoggerFactory.getLogger(LogReaders.class);
-
   /** As CBOR, small commands take about twice what they take in the log. */
   private static final int CBOR_GROWTH = 3;
 
@@ -39,6 +36,7 @@ final class LogReaders {
     }
   }
 
+  private final ThrottledLog log;
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final JournalReader journal;
@@ -48,7 +46,9 @@ final class LogReaders {
   LogReaders(
       ActorContext<RaftPartition.Command> context,
       ReplicaBlueprint<?, ?, ?> blueprint,
-      JournalReader journal) {
+      JournalReader journal,
+      ThrottledLog log) {
+    this.log = log;
     this.context = context;
     this.blueprint = blueprint;
     this.journal = journal;
@@ -139,7 +139,7 @@ final class LogReaders {
           blueprint.label() + " cannot read entries from " + found.fromIndex() + " back",
           found.failure());
     }
-    logger.warn(
+    log.warn(
         "{}: cannot read entries from {} back from the journal for \"{}\"",
         blueprint.label(),
         found.fromIndex(),

@@ -4,9 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.snapshot.SnapshotEvent;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Knows in words why the state machine does not serve clients. Owned by one incarnation; nothing of
@@ -14,13 +13,14 @@ import org.slf4j.LoggerFactory;
  */
 final class MachineWatch {
 
-  private static final Logger logger = LoggerFactory.getLogger(MachineWatch.class);
-
+  private final ThrottledLog log;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final UnansweredRequests unanswered;
   private ShellMessage.@Nullable MachineBlocked blocked;
 
-  MachineWatch(ReplicaBlueprint<?, ?, ?> blueprint, UnansweredRequests unanswered) {
+  MachineWatch(
+      ReplicaBlueprint<?, ?, ?> blueprint, UnansweredRequests unanswered, ThrottledLog log) {
+    this.log = log;
     this.blueprint = blueprint;
     this.unanswered = unanswered;
   }
@@ -28,11 +28,7 @@ final class MachineWatch {
   /** The host applies no more: who waits for that learns it now, and the log goes on. */
   void blocked(ShellMessage.MachineBlocked message, RaftCore core, long now) {
     blocked = message;
-    logger.error(
-        "partition={} replica={}: {}; it goes on voting and acknowledging",
-        blueprint.spec().partition(),
-        blueprint.spec().self(),
-        words(message));
+    log.error("{}: {}; it goes on voting and acknowledging", blueprint.label(), words(message));
     unanswered.abandonEntries();
     core.machineBlocked(now);
   }

@@ -18,10 +18,13 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.NodeEvent;
+import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.snapshot.TimerLimit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The stable reference of a replica: spawns it, passes everything on to it, and starts it again
@@ -43,13 +46,12 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   /** Id of the partition that knows the others: it is small, and waits for none of them. */
   private static final long SYSTEM = 0;
 
-  private static final Logger logger = LoggerFactory.getLogger(PartitionParent.class);
-
   private final ReplicaBlueprint<C, Q, R> blueprint;
   private final ReplicaClock clock;
   private final Answers answers;
   private final JournalReader journalReader;
   private final StartLimiter starts;
+  private final ReplicaMonitor monitor;
   private final Map<ReplicaId, ActorRef<RaftPartition.Command>> peers;
 
   /** The replica that messages are passed on to. */
@@ -84,6 +86,12 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     TailBudget.get(context.getSystem()); // a wrong setting is found here, not by each incarnation
     this.peers = new HashMap<>(peers);
     this.backoff = blueprint.settings().restartBackoffMin();
+    this.monitor =
+        Monitor.get(context.getSystem())
+            .register(
+                Statuses.notRunning(blueprint.spec(), PartitionStatus.State.RESTORING, ""),
+                clock::nanos,
+                clock::wallClockMillis);
     startReplica();
   }
 
@@ -114,10 +122,18 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       spawnReplica(asked);
     } else {
       stateWithout = PartitionStatus.State.RESTORING;
+      publish(statusWithout());
     }
   }
 
+  /** Only while there is no replica that publishes for itself. */
+  private void publish(PartitionStatus status) {
+    monitor.publish(status, Vitals.NONE, clock.nanos());
+  }
+
   private void spawnReplica(StartLimiter.Start granted) {
+    publish(
+        Statuses.notRunning(blueprint.spec(), PartitionStatus.State.RESTORING, Statuses.READING));
     Tenancy asked =
         blueprint.environment().tenancies().request(getContext().getSystem(), blueprint);
     tenancy = asked;
@@ -129,6 +145,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                 PartitionShell.create(
                     new Incarnation<>(
                         blueprint,
+                        monitor,
                         journalReader,
                         asked,
                         granted,
@@ -189,6 +206,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   }
 
   private Behavior<RaftPartition.Command> onStop() {
+    monitor.close();
     endStart();
     endTenancy();
     return this;
@@ -219,13 +237,12 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     if (child != null) {
       child.tell(message);
     } else {
-      Answers.whileWithout(
-          message,
+      RejectReason reason =
           stateWithout == PartitionStatus.State.RESTORING
               ? RejectReason.RESTORING
-              : RejectReason.UNAVAILABLE,
-          retryAfter(),
-          this::statusWithout);
+              : RejectReason.UNAVAILABLE;
+      monitor.rejected(reason, Answers.requestsIn(message));
+      Answers.whileWithout(message, reason, retryAfter(), this::statusWithout);
     }
     return this;
   }
@@ -292,18 +309,20 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       detail = fatal;
     }
     if (RestartPolicy.REMOVED.equals(fatal)) {
-      logger.info("{} is not started: {}", blueprint.label(), fatal);
+      monitor.report(NodeEvent.Kind.CONFIGURATION, blueprint.label() + " is not started: " + fatal);
     } else if (fatal != null) {
-      logger.error(
-          "partition={} replica={} has FAILED and stays stopped, its files are kept: {}",
-          blueprint.spec().partition(),
-          blueprint.spec().self(),
-          fatal,
-          cause);
+      monitor
+          .failures()
+          .error(
+              "{} has FAILED and stays stopped, its files are kept: {}",
+              blueprint.label(),
+              fatal,
+              cause);
     } else {
       stateWithout = PartitionStatus.State.RESTARTING;
       detail = "crashed: " + (cause == null ? "stopped by itself" : cause.toString());
     }
+    publish(statusWithout());
   }
 
   private void respawnLater() {
@@ -315,12 +334,14 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     Duration doubled = backoff.multipliedBy(2);
     backoff = doubled.compareTo(max) < 0 ? doubled : max;
     respawnAt = clock.nanos() + delay.toNanos();
-    logger.warn(
-        "partition={} replica={} crashed and will be started again in {} ms",
-        blueprint.spec().partition(),
-        blueprint.spec().self(),
-        delay.toMillis(),
-        crash);
+    monitor.node().count(Counter.REPLICA_CRASHES);
+    monitor
+        .failures()
+        .warn(
+            "{} crashed and will be started again in {} ms",
+            blueprint.label(),
+            delay.toMillis(),
+            crash);
     getContext()
         .scheduleOnce(TimerLimit.cut(delay), getContext().getSelf(), ShellMessage.Respawn.INSTANCE);
   }

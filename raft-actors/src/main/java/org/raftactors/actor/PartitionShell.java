@@ -15,8 +15,6 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One incarnation of a replica: takes every message of ours before the event-sourced {@link
@@ -33,8 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableLog.Persist>
     implements DurableLog.Listener {
-
-  private static final Logger logger = LoggerFactory.getLogger(PartitionShell.class);
 
   private final ActorContext<RaftPartition.Command> context;
   private final Incarnation<C, Q, R> incarnation;
@@ -60,7 +56,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
     this.incarnation = incarnation;
     this.blueprint = incarnation.blueprint();
     this.answers = new Answers(blueprint.settings());
-    this.logDeletion = new LogDeletion(context, blueprint);
+    this.logDeletion = new LogDeletion(context, blueprint, incarnation.monitor());
     this.tails = TailBudget.get(context.getSystem());
     ActorRef<RaftPartition.Command> self = context.getSelf();
     this.endDamageWatch =
@@ -147,11 +143,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
     if (message instanceof Connect connect) {
       peers.connect(connect.replica(), connect.ref());
     } else {
-      refuse(
-          message,
-          RejectReason.RESTORING,
-          PartitionStatus.State.RESTORING,
-          "reading its log from the journal");
+      refuse(message, RejectReason.RESTORING, PartitionStatus.State.RESTORING, Statuses.READING);
     }
   }
 
@@ -160,6 +152,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
       RejectReason reason,
       PartitionStatus.State state,
       String detail) {
+    incarnation.monitor().rejected(reason, Answers.requestsIn(message));
     Answers.whileWithout(
         message,
         reason,
@@ -226,7 +219,10 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
 
   @Override
   public void stateNotSaved(Throwable cause) {
-    logger.warn("{}: the state of the log could not be saved", blueprint.label(), cause);
+    incarnation
+        .monitor()
+        .failures()
+        .warn("{}: the state of the log could not be saved", blueprint.label(), cause);
   }
 
   @Override

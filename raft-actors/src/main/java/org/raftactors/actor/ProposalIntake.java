@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
+import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.Payload;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
  * Takes proposals in: a leader looks at each command first, see {@link CommandCheck}. While its
@@ -21,20 +21,24 @@ import org.slf4j.LoggerFactory;
  */
 final class ProposalIntake {
 
-  private static final Logger logger = LoggerFactory.getLogger(ProposalIntake.class);
-
   private final ActorSystem<?> system;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final Answers answers;
+  private final ReplicaMonitor monitor;
   private final FullDiskTransfer fullDisk;
   private final CommandCheck commandCheck;
 
-  ProposalIntake(ActorSystem<?> system, ReplicaBlueprint<?, ?, ?> blueprint, Answers answers) {
+  ProposalIntake(
+      ActorSystem<?> system,
+      ReplicaBlueprint<?, ?, ?> blueprint,
+      Answers answers,
+      ReplicaMonitor monitor) {
     this.system = system;
     this.blueprint = blueprint;
     this.answers = answers;
+    this.monitor = monitor;
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
-    this.commandCheck = new CommandCheck(blueprint);
+    this.commandCheck = new CommandCheck(blueprint, monitor.failures());
   }
 
   private boolean hasRoom() {
@@ -51,11 +55,13 @@ final class ProposalIntake {
       }
       Object decoded = commandCheck.decode(command, propose.replyTo());
       if (decoded == null) {
+        monitor.rejected(RejectReason.TOO_LARGE, 1);
         Answers.tell(propose.replyTo(), Answers.unreadable());
       } else {
         core.propose(new Proposal(command, new SingleCommand(propose, decoded)), now);
       }
     } else {
+      monitor.rejected(RejectReason.NO_SPACE, 1);
       Answers.tell(propose.replyTo(), answers.noSpace());
       handOverIfDue(core, now);
     }
@@ -65,6 +71,7 @@ final class ProposalIntake {
     if (admits(core)) {
       core.proposeAll(readable(core, batch, now), now);
     } else {
+      monitor.rejected(RejectReason.NO_SPACE, batch.commands().size());
       Answers.rejectAll(batch, answers.noSpace());
       handOverIfDue(core, now);
     }
@@ -88,6 +95,7 @@ final class ProposalIntake {
       Object decoded = looksAtIt ? commandCheck.decode(command, batch.replyTo()) : null;
       BatchedCommand waiter = new BatchedCommand(batch, i, decoded);
       if (looksAtIt && decoded == null) {
+        monitor.rejected(RejectReason.TOO_LARGE, 1);
         refusals.tell(waiter, Answers.unreadable());
       } else {
         proposals.add(new Proposal(command, waiter));
@@ -113,7 +121,9 @@ final class ProposalIntake {
   /** To the follower that has most of the log: one without room soon has less than others. */
   private void handOverIfDue(RaftCore core, long now) {
     if (fullDisk.isDue(core.hardState().term(), now)) {
-      logger.warn("{} leads with a full disk, and hands leadership over", blueprint.label());
+      monitor
+          .failures()
+          .warn("{} leads with a full disk, and hands leadership over", blueprint.label());
       // The next proposals show the outcome.
       core.transferLeadership(
           new TransferLeadership(Optional.empty(), system.ignoreRef()), null, now);

@@ -8,12 +8,14 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.ReplicaMonitor;
 
 /** Decides what becomes of a read that has just come: confirmed first, served at once, refused. */
 final class ReadIntake {
 
   private final UnansweredRequests unanswered;
   private final Answers answers;
+  private final ReplicaMonitor monitor;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final ActorSystem<?> system;
 
@@ -21,18 +23,22 @@ final class ReadIntake {
       UnansweredRequests unanswered,
       Answers answers,
       ReplicaBlueprint<?, ?, ?> blueprint,
-      ActorSystem<?> system) {
+      ActorSystem<?> system,
+      ReplicaMonitor monitor) {
     this.unanswered = unanswered;
     this.answers = answers;
+    this.monitor = monitor;
     this.blueprint = blueprint;
     this.system = system;
   }
 
   void read(RaftCore core, Effects effects, Read read, long now) {
     if (unanswered.openReads() >= blueprint.settings().core().maxPendingReads()) {
+      monitor.rejected(RejectReason.OVERLOADED, 1);
       answers.reject(read, Refusal.OVERLOADED, core.leader());
     } else if (read.level() instanceof ReadLevel.Stale
         && core.machineCondition(now) == MachineCondition.STARTING) {
+      monitor.rejected(RejectReason.RESTORING, 1);
       Answers.reject(read, RejectReason.RESTORING, core.leader(), answers.afterElection());
     } else if (read.level() instanceof ReadLevel.Stale stale) {
       // The clock may have stood still with the process: nobody knows how old the state is.
@@ -41,6 +47,7 @@ final class ReadIntake {
           && core.stalenessNanos(now) <= ReplicaClock.nanosOf(stale.maxLag())) {
         effects.serve(read);
       } else {
+        monitor.rejected(RejectReason.UNAVAILABLE, 1);
         Answers.reject(read, RejectReason.UNAVAILABLE, core.leader(), answers.afterElection());
       }
     } else {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Connect;
 import org.raftactors.Describe;
+import org.raftactors.PartitionStatus;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
@@ -21,6 +22,8 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
 import org.raftactors.core.write.PendingWrite;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.TimerLimit;
 
@@ -44,6 +47,7 @@ final class RunningReplica<C, Q, R> {
   private final TailBudget tails;
   private final UnansweredRequests unanswered = new UnansweredRequests();
   private final RaftCore core;
+  private final ReplicaWatch watch;
   private final Effects effects;
   private final SnapshotCoordinator snapshots;
   private final Digests digests;
@@ -74,18 +78,30 @@ final class RunningReplica<C, Q, R> {
     this.peers = peers;
     this.tails = tails;
     this.core = core(context, blueprint, recovered);
+    ReplicaMonitor monitor = incarnation.monitor();
+    this.watch = new ReplicaWatch(blueprint.label(), monitor, core);
+    core.observe(watch);
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
-    this.proposalIntake = new ProposalIntake(context.getSystem(), blueprint, answers);
-    this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem());
+    this.proposalIntake = new ProposalIntake(context.getSystem(), blueprint, answers, monitor);
+    this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
     this.memberChanges = new MemberChanges(peers);
-    this.logReaders = new LogReaders(context, blueprint, incarnation.journalReader());
-    this.machineWatch = new MachineWatch(blueprint, unanswered);
-    this.digests = new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()));
-    this.snapshots =
-        new SnapshotCoordinator(context, blueprint, core, peers, incarnation.host(), logReaders);
+    this.logReaders =
+        new LogReaders(context, blueprint, incarnation.journalReader(), monitor.failures());
+    this.machineWatch = new MachineWatch(blueprint, unanswered, monitor.failures());
+    this.digests =
+        new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
+    this.snapshots = new SnapshotCoordinator(context, incarnation, core, peers, logReaders);
     this.effects =
         new Effects(
-            context, incarnation, core, peers, unanswered, snapshots, answers, recovered.durable());
+            context,
+            incarnation,
+            core,
+            peers,
+            unanswered,
+            snapshots,
+            answers,
+            watch,
+            recovered.durable());
     this.recovery =
         StateMachineRecovery.begin(
             context,
@@ -132,7 +148,13 @@ final class RunningReplica<C, Q, R> {
     }
     long now = clock.nanos();
     unanswered.tellProgress(core, now);
-    if (!fromPeer(message, now) && !fromClient(message, now) && !fromWithin(message, now)) {
+    if (fromPeer(message, now)) {
+      watch.count(Counter.PEER_MESSAGES);
+    } else if (fromClient(message, now)) {
+      watch.count(Counter.CLIENT_MESSAGES);
+    } else if (fromWithin(message, now)) {
+      watch.count(Counter.INTERNAL_MESSAGES);
+    } else {
       throw new IllegalArgumentException("not a message of a replica: " + message.getClass());
     }
     settle(now);
@@ -172,7 +194,7 @@ final class RunningReplica<C, Q, R> {
     } else if (message instanceof Read read) {
       readIntake.read(core, effects, read, now);
     } else if (message instanceof Describe describe) {
-      describe.replyTo().tell(machineWatch.status(core, now, recovery, snapshots.progress()));
+      describe.replyTo().tell(publishStatus(now));
     } else if (message instanceof TransferLeadership transfer) {
       core.transferLeadership(transfer, transfer.target().orElse(null), now);
     } else if (message instanceof ChangeMembers change) {
@@ -243,6 +265,12 @@ final class RunningReplica<C, Q, R> {
     snapshots.restored(outcome, effects.durable(), now);
   }
 
+  private PartitionStatus publishStatus(long now) {
+    PartitionStatus status = machineWatch.status(core, now, recovery, snapshots.progress());
+    watch.publish(status, now);
+    return status;
+  }
+
   private DurableLog.@Nullable Persist nextWrite() {
     writeNextQueued = false;
     long now = clock.nanos();
@@ -255,6 +283,7 @@ final class RunningReplica<C, Q, R> {
   }
 
   private DurableLog.Persist persist(PendingWrite write) {
+    watch.writes(write.event().entries().size());
     return new DurableLog.Persist(
         write.event(),
         durable -> {
@@ -268,6 +297,9 @@ final class RunningReplica<C, Q, R> {
   private void settle(long now) {
     effects.execute(now);
     core.limitTail(tails.share());
+    if (watch.stepEnded(now)) {
+      publishStatus(now);
+    }
     if (!writeNextQueued && (core.wantsDrain() || core.wantsWrite())) {
       writeNextQueued = true;
       context.getSelf().tell(ShellMessage.WriteNext.INSTANCE);

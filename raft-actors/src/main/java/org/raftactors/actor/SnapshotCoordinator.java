@@ -21,8 +21,6 @@ import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotSender;
 import org.raftactors.snapshot.Snapshots;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the snapshot work that the core wants, and tells the core the results: {@link
@@ -35,8 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotCoordinator {
 
-  private static final Logger logger = LoggerFactory.getLogger(SnapshotCoordinator.class);
-
   /** Requests for snapshots that may wait at once: they are rare, and share what they get. */
   private static final int MAX_ASKED = 1_000;
 
@@ -45,6 +41,7 @@ final class SnapshotCoordinator {
   private final RaftCore core;
   private final Peers peers;
   private final LogReaders readers;
+  private final SnapshotReports reports;
   private final ActorRef<HostMessage> host;
   private final Map<Long, TakeSnapshot> asked = new LinkedHashMap<>();
   private SnapshotEvent.@Nullable Receiving progress;
@@ -57,17 +54,17 @@ final class SnapshotCoordinator {
 
   SnapshotCoordinator(
       ActorContext<RaftPartition.Command> context,
-      ReplicaBlueprint<?, ?, ?> blueprint,
+      Incarnation<?, ?, ?> incarnation,
       RaftCore core,
       Peers peers,
-      ActorRef<HostMessage> host,
       LogReaders readers) {
     this.context = context;
-    this.blueprint = blueprint;
+    this.blueprint = incarnation.blueprint();
     this.core = core;
     this.peers = peers;
     this.readers = readers;
-    this.host = host;
+    this.host = incarnation.host();
+    this.reports = new SnapshotReports(blueprint.label(), incarnation.monitor());
   }
 
   /** The snapshots are open: they are this one's to close, unless the replica has ended. */
@@ -189,6 +186,7 @@ final class SnapshotCoordinator {
    * @throws IllegalStateException if the replica cannot go on without a fresh start
    */
   void happened(SnapshotEvent event, DurableState durable, long now) {
+    reports.happened(event);
     if (event instanceof SnapshotEvent.Saved saved) {
       saved(saved.snapshot(), saved.oldestRetainedIndex(), durable, now);
     } else if (event instanceof SnapshotEvent.Requested requested) {
@@ -209,13 +207,8 @@ final class SnapshotCoordinator {
       SnapshotInfo info = received.snapshot();
       core.snapshotReceived(
           received.term(), info.header().base(), info.header().timestampMillis(), now);
-    } else if (event instanceof SnapshotEvent.ReceiveFailed failed) {
+    } else if (event instanceof SnapshotEvent.ReceiveFailed) {
       progress = null;
-      logger.warn(
-          "{} has not received a snapshot from {}: {}",
-          blueprint.label(),
-          failed.from(),
-          failed.reason());
     } else if (event instanceof SnapshotEvent.Installed installed) {
       core.snapshotInstalled(installed.snapshot().position().index(), now);
       saved(installed.snapshot(), installed.snapshot().position().index(), durable, now);
@@ -238,12 +231,6 @@ final class SnapshotCoordinator {
     if (children != null) {
       children.ended(ended);
     }
-    logger.info(
-        "{}: sending snapshot {} to {} has ended: {}",
-        blueprint.label(),
-        ended.index(),
-        ended.to(),
-        ended.detail());
     core.snapshotSent(ended.to(), ended.term(), ended.index(), ended.delivered(), now);
   }
 

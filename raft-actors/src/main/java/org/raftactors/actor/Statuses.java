@@ -12,6 +12,8 @@ import org.raftactors.snapshot.SnapshotEvent;
 /** Makes the answers to {@link org.raftactors.Describe}. */
 final class Statuses {
 
+  static final String READING = "reading its log from the journal";
+
   private Statuses() {}
 
   static PartitionStatus running(

@@ -34,6 +34,10 @@ final class Caution {
     this.state = state;
   }
 
+  boolean lasts() {
+    return lastTerm != NONE;
+  }
+
   void begin(Configuration first) {
     lastTerm = state.term();
     ReplicaId vote = state.hardState().votedFor();

@@ -1,5 +1,8 @@
 package org.raftactors.core;
 
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
@@ -110,7 +113,42 @@ public abstract class CoreQueries {
 
   /** {@return status of this moment} */
   public CoreStatus status() {
-    return replica.status();
+    Replication leading = replica.replication();
+    return new CoreStatus(
+        state.role(),
+        state.hardState(),
+        state.leader(),
+        state.isPublished(),
+        state.commitIndex(),
+        replica.applying.appliedIndex(),
+        state.pipeline.durableIndex(),
+        state.log.last(),
+        state.log.base().position(),
+        replica.compaction.newestIndex(),
+        replica.applying.appliedIndex() < state.log.terms().baseIndex(),
+        state.log.configurations().at(state.commitIndex()),
+        state.log.configurations().inForceSince(state.commitIndex()),
+        replica.applying.isCaughtUp(),
+        leading == null ? List.of() : leading.describe());
+  }
+
+  /** {@return queues and waiting times, as of the last step} */
+  public Vitals vitals() {
+    Replication leading = replica.replication();
+    return new Vitals(
+        state.machine.condition(state.now()),
+        state.electionTimeout(),
+        state.leaderSilence(),
+        state.pipeline.writeAge(state.now()),
+        state.caution.lasts(),
+        replica.elections.grants(),
+        Optional.ofNullable(replica.transfers.target()),
+        replica.proposals.gatheredCount(),
+        replica.proposals.uncommittedBytes(),
+        replica.proposals.commitWait(),
+        replica.applying.backlogBytes(),
+        replica.reads.size(),
+        leading == null ? Map.of() : leading.silences());
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.raftactors.core;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
@@ -126,6 +127,11 @@ final class Elections {
     if (state.role() == Role.CANDIDATE && response.granted()) {
       count(from);
     }
+  }
+
+  /** Grants of the present candidacy; empty if there is none. */
+  List<ReplicaId> grants() {
+    return state.role() == Role.FOLLOWER || state.isLeader() ? List.of() : tally.grants();
   }
 
   private void count(ReplicaId voter) {

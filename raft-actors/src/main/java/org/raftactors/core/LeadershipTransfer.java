@@ -16,6 +16,7 @@ final class LeadershipTransfer {
 
   private final ReplicaState state;
   private @Nullable TransferState current;
+  private CoreObserver.Resignation reason = CoreObserver.Resignation.REQUESTED;
 
   /** Voters that did not take over lately: others are asked before them. */
   private final Set<ReplicaId> unwilling = new HashSet<>();
@@ -54,6 +55,16 @@ final class LeadershipTransfer {
     }
     long deadline = state.now() + state.settings.electionTimeoutMin();
     current = new TransferState(target, wanted != null, waiter, deadline);
+    reason = waiter == null ? ownReason() : CoreObserver.Resignation.REQUESTED;
+  }
+
+  private CoreObserver.Resignation ownReason() {
+    if (state.isStorageSlow()) {
+      return CoreObserver.Resignation.SLOW_DISK;
+    }
+    return state.canServe()
+        ? CoreObserver.Resignation.NO_VOTER
+        : CoreObserver.Resignation.STATE_MACHINE;
   }
 
   /** The target does not take over, since it could not serve: another one is asked, if any. */
@@ -141,6 +152,10 @@ final class LeadershipTransfer {
       }
       current = null;
       end(waiter, outcome);
+      state.observer().transferEnded(outcome);
+      if (outcome == TransferOutcome.DONE) {
+        state.observer().resigned(reason);
+      }
     }
   }
 

@@ -23,18 +23,34 @@ final class Proposals {
   /** So much is a batch of its own, even if an earlier one is not committed. */
   static final int FULL_BATCH_BYTES = 64 << 10;
 
+  /** A batch that is not committed, and the time at which its first command was admitted. */
+  private record OpenBatch(long lastIndex, int commands, long since) {}
+
   private final ReplicaState state;
   private final ApplyPipeline applying;
 
   private List<Proposal> gathered = new ArrayList<>();
   private long gatheredBytes;
+  private long gatheredSince;
 
-  /** Last indexes of batches that are not committed. */
-  private final ArrayDeque<Long> openBatches = new ArrayDeque<>();
+  private final ArrayDeque<OpenBatch> openBatches = new ArrayDeque<>();
 
   Proposals(ReplicaState state, ApplyPipeline applying) {
     this.state = state;
     this.applying = applying;
+  }
+
+  int gatheredCount() {
+    return gathered.size();
+  }
+
+  long uncommittedBytes() {
+    return gatheredBytes + state.log.bytesBetween(state.commitIndex(), state.log.lastIndex());
+  }
+
+  /** Age of the oldest batch that is not committed, 0 if there is none. */
+  long commitWait() {
+    return openBatches.isEmpty() ? 0 : state.now() - openBatches.getFirst().since();
   }
 
   boolean hasGathered() {
@@ -78,6 +94,9 @@ final class Proposals {
     if (refusal != null) {
       reject(proposal, refusal);
     } else {
+      if (gathered.isEmpty()) {
+        gatheredSince = state.now();
+      }
       gathered.add(proposal);
       gatheredBytes += size(proposal.payload().length());
     }
@@ -103,10 +122,7 @@ final class Proposals {
     if (!state.canServe()) {
       return state.refusalWithoutMachine();
     }
-    long underWay =
-        bytesAhead
-            + gatheredBytes
-            + state.log.bytesBetween(state.commitIndex(), state.log.lastIndex());
+    long underWay = bytesAhead + uncommittedBytes();
     boolean overloaded =
         (underWay > 0 && underWay + size(length) > state.settings.maxUncommittedBytes())
             || applying.backlogBytes() > state.settings.maxApplyBacklogBytes();
@@ -128,7 +144,7 @@ final class Proposals {
       applying.await(entry, proposal.waiter());
     }
     state.log.append(entries);
-    openBatches.add(index);
+    openBatches.add(new OpenBatch(index, entries.size(), gatheredSince));
     gathered = new ArrayList<>();
     gatheredBytes = 0;
     return true;
@@ -149,13 +165,16 @@ final class Proposals {
         new LogEntry(state.log.lastIndex() + 1, state.term(), state.nextTimestamp(), kind, payload);
     state.log.append(List.of(entry));
     applying.awaitNobody(entry);
-    openBatches.add(entry.index());
+    openBatches.add(new OpenBatch(entry.index(), 0, state.now()));
     return entry;
   }
 
   void committed(long index) {
-    while (!openBatches.isEmpty() && openBatches.getFirst() <= index) {
-      openBatches.removeFirst();
+    while (!openBatches.isEmpty() && openBatches.getFirst().lastIndex() <= index) {
+      OpenBatch batch = openBatches.removeFirst();
+      if (batch.commands() > 0) {
+        state.observer().committed(batch.commands(), state.now() - batch.since());
+      }
     }
   }
 

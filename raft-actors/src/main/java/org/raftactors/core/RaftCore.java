@@ -99,6 +99,15 @@ public final class RaftCore extends CoreQueries {
   }
 
   /**
+   * Sets the observer.
+   *
+   * @param observer hears of the steps from now on
+   */
+  public void observe(CoreObserver observer) {
+    state.observe(observer);
+  }
+
+  /**
    * A message from another replica.
    *
    * @param from its sender

@@ -47,7 +47,7 @@ final class Reads {
     }
   }
 
-  private int size() {
+  int size() {
     return rounds.size() + gatheredAtFollower.size() + forwardedReads + applying.waitingReads();
   }
 

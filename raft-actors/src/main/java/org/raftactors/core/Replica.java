@@ -37,10 +37,10 @@ final class Replica {
   final Reads reads;
   final LeadershipTransfer transfers;
   final SnapshotInstall installation;
-  private final LogCompaction compaction;
+  final LogCompaction compaction;
+  final Elections elections;
 
   private final Followership followership;
-  private final Elections elections;
 
   /** Of the current leadership, null while not leading. */
   private @Nullable Replication replication;
@@ -233,7 +233,8 @@ final class Replica {
   /**
    * Also reads that were confirmed before this replica led wait for what nobody brings any more.
    */
-  private void stepDown() {
+  private void stepDown(CoreObserver.Resignation reason) {
+    state.observer().resigned(reason);
     becomeFollower(null);
     reads.abandonUnreachable(Refusal.NOT_LEADER);
   }
@@ -406,20 +407,21 @@ final class Replica {
     long silence = state.now() - leading.majorityContact();
     if (silence >= state.settings.electionTimeoutMin()) {
       transfers.finish(TransferOutcome.TIMED_OUT); // nobody took over
-      stepDown(); // check-quorum (thesis 6.2): a minority refuses instead of waiting
+      // Check-quorum (thesis 6.2): a minority refuses instead of waiting.
+      stepDown(CoreObserver.Resignation.NO_MAJORITY);
       return;
     }
     if (standstill.lasts(leading)) {
       transfers.finish(TransferOutcome.TIMED_OUT);
       state.stepAside();
-      stepDown();
+      stepDown(CoreObserver.Resignation.NO_PROGRESS);
       return;
     }
     boolean leaving = reconfiguration.isLeaving(isOwnTermCommitted());
     boolean handingOver = transfers.isActive();
     transfers.onTick();
     if (leaving && handingOver && !transfers.isActive()) {
-      stepDown();
+      stepDown(CoreObserver.Resignation.NO_VOTER);
       return;
     }
     if ((leaving || state.isStorageSlow() || !state.canServe()) && !transfers.isActive()) {
@@ -427,6 +429,7 @@ final class Replica {
     }
     evict();
     if (state.now() >= nextHeartbeat) {
+      state.observer().heartbeatDue(state.now() - nextHeartbeat);
       nextHeartbeat = heartbeatDue();
       leading.heartbeat();
       state.nextTimestamp(); // the time goes on without entries, too
@@ -475,25 +478,5 @@ final class Replica {
   /** The leader's view of a follower; null if this replica does not lead or know it. */
   @Nullable Progress progressOf(ReplicaId follower) {
     return replication == null ? null : replication.follower(follower);
-  }
-
-  CoreStatus status() {
-    Replication leading = replication;
-    return new CoreStatus(
-        state.role(),
-        state.hardState(),
-        state.leader(),
-        state.isPublished(),
-        state.commitIndex(),
-        applying.appliedIndex(),
-        state.pipeline.durableIndex(),
-        state.log.last(),
-        state.log.base().position(),
-        compaction.newestIndex(),
-        applying.appliedIndex() < state.log.terms().baseIndex(),
-        state.log.configurations().at(state.commitIndex()),
-        state.log.configurations().inForceSince(state.commitIndex()),
-        applying.isCaughtUp(),
-        leading == null ? List.of() : leading.describe());
   }
 }

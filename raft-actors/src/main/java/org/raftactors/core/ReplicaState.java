@@ -56,6 +56,7 @@ final class ReplicaState {
 
   private final RandomGenerator random;
   private final List<Effect> effects = new ArrayList<>();
+  private CoreObserver observer = CoreObserver.NONE;
 
   /**
    * The time of the last entry is unknown: that came with a snapshot which is lost, or not read
@@ -134,6 +135,14 @@ final class ReplicaState {
 
   long now() {
     return now;
+  }
+
+  CoreObserver observer() {
+    return observer;
+  }
+
+  void observe(CoreObserver newObserver) {
+    observer = newObserver;
   }
 
   void effect(Effect effect) {
@@ -358,6 +367,18 @@ final class ReplicaState {
   void drawElectionTimeout() {
     electionTimeout = random.nextLong(settings.electionTimeoutMin(), settings.electionTimeoutMax());
     electionDeadline = now + electionTimeout;
+  }
+
+  long electionTimeout() {
+    return electionTimeout;
+  }
+
+  /** Time since a leader was heard; 0 at the leader, -1 if unknown. */
+  long leaderSilence() {
+    if (isLeader()) {
+      return 0;
+    }
+    return lastLeaderContact == Long.MIN_VALUE ? -1 : now - lastLeaderContact;
   }
 
   long electionDeadline() {

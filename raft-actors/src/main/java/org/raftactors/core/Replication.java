@@ -1,10 +1,12 @@
 package org.raftactors.core;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.invariant.InvariantViolation;
@@ -449,6 +451,12 @@ final class Replication {
                   + ", last "
                   + state.log.lastIndex());
     }
+  }
+
+  Map<ReplicaId, Long> silences() {
+    Map<ReplicaId, Long> silences = new TreeMap<>();
+    followers.forEach((id, progress) -> silences.put(id, state.now() - progress.lastContact()));
+    return Collections.unmodifiableMap(silences);
   }
 
   List<CoreStatus.Peer> describe() {

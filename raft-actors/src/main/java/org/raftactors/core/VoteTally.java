@@ -1,6 +1,7 @@
 package org.raftactors.core;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Quorum;
@@ -33,5 +34,9 @@ final class VoteTally {
    */
   boolean isWonIn(Configuration configuration) {
     return Quorum.reached(configuration, granted::contains);
+  }
+
+  List<ReplicaId> grants() {
+    return granted.stream().sorted().toList();
   }
 }

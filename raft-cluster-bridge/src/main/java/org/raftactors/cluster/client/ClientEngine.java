@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -15,6 +16,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
@@ -27,6 +29,7 @@ public final class ClientEngine {
 
   private final ClientEnvironment environment;
   private final Routing routing;
+  private final ClientCounters counters;
   private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
   private final AtomicInteger underWay = new AtomicInteger();
   private volatile boolean closed;
@@ -49,6 +52,8 @@ public final class ClientEngine {
             system.executionContext(),
             System.nanoTime());
     this.routing = new Routing(environment);
+    this.counters = ClientCounters.get(system);
+    counters.watch(underWay);
   }
 
   /**
@@ -61,7 +66,7 @@ public final class ClientEngine {
       KeySpace keys, long position, byte[] command, Duration deadline) {
     Optional<ProposalResult<byte[]>> rejection = rejection(command);
     if (rejection.isPresent()) {
-      return CompletableFuture.completedFuture(rejection.get());
+      return CompletableFuture.completedFuture(counted(null, rejection.get()));
     }
     return propose(
         new PendingProposal(
@@ -73,7 +78,7 @@ public final class ClientEngine {
       PartitionId partition, byte[] command, Duration deadline) {
     Optional<ProposalResult<byte[]>> rejection = rejection(command);
     return rejection.isPresent()
-        ? CompletableFuture.completedFuture(rejection.get())
+        ? CompletableFuture.completedFuture(counted(partition, rejection.get()))
         : propose(
             new PendingProposal(
                 partition, Payload.of(command), environment.now() + deadline.toNanos()));
@@ -86,7 +91,26 @@ public final class ClientEngine {
 
   private CompletionStage<ProposalResult<byte[]>> propose(PendingProposal proposal) {
     routing.propose(proposal);
-    return proposal.answer.whenComplete((result, failure) -> underWay.decrementAndGet());
+    return proposal.answer.thenApply(
+        result -> {
+          underWay.decrementAndGet();
+          return counted(proposal.partition, result);
+        });
+  }
+
+  private ProposalResult<byte[]> counted(
+      @Nullable PartitionId partition, ProposalResult<byte[]> result) {
+    if (!ClusterMap.SYSTEM.equals(partition)) {
+      counters.count(result);
+    }
+    return result;
+  }
+
+  private ReadResult<byte[]> counted(PartitionId partition, ReadResult<byte[]> result) {
+    if (!ClusterMap.SYSTEM.equals(partition)) {
+      counters.count(result);
+    }
+    return result;
   }
 
   /** Reads. The stage never fails. */
@@ -95,7 +119,10 @@ public final class ClientEngine {
     Optional<RejectReason> refusal = refusal(query.length);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(
-          new ReadResult.Rejected<>(refusal.get(), Optional.empty(), retryAfter(refusal.get())));
+          counted(
+              partition.id(),
+              new ReadResult.Rejected<>(
+                  refusal.get(), Optional.empty(), retryAfter(refusal.get()))));
     }
     long now = environment.now();
     PartitionClient client = routing.client(partition);
@@ -112,10 +139,11 @@ public final class ClientEngine {
         new PendingRead(environment, partition.id(), Payload.of(query), level, plan, client::doubt);
     reads.add(read);
     CompletionStage<ReadResult<byte[]>> answer =
-        read.answer.whenComplete(
-            (result, failure) -> {
+        read.answer.thenApply(
+            result -> {
               reads.remove(read);
               underWay.decrementAndGet();
+              return counted(partition.id(), result);
             });
     read.start();
     if (closed) {

@@ -1,11 +1,16 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.io.File;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 
 /** Counts what a store does; a count is an uncontended addition. */
 final class StoreCounters {
+
+  static final long DISK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongAdder batches = new LongAdder();
   private final LongAdder syncs = new LongAdder();
@@ -21,10 +26,32 @@ final class StoreCounters {
   private final LongAdder refusedWrites = new LongAdder();
   private final LongAdder replayedRecords = new LongAdder();
   private final LongAdder reclaims = new LongAdder();
+  private final WriteTimer writeTimes = new WriteTimer();
+  private volatile long diskFreeBytes;
+  private volatile long diskTotalBytes;
+
+  /** Used by the writer thread only. */
+  private long diskMeasuredAt;
+
+  /** Measures the disk if that is due. The writer does it, so that no reader waits for a disk. */
+  void watchDisk(Path directory) {
+    long now = System.nanoTime();
+    if (diskMeasuredAt == 0 || now - diskMeasuredAt >= DISK_INTERVAL_NANOS) {
+      diskMeasuredAt = now;
+      File file = directory.toFile();
+      diskFreeBytes = file.getUsableSpace();
+      diskTotalBytes = file.getTotalSpace();
+    }
+  }
 
   void commitStarts() {
     commitStart = System.nanoTime();
     committing = true;
+  }
+
+  /** Ends a write of the high-water mark, which is no batch. */
+  void marked() {
+    committing = false;
   }
 
   void commitFailed() {
@@ -40,6 +67,7 @@ final class StoreCounters {
       syncs.increment();
     }
     writeNanos.add(nanos);
+    writeTimes.record(nanos, commitStart + nanos);
     slowestWriteNanos.accumulate(nanos);
   }
 
@@ -81,6 +109,9 @@ final class StoreCounters {
         replayedRecords.sum(),
         reclaims.sum(),
         queuedWrites,
-        queuedBytes);
+        queuedBytes,
+        writeTimes.snapshot(System.nanoTime()),
+        diskFreeBytes,
+        diskTotalBytes);
   }
 }

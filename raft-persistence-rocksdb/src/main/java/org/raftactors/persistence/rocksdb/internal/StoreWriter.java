@@ -59,6 +59,7 @@ final class StoreWriter implements Runnable {
     try {
       tryOpen();
       while (!stopping) {
+        counters.watchDisk(settings.directory());
         if (session == null) {
           waitAndReopen();
         } else {
@@ -79,7 +80,8 @@ final class StoreWriter implements Runnable {
 
   private void writeNextBatch(WriterSession current) throws InterruptedException {
     FreeSpace freeSpace = engine.freeSpace();
-    StoreTask<?> task = queue.poll(Math.min(current.nanosUntilMark(), freeSpace.nanosUntilDue()));
+    long due = Math.min(current.nanosUntilMark(), freeSpace.nanosUntilDue());
+    StoreTask<?> task = queue.poll(Math.min(due, StoreCounters.DISK_INTERVAL_NANOS));
     if (batch.size() > 1) { // the last one: several actors are busy
       letOthersAdd();
     }
@@ -99,8 +101,10 @@ final class StoreWriter implements Runnable {
       }
       commit(current);
       if (current.nanosUntilMark() == 0 || stopping) {
+        counters.commitStarts();
         // A stop is not clean while the store has not been read since the last one that was not.
         current.writeMark(stopping && !engine.scrubPending());
+        counters.marked();
       }
     } catch (RocksDBException | IOException | RuntimeException | Error e) {
       // An Error, too: a writer that died silently would leave every persistent actor waiting.

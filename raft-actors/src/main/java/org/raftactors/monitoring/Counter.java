@@ -1,0 +1,41 @@
+package org.raftactors.monitoring;
+
+/** Counters of a node, over all of its replicas. Later releases add constants. */
+public enum Counter {
+  /** Messages of other replicas that were handled. */
+  PEER_MESSAGES,
+  /** Messages of clients that were handled; a batch is one. */
+  CLIENT_MESSAGES,
+  /** Ticks and notices of a replica's own parts that were handled. */
+  INTERNAL_MESSAGES,
+  /** Commands that leaders here admitted and committed. */
+  COMMANDS_COMMITTED,
+  /** Heartbeats sent, also those that confirm reads. */
+  HEARTBEATS_SENT,
+  /** Changes of a replica's term. */
+  TERM_CHANGES,
+  /** Transfers of leadership after which a new term began. */
+  LEADERSHIP_TRANSFERS,
+  /** Transfers of leadership in which nobody took over. */
+  LEADERSHIP_TRANSFERS_FAILED,
+  /** Snapshots written. */
+  SNAPSHOTS_TAKEN,
+  /** Failed attempts to write a snapshot. */
+  SNAPSHOTS_FAILED,
+  /** Bytes of the snapshots written. */
+  SNAPSHOT_BYTES_WRITTEN,
+  /** Snapshots delivered to another replica. */
+  SNAPSHOTS_SENT,
+  /** Failed attempts to send a snapshot. */
+  SNAPSHOT_SENDS_FAILED,
+  /** Snapshots received whole. */
+  SNAPSHOTS_RECEIVED,
+  /** Failed attempts to receive a snapshot. */
+  SNAPSHOT_RECEIVES_FAILED,
+  /** Deletions of the log behind a snapshot. */
+  COMPACTIONS,
+  /** Failed deletions of the log. */
+  COMPACTIONS_FAILED,
+  /** Crashes after which a replica is started again. */
+  REPLICA_CRASHES
+}

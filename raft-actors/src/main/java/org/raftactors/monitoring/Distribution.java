@@ -1,0 +1,43 @@
+package org.raftactors.monitoring;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/** Histograms of a node, over all of its replicas. Later releases add constants. */
+public enum Distribution {
+  /** Nanoseconds from the admission of a batch's first command to its commit, at the leader. */
+  COMMIT_LATENCY,
+  /** Nanoseconds from the loss of a leader until the replica knows the next one. */
+  ELECTION_DURATION,
+  /** Nanoseconds for which a follower had not heard its leader when it asked for pre-votes. */
+  ELECTION_DELAY,
+  /** Nanoseconds by which a leader's periodic heartbeats were late. */
+  HEARTBEAT_DELAY,
+  /** Entries in one write of a replica to its journal. */
+  WRITE_ENTRIES;
+
+  Histogram newHistogram() {
+    return new Histogram(
+        this == WRITE_ENTRIES
+            ? LongStream.of(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096).toArray()
+            : LongStream.of(
+                    250,
+                    500,
+                    1_000,
+                    2_500,
+                    5_000,
+                    10_000,
+                    25_000,
+                    50_000,
+                    100_000,
+                    250_000,
+                    500_000,
+                    1_000_000,
+                    2_500_000,
+                    5_000_000,
+                    10_000_000,
+                    30_000_000)
+                .map(TimeUnit.MICROSECONDS::toNanos)
+                .toArray());
+  }
+}

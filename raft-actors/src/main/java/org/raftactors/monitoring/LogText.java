@@ -1,0 +1,85 @@
+package org.raftactors.monitoring;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes text and exceptions of others fit for the log. */
+public final class LogText {
+
+  /** At TRACE, messages of the application's exceptions are logged. */
+  private static final Logger payloads = LoggerFactory.getLogger("org.raftactors.payloads");
+
+  /** More than any chain of causes has, so that a cycle ends. */
+  private static final int MAX_DEPTH = 20;
+
+  /** Stands for an exception: it has its stack trace, and its class as the message. */
+  private static final class Redacted extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Redacted(Throwable original, @Nullable Throwable cause) {
+      super(className(original), cause);
+      setStackTrace(original.getStackTrace());
+    }
+  }
+
+  private LogText() {}
+
+  /**
+   * Escapes what could end a line or steer a terminal.
+   *
+   * @param text any text
+   * @return the text, with Java's Unicode escapes for control and formatting characters
+   */
+  public static String escape(String text) {
+    StringBuilder escaped = new StringBuilder(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (Character.getType(c)) {
+        case Character.CONTROL,
+            Character.FORMAT,
+            Character.LINE_SEPARATOR,
+            Character.PARAGRAPH_SEPARATOR ->
+            escaped.append("\\u%04x".formatted((int) c));
+        default -> escaped.append(c);
+      }
+    }
+    return escaped.toString();
+  }
+
+  /**
+   * Removes the messages from an exception of a state machine or a codec: they may quote a payload.
+   *
+   * @param failure the exception
+   * @return classes and stack traces of it and its causes; itself if the logger {@code
+   *     org.raftactors.payloads} is at TRACE
+   */
+  public static Throwable redact(Throwable failure) {
+    return payloads.isTraceEnabled() ? failure : redact(failure, MAX_DEPTH);
+  }
+
+  private static Throwable redact(Throwable failure, int depth) {
+    Throwable cause = failure.getCause();
+    return new Redacted(failure, cause == null || depth == 0 ? null : redact(cause, depth - 1));
+  }
+
+  /**
+   * Names the root cause of an exception.
+   *
+   * @param failure the exception
+   * @return the class of its last cause
+   */
+  public static String rootClass(Throwable failure) {
+    Throwable root = failure;
+    for (int depth = 0; depth < MAX_DEPTH && root.getCause() != null; depth++) {
+      root = root.getCause();
+    }
+    return className(root);
+  }
+
+  private static String className(Throwable failure) {
+    return failure instanceof Redacted
+        ? String.valueOf(failure.getMessage())
+        : failure.getClass().getName();
+  }
+}

@@ -1,0 +1,245 @@
+package org.raftactors.monitoring;
+
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RejectReason;
+import org.raftactors.core.membership.ReplicaId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+import org.slf4j.event.Level;
+
+/**
+ * Counters, samples and last events of the replicas of an actor system. Replicas write, and any
+ * thread reads without asking them: a replica that hangs holds up no reader. Counts begin with the
+ * actor system.
+ *
+ * <p>A node has one replica of a partition. If an actor system has several, the samples are of the
+ * one that was spawned last.
+ */
+public final class Monitor implements Extension {
+
+  private static final class Id extends ExtensionId<Monitor> {
+    @Override
+    public Monitor createExtension(ActorSystem<?> system) {
+      return new Monitor(system.name());
+    }
+  }
+
+  static final int EVENTS_KEPT = 1_000;
+
+  private static final Id ID = new Id();
+  private static final Logger logger = LoggerFactory.getLogger("org.raftactors.events");
+
+  private final Map<Counter, LongAdder> counters = new EnumMap<>(Counter.class);
+  private final Map<RejectReason, LongAdder> rejections = new EnumMap<>(RejectReason.class);
+  private final Map<Distribution, Histogram> histograms = new EnumMap<>(Distribution.class);
+  private final Map<PartitionId, ReplicaMonitor> replicas = new ConcurrentHashMap<>();
+  private final RecentEvents events = new RecentEvents(EVENTS_KEPT);
+
+  /** Guarded by {@link #events}. */
+  private long lastEvent;
+
+  private volatile String node;
+  private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
+      (partition, replica) -> Optional.empty();
+
+  Monitor(String node) {
+    this.node = node;
+    for (Counter counter : Counter.values()) {
+      counters.put(counter, new LongAdder());
+    }
+    for (RejectReason reason : RejectReason.values()) {
+      rejections.put(reason, new LongAdder());
+    }
+    for (Distribution distribution : Distribution.values()) {
+      histograms.put(distribution, distribution.newHistogram());
+    }
+  }
+
+  /**
+   * The monitor of an actor system.
+   *
+   * @param system the actor system
+   * @return always the same
+   */
+  public static Monitor get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Names the nodes for the log. Until then, this one has the name of its actor system.
+   *
+   * @param self id of this node
+   * @param nodeOf finds the node of a replica, without I/O
+   */
+  public void nameNodes(String self, BiFunction<PartitionId, ReplicaId, Optional<String>> nodeOf) {
+    node = self;
+    nodes = nodeOf;
+  }
+
+  /** {@return the last sample of each replica, by partition} */
+  public List<ReplicaSample> replicas() {
+    return replicas.values().stream()
+        .map(ReplicaMonitor::sample)
+        .sorted(Comparator.comparing(sample -> sample.status().partition()))
+        .toList();
+  }
+
+  /**
+   * The last sample of a replica.
+   *
+   * @param partition its partition
+   * @return empty if there is no such replica here
+   */
+  public Optional<ReplicaSample> replica(PartitionId partition) {
+    return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::sample);
+  }
+
+  /** {@return the last 1,000 events, oldest first} */
+  public List<NodeEvent> events() {
+    return events.list();
+  }
+
+  /**
+   * The last 16 events of a replica, however many the others have had since.
+   *
+   * @param partition its partition
+   * @return oldest first; empty if there is no such replica here
+   */
+  public List<NodeEvent> events(PartitionId partition) {
+    ReplicaMonitor replica = replicas.get(partition);
+    return replica == null ? List.of() : replica.events();
+  }
+
+  /**
+   * Reads a counter.
+   *
+   * @param counter the counter
+   * @return its value
+   */
+  public long total(Counter counter) {
+    return Objects.requireNonNull(counters.get(counter)).sum();
+  }
+
+  /**
+   * Number of proposals and reads that replicas did not admit. Clients try most of them again.
+   *
+   * @param reason the reason
+   * @return also of replicas that have left
+   */
+  public long rejections(RejectReason reason) {
+    return Objects.requireNonNull(rejections.get(reason)).sum();
+  }
+
+  /**
+   * A histogram.
+   *
+   * @param distribution names it
+   * @return always the same
+   */
+  public Histogram histogram(Distribution distribution) {
+    return Objects.requireNonNull(histograms.get(distribution));
+  }
+
+  /**
+   * Adds one to a counter.
+   *
+   * @param counter the counter
+   */
+  public void count(Counter counter) {
+    count(counter, 1);
+  }
+
+  /**
+   * Adds to a counter.
+   *
+   * @param counter the counter
+   * @param amount at least 0
+   */
+  public void count(Counter counter, long amount) {
+    Objects.requireNonNull(counters.get(counter)).add(amount);
+  }
+
+  /**
+   * Logs and lists an event of the node.
+   *
+   * @param level of the log line
+   * @param text without payloads
+   */
+  public void report(Level level, String text) {
+    log(
+        level,
+        list(System.currentTimeMillis(), NodeEvent.Kind.NODE, Optional.empty(), 0, text),
+        null);
+  }
+
+  /**
+   * Adds a replica. Called by its actor.
+   *
+   * @param first its status before it has read its log
+   * @param nanos its monotonic clock
+   * @param wallClockMillis its wall clock
+   * @return to be closed when the actor stops
+   */
+  public ReplicaMonitor register(
+      PartitionStatus first, LongSupplier nanos, LongSupplier wallClockMillis) {
+    ReplicaMonitor replica = new ReplicaMonitor(this, first, nanos, wallClockMillis);
+    replicas.put(first.partition(), replica);
+    return replica;
+  }
+
+  void remove(PartitionId partition, ReplicaMonitor replica) {
+    replicas.remove(partition, replica);
+  }
+
+  void rejected(RejectReason reason, int requests) {
+    Objects.requireNonNull(rejections.get(reason)).add(requests);
+  }
+
+  Optional<String> nodeOf(PartitionId partition, ReplicaId replica) {
+    return nodes.apply(partition, replica);
+  }
+
+  NodeEvent list(
+      long millis, NodeEvent.Kind kind, Optional<PartitionId> partition, long term, String text) {
+    String line = LogText.escape(text);
+    synchronized (events) {
+      NodeEvent event = new NodeEvent(++lastEvent, millis, kind, partition, term, line);
+      events.add(event);
+      return event;
+    }
+  }
+
+  /** Leaves the thread's MDC as it was: the next actor on it is another one. */
+  void log(Level level, NodeEvent event, @Nullable Throwable cause) {
+    if (!logger.isEnabledForLevel(level)) {
+      return;
+    }
+    Map<String, String> before = MDC.getCopyOfContextMap();
+    try {
+      MDC.put("node", node);
+      if (event.partition().isPresent()) {
+        MDC.put("partition", Long.toString(event.partition().get().value()));
+        MDC.put("term", Long.toString(event.term()));
+      }
+      logger.atLevel(level).setCause(cause).log(event.text());
+    } finally {
+      MDC.setContextMap(before == null ? Map.of() : before);
+    }
+  }
+}

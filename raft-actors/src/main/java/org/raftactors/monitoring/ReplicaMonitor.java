@@ -1,0 +1,167 @@
+package org.raftactors.monitoring;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RejectReason;
+import org.raftactors.core.Vitals;
+import org.raftactors.core.membership.ReplicaId;
+import org.slf4j.event.Level;
+
+/**
+ * The writing side of the {@link Monitor} for one replica; applications have no use for it. It
+ * outlives the replica's crashes. The replica publishes while it runs, and its parent in between.
+ */
+public final class ReplicaMonitor {
+
+  private static final int EVENTS_KEPT = 16;
+
+  private record Published(
+      PartitionStatus status, Vitals vitals, long at, long leaderlessSince, long idleSince) {}
+
+  private final Monitor node;
+  private final PartitionId partition;
+  private final LongSupplier nanos;
+  private final LongSupplier wallClockMillis;
+  private final RecentEvents events = new RecentEvents(EVENTS_KEPT);
+  private final ThrottledLog failures;
+  private final AtomicLong elections = new AtomicLong();
+  private final AtomicLong leaderChanges = new AtomicLong();
+  private final Map<RejectReason, AtomicLong> rejections = new EnumMap<>(RejectReason.class);
+
+  private volatile Published published;
+  private volatile long term;
+
+  ReplicaMonitor(
+      Monitor node, PartitionStatus first, LongSupplier nanos, LongSupplier wallClockMillis) {
+    this.node = node;
+    this.partition = first.partition();
+    this.nanos = nanos;
+    this.wallClockMillis = wallClockMillis;
+    this.failures =
+        new ThrottledLog(
+            nanos, (level, text, cause) -> report(level, NodeEvent.Kind.FAILURE, text, cause));
+    long now = nanos.getAsLong();
+    this.published = new Published(first, Vitals.NONE, now, now, now);
+    for (RejectReason reason : RejectReason.values()) {
+      rejections.put(reason, new AtomicLong());
+    }
+  }
+
+  /** {@return the monitor of its node} */
+  public Monitor node() {
+    return node;
+  }
+
+  /**
+   * Shows the state of the replica to other threads.
+   *
+   * @param status role, indexes and members
+   * @param vitals queues and waiting times
+   * @param now monotonic nanoseconds
+   */
+  public void publish(PartitionStatus status, Vitals vitals, long now) {
+    Published last = published;
+    published =
+        new Published(
+            status,
+            vitals,
+            now,
+            last.status().leader().isPresent() ? now : last.leaderlessSince(),
+            last.status().lastIndex() == status.lastIndex() ? last.idleSince() : now);
+  }
+
+  /**
+   * Sets the term of the events that follow.
+   *
+   * @param current the replica's term
+   */
+  public void termIs(long current) {
+    term = current;
+  }
+
+  /** Counts a candidacy. */
+  public void electionStarted() {
+    elections.incrementAndGet();
+  }
+
+  /** Counts a term whose leader has become known. */
+  public void leaderChanged() {
+    leaderChanges.incrementAndGet();
+  }
+
+  /**
+   * Counts proposals or reads that were not admitted.
+   *
+   * @param reason the reason
+   * @param requests their number
+   */
+  public void rejected(RejectReason reason, int requests) {
+    Objects.requireNonNull(rejections.get(reason)).addAndGet(requests);
+    node.rejected(reason, requests);
+  }
+
+  /**
+   * Names a replica of this partition for the log.
+   *
+   * @param replica the replica
+   * @return its id, and its node if that is known
+   */
+  public String name(ReplicaId replica) {
+    return replica + node.nodeOf(partition, replica).map(id -> " on " + id).orElse("");
+  }
+
+  /**
+   * Logs and lists an event that is no failure.
+   *
+   * @param kind its kind
+   * @param text without payloads
+   */
+  public void report(NodeEvent.Kind kind, String text) {
+    report(Level.INFO, kind, text, null);
+  }
+
+  private void report(Level level, NodeEvent.Kind kind, String text, @Nullable Throwable cause) {
+    NodeEvent event =
+        node.list(wallClockMillis.getAsLong(), kind, Optional.of(partition), term, text);
+    events.add(event);
+    node.log(level, event, cause);
+  }
+
+  /** {@return a log whose lines are also listed, as failures} */
+  public ThrottledLog failures() {
+    return failures;
+  }
+
+  /** Removes the replica from its node's samples. */
+  public void close() {
+    node.remove(partition, this);
+  }
+
+  List<NodeEvent> events() {
+    return events.list();
+  }
+
+  ReplicaSample sample() {
+    Published last = published;
+    long now = nanos.getAsLong();
+    Map<RejectReason, Long> rejected = new EnumMap<>(RejectReason.class);
+    rejections.forEach((reason, count) -> rejected.put(reason, count.get()));
+    return new ReplicaSample(
+        last.status(),
+        last.vitals(),
+        last.vitals().equals(Vitals.NONE) ? 0 : now - last.at(),
+        last.status().leader().isPresent() ? 0 : now - last.leaderlessSince(),
+        now - last.idleSince(),
+        elections.get(),
+        leaderChanges.get(),
+        rejected);
+  }
+}
