@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,6 +88,30 @@ public final class RaftCluster {
   }
 
   /**
+   * Tells whether every partition has a leader and a majority of voters that have caught up. While
+   * voters change, the old and the new ones each need a majority. The system partition counts, too,
+   * unless a node runs the first release, which has none. The answer reserves nothing: two callers
+   * may each be told that another node can stop.
+   *
+   * @param without nodes that are to stop, so that their replicas do not count; may be empty
+   * @return the findings; fails with an {@link IllegalArgumentException} if a node is unknown, and
+   *     with an {@link IllegalStateException} while this node does not run its replicas
+   */
+  public CompletionStage<ClusterReadiness> readiness(Set<NodeId> without) {
+    return reports.readiness(without);
+  }
+
+  /**
+   * The newest formats that the cluster may write, as far as this node knows. The level rises when
+   * a change first needs it, and never falls.
+   *
+   * @return the lowest {@link ClusterNode#level()} that a node must have
+   */
+  public int level() {
+    return state.map().level();
+  }
+
+  /**
    * Lets a node go for good: its replicas move to others, then it stops. One node leaves at a time.
    * Refused if partitions would have fewer replicas than the replication factor says.
    *
@@ -94,7 +119,8 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> leave(NodeId node) {
-    return change(node, known -> known.as(NodeStanding.LEAVING), NodeStanding.GONE);
+    return ifUpgraded(
+        () -> change(node, known -> known.as(NodeStanding.LEAVING), NodeStanding.GONE));
   }
 
   /**
@@ -105,6 +131,10 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> leaveAnyway(NodeId node) {
+    return ifUpgraded(() -> leaveWithFewerReplicas(node));
+  }
+
+  private CompletionStage<ClusterChange> leaveWithFewerReplicas(NodeId node) {
     return change(
         node,
         (map, known) -> {
@@ -137,13 +167,13 @@ public final class RaftCluster {
 
   /**
    * Prepares maintenance of a node: it gives away the leadership of its partitions, and goes on to
-   * do so until {@link #undrain}. Its replicas stay.
+   * do so until {@link #undrain}. Its replicas stay. {@link #readiness} tells who leads.
    *
    * @param node any node of the cluster
    * @return the decision
    */
   public CompletionStage<ClusterChange> drain(NodeId node) {
-    return change(node, known -> known.leading(false), null);
+    return ifUpgraded(() -> change(node, known -> known.leading(false), null));
   }
 
   /**
@@ -229,11 +259,13 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> replicate(int factor) {
-    return change(
-        map ->
-            map.replicationFactor() == factor
-                ? Optional.empty()
-                : Optional.of(factor(map, factor)));
+    return ifUpgraded(
+        () ->
+            change(
+                map ->
+                    map.replicationFactor() == factor
+                        ? Optional.empty()
+                        : Optional.of(factor(map, factor))));
   }
 
   private static SystemCommand factor(ClusterMap map, long factor) {
@@ -301,6 +333,18 @@ public final class RaftCluster {
     return refused(
         ClusterChange.Reason.NO_SUCH_NODE,
         "there is no node %s: there are %s".formatted(node, known));
+  }
+
+  /** Nodes of the first release do not read the map, so a decision would have no effect there. */
+  private CompletionStage<ClusterChange> ifUpgraded(
+      Supplier<CompletionStage<ClusterChange>> change) {
+    List<NodeId> older = state.releases().toUpgrade(state.map());
+    return older.isEmpty()
+        ? change.get()
+        : refused(
+            ClusterChange.Reason.OLDER_RELEASE,
+            "this needs level %d on all nodes, and node %s reads up to 0: upgrade it first. Nodes to upgrade: %s"
+                .formatted(ClusterMap.MEMBERS_LEVEL, older.get(0), older));
   }
 
   private static CompletionStage<ClusterChange> refused(ClusterChange.Reason reason, String text) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -16,6 +17,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.node.NodeCommand.Report;
 import org.raftactors.cluster.node.NodeCommand.ReportRequest;
@@ -61,6 +63,11 @@ public final class ClusterReports {
         .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
   }
 
+  /** The majorities of all partitions, not counting the replicas on some nodes. */
+  public CompletionStage<ClusterReadiness> readiness(Set<NodeId> without) {
+    return new MajoritySurvey(system, state, addresses, without).run();
+  }
+
   private ClusterNode describe(MappedNode node, int replicas, Optional<Report> report) {
     RosterNode address = addresses.locate(node);
     Duration silence =
@@ -71,7 +78,7 @@ public final class ClusterReports {
         address.port(),
         ClusterNode.State.valueOf(node.standing().name()),
         node.mayLead(),
-        node.level(),
+        state.releases().level(node),
         node.replaces(),
         replicas,
         silence,
@@ -81,9 +88,11 @@ public final class ClusterReports {
                     said.replicas(), said.leaders(), said.caughtUp(), said.entriesBehind())));
   }
 
-  /** Does not wait for a node that has been silent, or has left. */
+  /** Does not wait for a node that has been silent, has left, or cannot read the question. */
   private CompletionStage<Optional<Report>> report(MappedNode node) {
-    if (node.standing() == NodeStanding.GONE || !state.presence().isPresent(node.id())) {
+    if (node.standing() == NodeStanding.GONE
+        || !state.presence().isPresent(node.id())
+        || state.releases().isFirstRelease(node.id())) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     ActorRef<NodeCommand> actor = addresses.actor(addresses.locate(node));

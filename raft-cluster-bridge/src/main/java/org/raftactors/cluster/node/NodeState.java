@@ -66,6 +66,7 @@ public final class NodeState {
   private final CompletableFuture<String> refused = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> mapped = new CompletableFuture<>();
   private final Presence presence;
+  private final Releases releases;
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
@@ -88,6 +89,7 @@ public final class NodeState {
     ClusterMap map = ClusterMap.initial(configured, settings.roster());
     this.known = Known.of(map.withVersion(UNDECIDED));
     this.listeners = new MapListeners(known.map());
+    this.releases = new Releases(settings.self());
     this.presence = new Presence(settings.self(), settings.helloInterval());
   }
 
@@ -217,6 +219,11 @@ public final class NodeState {
 
   void waitFor(String reason) {
     waitsFor = reason;
+  }
+
+  /** The releases that the nodes run. */
+  public Releases releases() {
+    return releases;
   }
 
   /** The nodes that are heard. */

@@ -25,7 +25,7 @@ public final class AdminTool {
              PROGRAM snapshot --partition N [--nodes LIST]
              PROGRAM nodes [--json] [--nodes LIST]
              PROGRAM leave NODE [--force] [--json] [--nodes LIST]
-             PROGRAM stay|drain|undrain NODE [--json] [--nodes LIST]
+             PROGRAM stay|undrain NODE [--json] [--nodes LIST]
              PROGRAM replicate N [--json] [--nodes LIST]
       MORE_USAGE
         status    shows the partitions of every node.
@@ -49,8 +49,6 @@ public final class AdminTool {
                   nodes, then it stops. Cut off, it goes on by itself; repeated, it waits again.
                   With --force also if each partition has fewer replicas from then on.
         stay      keeps a node that is leaving.
-        drain     takes the leaderships from a node, for its maintenance, and keeps them away until
-                  undrain. Its replicas stay.
         undrain   lets a node lead partitions again.
         replicate changes the number of replicas of each partition, which begins as the number of
                   initial nodes. More are made as soon as there are nodes for them.
@@ -69,7 +67,8 @@ public final class AdminTool {
          2  bad command line
       """;
 
-  private static final List<Subcommand> SUBCOMMANDS = List.of();
+  private static final List<Subcommand> SUBCOMMANDS =
+      List.of(new DrainCommand(), new ReadyCommand());
 
   private static final int DONE = 0;
   private static final int FAILED = 1;
@@ -169,7 +168,7 @@ public final class AdminTool {
       case "nodes" -> {
         return cluster(line(command, rest, ""), commands).nodes();
       }
-      case "leave", "stay", "drain", "undrain" -> {
+      case "leave", "stay", "undrain" -> {
         CommandLine line = line(command, rest, "the id of one node");
         return change(command, line, cluster(line, commands));
       }
@@ -227,16 +226,11 @@ public final class AdminTool {
 
   private static boolean change(String command, CommandLine line, ClusterCommands cluster)
       throws InterruptedException {
-    String node = line.operand();
-    if (!node.matches("[A-Za-z0-9_-]{1,64}")) {
-      throw new BadArgumentException(
-          "'" + node + "' is no node id, which consists of 1 to 64 letters, digits, '-' and '_'");
-    }
+    String node = ClusterCommands.nodeId(line.operand());
     String request = command + "?node=" + node;
     return switch (command) {
       case "leave" -> cluster.leave(node, line.has("--force"));
       case "stay" -> cluster.change(request, node + " stays");
-      case "drain" -> cluster.change(request, node + " gives its leaderships to other nodes");
       default -> cluster.change(request, node + " may lead partitions again");
     };
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClusterCommands {
 
+  private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final long PAUSE_MILLIS = 1_000;
 
   private static final int UNKNOWN_PATH = 404;
@@ -22,7 +23,6 @@ final class ClusterCommands {
   private static final int REFUSED = 409;
 
   private final NodeClient client = new NodeClient();
-  private final ObjectMapper mapper = new ObjectMapper();
   private final TextOutput output;
   private final List<String> nodes;
   private final boolean json;
@@ -37,6 +37,17 @@ final class ClusterCommands {
     this.output = output;
     this.nodes = nodes;
     this.json = json;
+  }
+
+  /** Returns an argument if it is a node id. */
+  static String nodeId(String argument) {
+    if (!argument.matches("[A-Za-z0-9_-]{1,64}")) {
+      throw new BadArgumentException(
+          "'"
+              + argument
+              + "' is no node id, which consists of 1 to 64 letters, digits, '-' and '_'");
+    }
+    return argument;
   }
 
   boolean nodes() throws InterruptedException {
@@ -73,7 +84,7 @@ final class ClusterCommands {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
   }
 
-  private static void pause() throws InterruptedException {
+  static void pause() throws InterruptedException {
     var unused = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -104,12 +115,12 @@ final class ClusterCommands {
   }
 
   /** The sentence in an answer that is no success. */
-  private String text(int status, String message) {
+  static String text(int status, String message) {
     if (status == UNKNOWN_PATH) {
       return "it does not know this command: it runs an older release, or is no node";
     }
     try {
-      String said = mapper.readTree(message).path("message").asText();
+      String said = MAPPER.readTree(message).path("message").asText();
       return said.isEmpty() ? status + " " + message : said;
     } catch (IOException e) {
       return status + " " + message;
@@ -120,7 +131,7 @@ final class ClusterCommands {
     for (String address : nodes) {
       try (NodeClient.Answer answer = client.get(address, "/cluster/nodes")) {
         if (answer.status() == 200) {
-          return Optional.of(mapper.readTree(answer.body()));
+          return Optional.of(MAPPER.readTree(answer.body()));
         } else if (complains) {
           output.complain(address + ": " + text(answer.status(), answer.message()));
         }

@@ -9,12 +9,13 @@ import java.util.stream.IntStream;
 final class NodeTable {
 
   private static final List<String> HEAD =
-      List.of("NODE", "ADDRESS", "STATE", "REPLICAS", "LEADERS", "CAUGHT UP", "BEHIND", "");
+      List.of(
+          "NODE", "ADDRESS", "STATE", "LEVEL", "REPLICAS", "LEADERS", "CAUGHT UP", "BEHIND", "");
 
   /** Columns with numbers, which end below one another. */
   private static final int FIRST_NUMBER = 3;
 
-  private static final int LAST_NUMBER = 6;
+  private static final int LAST_NUMBER = 7;
 
   private NodeTable() {}
 
@@ -36,6 +37,7 @@ final class NodeTable {
     if (!gone.isEmpty()) {
       lines.add("gone for good: " + String.join(", ", gone));
     }
+    lines.add("level of the cluster: " + report.path("level").asText("?"));
     return lines;
   }
 
@@ -44,6 +46,7 @@ final class NodeTable {
         node.path("id").asText(),
         node.path("host").asText() + ":" + node.path("port").asText(),
         node.path("state").asText(),
+        node.path("level").asText(),
         node.path("replicas").asText(),
         node.path("leaders").asText("?"),
         node.path("caughtUp").asText("?"),
@@ -55,7 +58,7 @@ final class NodeTable {
     List<String> remarks = new ArrayList<>();
     if (node.has("unreachableSince")) {
       remarks.add("unreachable since " + node.path("unreachableSince").asText());
-    } else if (!node.has("leaders")) {
+    } else if (!node.has("leaders") && node.path("level").asInt() > 0) {
       remarks.add("has not answered");
     }
     if (!node.path("mayLead").asBoolean(true)) {

@@ -63,7 +63,7 @@ public final class AdminRoutes {
    *     requests, for the application's own routes to take
    */
   public static Route of(ActorSystem<?> system) {
-    return of(new RunningNode(system));
+    return concat(of(new RunningNode(system)), new ReadinessRoutes(system).create());
   }
 
   static Route of(OperatedNode node) {

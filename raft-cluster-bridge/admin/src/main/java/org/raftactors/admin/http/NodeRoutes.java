@@ -81,7 +81,7 @@ final class NodeRoutes {
   }
 
   private ObjectNode report(List<ClusterNode> all) {
-    ObjectNode report = Reports.object().put("node", node.id());
+    ObjectNode report = Reports.object().put("node", node.id()).put("level", node.level());
     ArrayNode nodes = report.putArray("nodes");
     for (ClusterNode each : all) {
       ObjectNode one =

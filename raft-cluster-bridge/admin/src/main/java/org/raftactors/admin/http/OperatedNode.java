@@ -54,6 +54,9 @@ interface OperatedNode {
   /** Looks for damage in all of it; fails at once if there is nothing to look at. */
   CompletionStage<ScrubReport> scrub();
 
+  /** The level of the cluster. */
+  int level();
+
   /** The nodes of the cluster. */
   CompletionStage<List<ClusterNode>> nodes();
 

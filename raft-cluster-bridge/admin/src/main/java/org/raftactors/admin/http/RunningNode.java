@@ -41,6 +41,11 @@ final class RunningNode implements OperatedNode {
   }
 
   @Override
+  public int level() {
+    return node.cluster().level();
+  }
+
+  @Override
   public String id() {
     return node.id().value();
   }

@@ -188,16 +188,19 @@ class AdminToolTest {
     assertThat(out().replaceAll("since [-0-9]+T[:0-9]+Z", "since TIME"))
         .isEqualTo(
             """
-            NODE  ADDRESS         STATE    REPLICAS  LEADERS  CAUGHT UP  BEHIND
-            n1    10.0.0.1:2551   up              4        2          4       0
-            n2    10.0.0.2:2551   up              4        ?          ?       ?  unreachable since TIME
-            n10   10.0.0.10:2551  leaving        12        0         12       0
+            NODE  ADDRESS         STATE    LEVEL  REPLICAS  LEADERS  CAUGHT UP  BEHIND
+            n1    10.0.0.1:2551   up           1         4        2          4       0
+            n2    10.0.0.2:2551   up           1         4        ?          ?       ?  unreachable since TIME
+            n10   10.0.0.10:2551  leaving      1        12        0         12       0
             gone for good: n3, n11
+            level of the cluster: 1
             """);
     for (List<String> line :
         List.of(List.of("nodes", "--json"), List.of("--json", "--nodes", node, "nodes"))) {
       assertThat(admin(line.toArray(String[]::new))).as(err()).isZero();
-      assertThat(out()).startsWith("{\"node\":\"n1\",\"nodes\":[{\"id\":\"n1\",").endsWith("]}\n");
+      assertThat(out())
+          .startsWith("{\"node\":\"n1\",\"level\":1,\"nodes\":[{\"id\":\"n1\",")
+          .endsWith("]}\n");
     }
   }
 

@@ -125,6 +125,11 @@ public final class FakeNode implements OperatedNode {
   }
 
   @Override
+  public int level() {
+    return 1;
+  }
+
+  @Override
   public String id() {
     return "n1";
   }

@@ -1,0 +1,130 @@
+package org.raftactors.cluster.node;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * The majority of one partition, judged by the statuses of its replicas. A voter counts if it
+ * serves, is in the leader's term, and has applied what was committed when the survey began.
+ *
+ * @param statuses of the replicas that have answered
+ * @param committed the highest commit index among their first answers
+ */
+record Majority(
+    MappedPartition partition, Map<ReplicaId, PartitionStatus> statuses, long committed) {
+
+  /** Judges by the first answers. */
+  static Majority of(MappedPartition partition, List<PartitionStatus> answers) {
+    long committed = answers.stream().mapToLong(PartitionStatus::commitIndex).max().orElse(0);
+    return new Majority(partition, Map.of(), committed).with(answers);
+  }
+
+  /** Judges by later answers instead, but against the same index. */
+  Majority with(List<PartitionStatus> answers) {
+    Map<ReplicaId, PartitionStatus> later = new HashMap<>();
+    answers.forEach(status -> later.put(status.replica(), status));
+    return new Majority(partition, later, committed);
+  }
+
+  /** Tells whether a running replica is behind, as any follower is for a moment under load. */
+  boolean isCatchingUp() {
+    return statuses.values().stream()
+        .anyMatch(
+            each ->
+                each.state() == PartitionStatus.State.RUNNING && each.appliedIndex() < committed);
+  }
+
+  /** The node of the leader. */
+  Optional<NodeId> leaderNode() {
+    return leader().map(status -> partition.replica(status.replica())).map(MappedReplica::node);
+  }
+
+  private Optional<PartitionStatus> leader() {
+    return statuses.values().stream()
+        .filter(status -> status.role() == Role.LEADER && status.leaderPublished())
+        .max(Comparator.comparingLong(PartitionStatus::term));
+  }
+
+  /** The reason why the partition has no majority without some nodes; empty if it has one. */
+  Optional<String> problem(Set<NodeId> without) {
+    PartitionStatus leader = leader().orElse(null);
+    if (leader == null) {
+      List<NodeId> silent =
+          partition.replicas().stream()
+              .filter(replica -> !statuses.containsKey(replica.id()))
+              .map(MappedReplica::node)
+              .toList();
+      return Optional.of(
+          partition.id()
+              + " has no leader"
+              + (silent.isEmpty() ? "" : ": no answer from " + silent));
+    }
+    return shortage("voters", leader.voters(), leader, without)
+        .or(
+            () ->
+                leader.outgoing().flatMap(old -> shortage("outgoing voters", old, leader, without)))
+        .or(() -> shortageAfterMove(leader, without));
+  }
+
+  /** A status names the committed voters. Those of an open move may count already, or soon will. */
+  private Optional<String> shortageAfterMove(PartitionStatus leader, Set<NodeId> without) {
+    if (without.isEmpty() || partition.move().isEmpty()) {
+      return Optional.empty();
+    }
+    List<ReplicaId> planned =
+        partition.replicas().stream()
+            .filter(replica -> replica.role() == ReplicaRole.VOTER)
+            .map(MappedReplica::id)
+            .toList();
+    return shortage("planned voters", planned, leader, without);
+  }
+
+  private Optional<String> shortage(
+      String kind, List<ReplicaId> voters, PartitionStatus leader, Set<NodeId> without) {
+    List<String> missing =
+        voters.stream().flatMap(voter -> absence(voter, leader, without).stream()).toList();
+    int needed = voters.size() / 2 + 1;
+    int left = voters.size() - missing.size();
+    return left >= needed
+        ? Optional.empty()
+        : Optional.of(
+            "%s needs %d of its %d %s and has %d: %s"
+                .formatted(
+                    partition.id(), needed, voters.size(), kind, left, String.join(", ", missing)));
+  }
+
+  /** The reason why a voter does not count; empty if it does. */
+  private Optional<String> absence(ReplicaId voter, PartitionStatus leader, Set<NodeId> without) {
+    MappedReplica replica = partition.replica(voter);
+    if (replica == null) {
+      return Optional.of("the node of replica " + voter + " is not known here");
+    }
+    NodeId node = replica.node();
+    PartitionStatus status = statuses.get(voter);
+    if (without.contains(node)) {
+      return Optional.of(node + " is to stop");
+    } else if (status == null) {
+      return Optional.of(node + " does not answer");
+    } else if (status.state() != PartitionStatus.State.RUNNING) {
+      return Optional.of(node + " is " + status.state());
+    } else if (!status.detail().isEmpty()) {
+      return Optional.of(node + " does not serve (" + status.detail() + ")");
+    } else if (status.term() != leader.term() || status.leader().isEmpty()) {
+      return Optional.of(node + " does not follow the leader");
+    } else if (!status.caughtUp() || status.appliedIndex() < committed) {
+      return Optional.of(node + " is catching up");
+    }
+    return Optional.empty();
+  }
+}
