@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -18,6 +20,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.formation.NameWatch;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -50,6 +53,7 @@ final class Upkeep {
   private final NodeSetup setup;
   private final NodeId self;
   private final Set<Long> damaged = new TreeSet<>();
+  private CompletableFuture<?> reporting = CompletableFuture.completedFuture(Done.getInstance());
   private long ticks;
   private int next;
 
@@ -70,15 +74,40 @@ final class Upkeep {
     this.context = context;
     this.setup = setup;
     this.self = setup.settings().self();
+    context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 
-  /** Notes who goes by the newest map. */
+  /** Notes the release of a node, and who goes by the newest map. */
   void heard(NodeCommand.Hello hello, String address) {
+    MappedNode sender = setup.state().map().named(hello.greeting().from());
+    if (sender != null && sender.store().equals(hello.greeting().store())) {
+      setup.state().releases().heard(sender.id(), hello);
+      reportDowngrade(sender.id());
+    }
     long version = hello.map().orElse(0L);
     if (version > 0 && version >= newest) {
       newest = version;
       newestAt = setup.addresses().actorAt(address).orElse(newestAt);
     }
+  }
+
+  /**
+   * A node that went back to the first release cannot say so itself. With its former level in the
+   * map, the cluster could begin to write formats that it cannot read.
+   */
+  private void reportDowngrade(NodeId node) {
+    if (reporting.isDone() && downgrade(setup.state().map(), node).isPresent()) {
+      reporting =
+          setup.changes().change(map -> downgrade(map, node), PATIENCE).toCompletableFuture();
+    }
+  }
+
+  private Optional<SystemCommand> downgrade(ClusterMap map, NodeId node) {
+    return Optional.ofNullable(map.node(node))
+        .filter(known -> known.level() > 0 && setup.state().releases().isFirstRelease(node))
+        .map(
+            known ->
+                new SystemCommand.PutNode(map.version(), known.at(known.host(), known.port(), 0)));
   }
 
   /**

@@ -1,0 +1,101 @@
+package org.raftactors.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.bootstrap.Greeting;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.formation.PekkoCluster;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.NodeCommand;
+import org.raftactors.cluster.system.ClusterMap;
+
+class RollingRestartTest {
+
+  private static final NodeId SECOND = new NodeId("n2");
+  private static final NodeId THIRD = new NodeId("n3");
+
+  @Test
+  void cluster_knowsWhoMayStopAndWhoWentBack(@TempDir Path directory) {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+      TestCluster.Running first = cluster.up("n1");
+      RaftCluster operator = first.node().cluster();
+      assertThatThrownBy(() -> done(operator.readiness(Set.of())))
+          .hasCauseInstanceOf(IllegalStateException.class);
+      cluster.up("n2");
+      cluster.up("n3");
+      cluster.awaitIntroduced();
+      ClusterReadiness whole =
+          await()
+              .atMost(LONG)
+              .until(() -> done(operator.readiness(Set.of(SECOND))), ClusterReadiness::ready);
+      assertThat(whole.leaders()).hasSize(3).containsKey(ClusterMap.SYSTEM);
+      assertThatThrownBy(() -> done(operator.readiness(Set.of(new NodeId("n9")))))
+          .hasRootCauseMessage("there is no node n9: there are [n1, n2, n3]");
+
+      cluster.down("n3");
+      await().atMost(LONG).until(() -> done(operator.readiness(Set.of(THIRD))).ready());
+      assertThat(done(operator.readiness(Set.of(SECOND))).problems())
+          .hasSize(3)
+          .allMatch(problem -> problem.contains("n3"));
+
+      await()
+          .atMost(LONG)
+          .until(
+              () -> {
+                greetAsFirstRelease(first);
+                return requireNonNull(first.node().map().node(THIRD)).level() == 0;
+              });
+      assertThat(
+              List.of(
+                  operator.drain(SECOND),
+                  operator.leave(SECOND),
+                  operator.leaveAnyway(SECOND),
+                  operator.replicate(2)))
+          .allSatisfy(
+              change -> assertThat(done(change).toString()).contains("OLDER_RELEASE", "node n3"));
+      assertThat(operator.level()).isZero();
+    }
+  }
+
+  /** Sends the hello that n3 would send after a downgrade. */
+  private static void greetAsFirstRelease(TestCluster.Running to) {
+    Map<String, String> stores = new TreeMap<>();
+    to.node().map().nodes().forEach(node -> stores.put(node.id().value(), node.store()));
+    NodeRecord record = new NodeRecord(done(to.started()).clusterId(), 2, stores, "");
+    Greeting greeting =
+        new Greeting(
+            "n3",
+            requireNonNull(stores.get("n3")),
+            List.copyOf(stores.keySet()),
+            2,
+            Optional.of(record),
+            true,
+            false,
+            "");
+    ActorRefResolver.get(to.system())
+        .resolveActorRef(to.system().address() + "/system/" + Addresses.NODE)
+        .tell(
+            new NodeCommand.Hello(
+                NodeCommand.VERSION,
+                "n1",
+                1,
+                System.nanoTime(),
+                true,
+                greeting,
+                new PekkoCluster(to.system()).view(0)));
+  }
+}
