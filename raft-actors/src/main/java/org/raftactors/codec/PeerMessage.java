@@ -3,6 +3,7 @@ package org.raftactors.codec;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
@@ -88,10 +89,15 @@ public record PeerMessage(
    * @return 64 bits over cluster id and partition, the same in every process and release
    */
   public static long group(ReplicaSpec spec) {
+    return group(spec.clusterId(), spec.partition());
+  }
+
+  /** The same fingerprint, of its parts. */
+  public static long group(String clusterId, PartitionId partition) {
     long hash = 0xcbf29ce484222325L; // FNV-1a, then mixed with the partition
-    for (byte b : spec.clusterId().getBytes(StandardCharsets.UTF_8)) {
+    for (byte b : clusterId.getBytes(StandardCharsets.UTF_8)) {
       hash = (hash ^ (b & 0xff)) * 0x100000001b3L;
     }
-    return EntryFrames.mix(hash ^ EntryFrames.mix(spec.partition().value()));
+    return EntryFrames.mix(hash ^ EntryFrames.mix(partition.value()));
   }
 }

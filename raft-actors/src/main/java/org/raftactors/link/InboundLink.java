@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.SocketChannel;
 import java.util.function.Consumer;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.codec.PeerFrames;
@@ -26,30 +25,30 @@ final class InboundLink implements Runnable {
   /** Far above what replicas send at once; a length beyond it is none. */
   static final int MAX_FRAME_BYTES = 256 << 20;
 
-  private final SocketChannel channel;
+  private final Wire wire;
   private final Consumer<PeerMessage> receiver;
   private final Consumer<InboundLink> onEnd;
-  private final ByteBuffer in =
-      ByteBuffer.allocateDirect(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private final ByteBuffer in;
   private final ByteBuffer pong = ByteBuffer.allocateDirect(1);
 
   /**
    * A link whose greeting was right.
    *
-   * @param channel blocking
+   * @param wire blocking
    * @param receiver gets the messages, on the thread that runs this
    * @param onEnd told at the end
    */
-  InboundLink(SocketChannel channel, Consumer<PeerMessage> receiver, Consumer<InboundLink> onEnd) {
-    this.channel = channel;
+  InboundLink(Wire wire, Consumer<PeerMessage> receiver, Consumer<InboundLink> onEnd) {
+    this.wire = wire;
+    this.in = wire.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     this.receiver = receiver;
     this.onEnd = onEnd;
   }
 
   @Override
   public void run() {
-    try (SocketChannel toClose = channel) {
-      while (toClose.read(in) >= 0) {
+    try {
+      while (wire.read(in) >= 0) {
         in.flip();
         takeFrames();
         in.compact();
@@ -61,13 +60,14 @@ final class InboundLink implements Runnable {
     } catch (IOException e) {
       logger.debug("a replication link broke", e);
     } finally {
+      close();
       onEnd.accept(this);
     }
   }
 
   void close() {
     try {
-      channel.close();
+      wire.channel().close();
     } catch (IOException e) {
       logger.debug("a replication link could not be closed", e);
     }
@@ -93,13 +93,16 @@ final class InboundLink implements Runnable {
   }
 
   /** A replica of a later release may say more than this one understands. */
-  private void takeMessage(byte[] frame) {
+  private void takeMessage(byte[] frame) throws IOException {
     PeerMessage message;
     try {
       message = PeerFrames.decode(frame);
     } catch (UnknownTypeException e) {
       logger.debug("a message on a replication link is left out", e);
       return;
+    }
+    if (!wire.mayHost(message.group(), message.from())) {
+      throw new IOException("a message in the name of another node");
     }
     receiver.accept(message);
   }
@@ -111,7 +114,7 @@ final class InboundLink implements Runnable {
     in.get(bytes, 0, there);
     ByteBuffer rest = ByteBuffer.wrap(bytes, there, length - there);
     while (rest.hasRemaining()) {
-      if (channel.read(rest) < 0) {
+      if (wire.read(rest) < 0) {
         throw new ClosedChannelException();
       }
     }
@@ -119,9 +122,12 @@ final class InboundLink implements Runnable {
   }
 
   private void answerPing() throws IOException {
+    if (wire.isOutdated()) {
+      throw new IOException("this node has a new certificate");
+    }
     pong.clear();
     while (pong.hasRemaining()) {
-      channel.write(pong);
+      wire.write(pong);
     }
   }
 }

@@ -20,8 +20,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.link.OutboundLink.Connection;
+import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,19 +48,21 @@ final class LinkLoop implements Runnable {
     /**
      * A link from elsewhere.
      *
-     * @param channel blocking, after the greeting
+     * @param wire blocking, after the greeting
      */
-    void accepted(SocketChannel channel);
+    void accepted(Wire wire);
   }
 
   /** Somebody who has connected and not said all of the greeting yet. */
   private static final class Guest {
+    private final Wire wire;
     private final SocketChannel channel;
     private final ByteBuffer greeting = ByteBuffer.allocate(LinkGreeting.BYTES);
     private final long since;
 
-    private Guest(SocketChannel channel, long since) {
-      this.channel = channel;
+    private Guest(Wire wire, long since) {
+      this.wire = wire;
+      this.channel = wire.channel();
       this.since = since;
     }
   }
@@ -66,6 +71,7 @@ final class LinkLoop implements Runnable {
 
   private static final Logger logger = LoggerFactory.getLogger(LinkLoop.class);
 
+  private static final String CHANNEL = "link";
   private static final int MAX_GUESTS = 256;
   private static final long GREETING_NANOS = 5_000_000_000L;
 
@@ -74,6 +80,7 @@ final class LinkLoop implements Runnable {
   private final SelectionKey accepting;
   private final Acceptor acceptor;
   private final LinkSettings settings;
+  private final @Nullable NodeTls tls;
   private final Executor blocking;
   private final long timeout;
   private final long beat;
@@ -95,15 +102,22 @@ final class LinkLoop implements Runnable {
    * @param server bound
    * @param acceptor told of links from elsewhere
    * @param settings of the links
-   * @param blocking resolves names
+   * @param tls null for plain text
+   * @param blocking resolves names, and computes handshakes
    * @throws IOException if the system has no resources for it
    */
-  LinkLoop(ServerSocketChannel server, Acceptor acceptor, LinkSettings settings, Executor blocking)
+  LinkLoop(
+      ServerSocketChannel server,
+      Acceptor acceptor,
+      LinkSettings settings,
+      @Nullable NodeTls tls,
+      Executor blocking)
       throws IOException {
     this.selector = Selector.open();
     this.server = server;
     this.acceptor = acceptor;
     this.settings = settings;
+    this.tls = tls;
     this.blocking = blocking;
     this.timeout = settings.timeout().toNanos();
     this.beat = Math.max(1, Duration.ofNanos(timeout / 4).toMillis());
@@ -160,7 +174,11 @@ final class LinkLoop implements Runnable {
   public void run() {
     try {
       while (!stopped) {
-        selector.select(isIdle() ? 0 : beat);
+        if (tasks.isEmpty()) {
+          selector.select(isIdle() ? 0 : beat);
+        } else { // taking a guest in may have used up their wake-up call
+          selector.selectNow();
+        }
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           task.run();
         }
@@ -192,6 +210,8 @@ final class LinkLoop implements Runnable {
         handle(key, opening);
       } else if (what instanceof Guest guest) {
         greet(guest, key);
+      } else if (what instanceof Handshake handshake) {
+        handshake.proceed();
       } else {
         accept();
       }
@@ -206,8 +226,7 @@ final class LinkLoop implements Runnable {
     try {
       if (key.isConnectable()) {
         connection.channel().finishConnect();
-        key.interestOps(SelectionKey.OP_READ);
-        link.connected(connection, key, System.nanoTime());
+        reached(link, connection, key);
       } else {
         if (key.isReadable()) {
           readPongs(link, connection);
@@ -221,9 +240,35 @@ final class LinkLoop implements Runnable {
     }
   }
 
+  private void reached(OutboundLink link, Connection connection, SelectionKey key) {
+    secure(
+        connection.wire(),
+        key,
+        () -> link.connected(connection, key, System.nanoTime()),
+        failure -> end(link, connection, failure));
+  }
+
+  /** Goes on to read from a new socket: at once, or after the handshake if it has TLS. */
+  private void secure(Wire wire, SelectionKey key, Runnable next, Consumer<Exception> failed) {
+    Object owner = key.attachment();
+    Runnable done =
+        () -> {
+          key.attach(owner);
+          key.interestOps(SelectionKey.OP_READ);
+          next.run();
+        };
+    if (wire instanceof TlsWire encrypted) {
+      Handshake handshake = new Handshake(encrypted, key, blocking, this::submit, done, failed);
+      key.attach(handshake);
+      handshake.proceed();
+    } else {
+      done.run();
+    }
+  }
+
   private void readPongs(OutboundLink link, Connection connection) throws IOException {
     pongs.clear();
-    int read = connection.channel().read(pongs);
+    int read = connection.wire().read(pongs);
     if (read < 0) {
       throw new IOException("the other side has closed it");
     }
@@ -237,7 +282,12 @@ final class LinkLoop implements Runnable {
     LinkAddress address = link.address();
     Connection connection;
     try {
-      connection = new Connection(SocketChannel.open());
+      SocketChannel channel = SocketChannel.open();
+      connection =
+          new Connection(
+              tls == null
+                  ? new Wire.Plain(channel)
+                  : new TlsWire(channel, tls.connecting(CHANNEL, address.host(), address.port())));
     } catch (IOException e) {
       logger.warn("no socket for a replication link", e);
       link.notYet(System.nanoTime());
@@ -249,14 +299,20 @@ final class LinkLoop implements Runnable {
       blocking.execute(
           () -> {
             InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
-            submit(() -> connect(link, connection, target));
+            String own = settings.outboundHost();
+            InetSocketAddress source = own.isEmpty() ? null : new InetSocketAddress(own, 0);
+            submit(() -> connect(link, connection, source, target));
           });
     } catch (RejectedExecutionException e) { // the actor system ends
       end(link, connection, e);
     }
   }
 
-  private void connect(OutboundLink link, Connection connection, InetSocketAddress target) {
+  private void connect(
+      OutboundLink link,
+      Connection connection,
+      @Nullable InetSocketAddress source,
+      InetSocketAddress target) {
     try {
       SocketChannel channel = connection.channel();
       if (link.current() != connection) {
@@ -266,13 +322,12 @@ final class LinkLoop implements Runnable {
         throw new IOException("its host is not known");
       }
       prepare(channel);
-      if (!settings.outboundHost().isEmpty()) {
-        channel.bind(new InetSocketAddress(settings.outboundHost(), 0));
+      if (source != null) {
+        channel.bind(source);
       }
       SelectionKey key = channel.register(selector, 0, new Opening(link, connection));
       if (channel.connect(target)) {
-        key.interestOps(SelectionKey.OP_READ);
-        link.connected(connection, key, System.nanoTime());
+        reached(link, connection, key);
       } else {
         key.interestOps(SelectionKey.OP_CONNECT);
       }
@@ -301,9 +356,15 @@ final class LinkLoop implements Runnable {
         return;
       }
       prepare(channel);
-      Guest guest = new Guest(channel, System.nanoTime());
-      channel.register(selector, SelectionKey.OP_READ, guest);
+      String peer = channel.socket().getInetAddress().getHostAddress();
+      Wire wire =
+          tls == null
+              ? new Wire.Plain(channel)
+              : new TlsWire(channel, tls.accepting(CHANNEL, peer));
+      Guest guest = new Guest(wire, System.nanoTime());
+      SelectionKey key = channel.register(selector, 0, guest);
       guests.add(guest);
+      secure(wire, key, () -> greet(guest, key), failure -> turnAway(guest, failure));
     } catch (IOException e) {
       logger.warn("a replication link could not be accepted", e);
       if (channel != null) {
@@ -323,7 +384,7 @@ final class LinkLoop implements Runnable {
 
   private void greet(Guest guest, SelectionKey key) {
     try {
-      if (guest.channel.read(guest.greeting) < 0) {
+      if (guest.wire.read(guest.greeting) < 0) {
         throw new IOException("closed before its greeting");
       }
       if (guest.greeting.hasRemaining()) {
@@ -337,12 +398,16 @@ final class LinkLoop implements Runnable {
       selector.selectNow(); // else the channel cannot be made a blocking one
       selector.selectedKeys().clear(); // they are still being handled, and come again if need be
       guest.channel.configureBlocking(true);
-      acceptor.accepted(guest.channel);
+      acceptor.accepted(guest.wire);
     } catch (IOException e) {
-      logger.debug("a guest was turned away", e);
-      guests.remove(guest);
-      closeQuietly(guest.channel);
+      turnAway(guest, e);
     }
+  }
+
+  private void turnAway(Guest guest, Exception cause) {
+    logger.debug("a guest was turned away", cause);
+    guests.remove(guest);
+    closeQuietly(guest.channel);
   }
 
   private void watch(long now) {
@@ -354,6 +419,8 @@ final class LinkLoop implements Runnable {
       Connection connection = link.current();
       if (connection != null && link.isSilent(connection, now, timeout)) {
         end(link, connection, new IOException("no answer for " + settings.timeout()));
+      } else if (connection != null && connection.wire().isOutdated()) {
+        end(link, connection, new IOException("this node has a new certificate"));
       }
     }
     List<Guest> late = guests.stream().filter(g -> now - g.since > GREETING_NANOS).toList();

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,7 +109,7 @@ record LinkSettings(
       case "off", "false", "no" -> false;
       // Links must bypass neither the encryption of Pekko's remoting nor a test's network faults.
       case "auto" ->
-          config.getString(ARTERY + ".transport").equals("tcp")
+          (config.getString(ARTERY + ".transport").equals("tcp") || Security.hasTls(config))
               && !config.getBoolean(ARTERY + ".advanced.test-mode");
       default -> throw bad(own, "enabled", "must be auto, on or off");
     };

@@ -11,6 +11,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.raftactors.security.NodeTls;
+import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +57,13 @@ public final class LinksOfSystem implements Extension {
     if (!settings.enabled()) {
       return ReplicaLinks.NONE;
     }
+    NodeTls tls = Security.get(system).tls().orElse(null);
+    if (tls == null) {
+      Security.get(system).checkPlainText("replication links", settings.bindHost());
+    }
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     try {
-      TcpLinks made = new TcpLinks(own.host().get(), settings, blocking);
+      TcpLinks made = new TcpLinks(own.host().get(), settings, tls, blocking);
       system.getWhenTerminated().thenRun(made::close);
       return made;
     } catch (IOException | UnresolvedAddressException e) {

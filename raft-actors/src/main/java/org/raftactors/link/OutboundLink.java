@@ -27,8 +27,8 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   /** One socket, from its opening on. */
   static final class Connection {
-    private final SocketChannel channel;
-    private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final Wire wire;
+    private final ByteBuffer out;
     private final Queue<ByteBuffer> pending = new ConcurrentLinkedQueue<>();
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicBoolean writing = new AtomicBoolean();
@@ -46,12 +46,17 @@ final class OutboundLink implements ReplicaLinks.Link {
       return awaitsPong && now - pingedAt > patience;
     }
 
-    Connection(SocketChannel channel) {
-      this.channel = channel;
+    Connection(Wire wire) {
+      this.wire = wire;
+      this.out = wire.allocate(BUFFER_BYTES);
+    }
+
+    Wire wire() {
+      return wire;
     }
 
     SocketChannel channel() {
-      return channel;
+      return wire.channel();
     }
   }
 
@@ -122,6 +127,9 @@ final class OutboundLink implements ReplicaLinks.Link {
       if (System.nanoTime() - notBefore >= 0 && wanted.compareAndSet(false, true)) {
         loop.open(this);
       }
+      return false;
+    }
+    if (!connection.wire.mayHost(message.group(), message.to())) {
       return false;
     }
     ByteBuffer frame = PeerFrames.encode(message);
@@ -205,10 +213,10 @@ final class OutboundLink implements ReplicaLinks.Link {
     for (int round = 0; round < MAX_ROUNDS; round++) {
       fill(connection, out);
       if (out.position() == 0) {
-        return true;
+        return connection.wire.flush();
       }
       out.flip();
-      int written = connection.channel.write(out);
+      int written = connection.wire.write(out);
       out.compact();
       connection.pendingBytes.addAndGet(-written);
       if (out.position() > 0) {

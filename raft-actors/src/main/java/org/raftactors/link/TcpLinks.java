@@ -3,7 +3,6 @@ package org.raftactors.link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +15,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +44,12 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
    *
    * @param host that others reach
    * @param settings of the links
+   * @param tls null for plain text
    * @param blocking runs what may block
    * @throws IOException if it cannot listen
    */
-  TcpLinks(String host, LinkSettings settings, Executor blocking) throws IOException {
+  TcpLinks(String host, LinkSettings settings, @Nullable NodeTls tls, Executor blocking)
+      throws IOException {
     this.settings = settings;
     ServerSocketChannel server = ServerSocketChannel.open();
     try {
@@ -55,7 +57,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       int port = ((InetSocketAddress) server.getLocalAddress()).getPort();
       SecureRandom random = new SecureRandom();
       this.address = new LinkAddress(host, port, random.nextLong(), random.nextLong());
-      this.loop = new LinkLoop(server, this, settings, blocking);
+      this.loop = new LinkLoop(server, this, settings, tls, blocking);
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;
@@ -102,8 +104,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   }
 
   @Override
-  public void accepted(SocketChannel channel) {
-    InboundLink link = new InboundLink(channel, this::deliver, inbound::remove);
+  public void accepted(Wire wire) {
+    InboundLink link = new InboundLink(wire, this::deliver, inbound::remove);
     inbound.add(link);
     try {
       start(link, "raft-link-in-" + address.port() + "-" + inboundNumber.incrementAndGet());

@@ -47,7 +47,7 @@ class TcpLinksTest {
 
   private TcpLinks links(Duration timeout) throws IOException {
     LinkSettings settings = new LinkSettings(true, HOST, HOST, 0, PENDING, timeout);
-    TcpLinks made = new TcpLinks(HOST, settings, Runnable::run);
+    TcpLinks made = new TcpLinks(HOST, settings, null, Runnable::run);
     resources.add(made);
     return made;
   }

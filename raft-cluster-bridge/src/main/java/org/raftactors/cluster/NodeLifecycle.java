@@ -26,6 +26,7 @@ import org.raftactors.cluster.client.BatchReplies;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.CertifiedNodes;
 import org.raftactors.cluster.node.HandOver;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.MoveController;
@@ -95,6 +96,7 @@ final class NodeLifecycle {
     this.missedEnd =
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
+    CertifiedNodes.install(system, addresses, state);
   }
 
   CompletionStage<Started> start(PartitionSpawner spawner) {

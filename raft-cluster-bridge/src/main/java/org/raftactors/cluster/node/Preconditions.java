@@ -11,6 +11,7 @@ import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,9 @@ public final class Preconditions {
 
   private static final String COMPRESSION =
       "pekko.remote.artery.advanced.compression.actor-refs.max";
+  private static final String TRANSPORT = "pekko.remote.artery.transport";
+  private static final String ENGINES = "pekko.remote.artery.ssl.ssl-engine-provider";
+  private static final String LINKS = "raft-actors.replication-link.enabled";
   private static final String INCLUDE =
       "put include classpath(\"raft-node.conf\") at the top of the configuration file (include"
           + " \"raft-node\" finds nothing in a file that -Dconfig.file names without a folder)";
@@ -33,6 +37,7 @@ public final class Preconditions {
     checkCompression(system.settings().config());
     checkFormation(system.settings().config(), settings);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");
+    checkEncryption(system, bind.isEmpty() ? system.address().getHost().orElse("") : bind);
     String unreachable = LoopbackCheck.problem(bind, settings, InetAddress::getByName);
     if (!unreachable.isEmpty()) {
       LOG.warn("{}", unreachable); // no refusal: something on this machine may pass connections on
@@ -46,6 +51,25 @@ public final class Preconditions {
           missed,
           NodePlugins.JOURNAL,
           NodePlugins.SNAPSHOT);
+    }
+  }
+
+  private static void checkEncryption(ActorSystem<?> system, String host) {
+    Config config = system.settings().config();
+    Security security = Security.get(system);
+    String transport = config.getString(TRANSPORT);
+    boolean encrypted = transport.equalsIgnoreCase("tls-tcp");
+    if (security.tls().isPresent()) {
+      if (!encrypted || !config.getString(ENGINES).equals(RemotingTls.class.getName())) {
+        String key = encrypted ? ENGINES : TRANSPORT;
+        throw new IllegalArgumentException(
+            "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: include classpath(\"raft-node-tls.conf\") instead of raft-node.conf"
+                .formatted(key, config.getString(key)));
+      }
+    } else if (!encrypted) {
+      security.checkPlainText("remoting", host);
+    } else if (List.of("on", "true", "yes").contains(config.getString(LINKS))) {
+      security.checkPlainText("replication links", host);
     }
   }
 

@@ -1,0 +1,183 @@
+package org.raftactors.security;
+
+import com.typesafe.config.Config;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.membership.ReplicaId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mutual TLS between nodes: makes the engines of connections, and checks the certificates of open
+ * ones again at each refresh. Thread-safe.
+ */
+public final class NodeTls {
+
+  /** The beginning of the subject alternative name, a URI, that ends with a node's id. */
+  public static final String NODE_URI = "urn:raft-actors:node:";
+
+  static final String CERTIFICATE = "raft-actors.security.tls.certificate";
+  static final String KEY = "raft-actors.security.tls.key";
+  static final String CA = "raft-actors.security.tls.ca";
+  static final String CRL = "raft-actors.security.tls.crl";
+
+  private static final String NODE_ID = "raft-actors.node.node-id";
+
+  private static final Logger logger = LoggerFactory.getLogger(Security.class);
+
+  private record Credentials(Identity identity, Trust trust, SSLContext forClients) {}
+
+  private final InstantSource clock;
+  private final Refusals refusals;
+  private final Set<String> self;
+  private final WatchedFiles<Credentials> files;
+
+  /** Weak, since remoting does not tell when a connection is gone. */
+  private final Set<PeerEngine> engines =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  private volatile @Nullable NodeDirectory directory;
+  private volatile Optional<String> ownProblem = Optional.empty();
+
+  NodeTls(Config config, InstantSource clock, Refusals refusals) {
+    this.clock = clock;
+    this.refusals = refusals;
+    self = Security.isSet(config, NODE_ID) ? Set.of(config.getString(NODE_ID)) : Set.of();
+    List<String> settings =
+        Security.isSet(config, CRL)
+            ? List.of(CERTIFICATE, KEY, CA, CRL)
+            : List.of(CERTIFICATE, KEY, CA);
+    files = new WatchedFiles<>(config, settings, this::parse);
+    logger.info("TLS is on, with {}, valid until {}", NodeNames.describe(certificate()), expiry());
+  }
+
+  private Credentials parse(List<TextFile> read, @Nullable Credentials previous) {
+    Identity identity = new Identity(read.get(0), read.get(1));
+    Trust trust = new Trust(read.get(2), read.size() > 3 ? read.get(3) : null, identity.chain());
+    try {
+      NodeNames.require(identity.certificate(), self);
+      trust.check(identity.chain(), clock.instant());
+    } catch (RefusedCertificateException e) {
+      // A new list counts even if it revokes this node.
+      boolean inUse = previous != null && previous.identity().chain().equals(identity.chain());
+      if (!inUse || e.reason() == RefusalReason.FOREIGN) {
+        throw read.get(0).bad(e.detail());
+      }
+    }
+    return new Credentials(identity, trust, identity.context());
+  }
+
+  /**
+   * Sets the nodes that certificates must name. A node does it by itself. Without a directory, the
+   * certificate of any node is accepted everywhere.
+   *
+   * @param nodes of the cluster
+   */
+  public void expect(NodeDirectory nodes) {
+    directory = nodes;
+  }
+
+  /**
+   * Makes the engine of a connection to another node.
+   *
+   * @param channel name of the kind of connection, for refusals
+   * @param host of that node
+   * @param port of that node
+   * @return an engine that insists on the node which is expected there
+   */
+  public PeerEngine connecting(String channel, String host, int port) {
+    return engine(
+        true,
+        channel,
+        host + ":" + port,
+        () -> {
+          NodeDirectory nodes = directory;
+          return nodes == null ? Set.of() : nodes.nodesAt(host, port);
+        });
+  }
+
+  /**
+   * Makes the engine of a connection from another node.
+   *
+   * @param channel name of the kind of connection, for refusals
+   * @param peer its address, for refusals; empty if it is not known
+   * @return an engine that insists on the certificate of some node
+   */
+  public PeerEngine accepting(String channel, String peer) {
+    return engine(false, channel, peer, Set::of);
+  }
+
+  private PeerEngine engine(
+      boolean connects, String channel, String peer, Supplier<Set<String>> expected) {
+    PeerCheck check =
+        new PeerCheck(
+            this, expected, (reason, detail) -> refusals.add(channel, reason, peer, detail));
+    return new PeerEngine(this, files.get().identity(), check, connects);
+  }
+
+  void established(PeerEngine engine) {
+    engines.add(engine);
+  }
+
+  void check(List<X509Certificate> chain) throws RefusedCertificateException {
+    files.get().trust().check(chain, clock.instant());
+  }
+
+  @Nullable String nodeOf(long group, ReplicaId replica) {
+    NodeDirectory nodes = directory;
+    return nodes == null ? null : nodes.nodeOf(group, replica);
+  }
+
+  X509Certificate certificate() {
+    return files.get().identity().certificate();
+  }
+
+  Instant expiry() {
+    return certificate().getNotAfter().toInstant();
+  }
+
+  SSLContext forClients() {
+    return files.get().forClients();
+  }
+
+  List<String> problems() {
+    return Stream.concat(ownProblem.stream(), files.problem().stream()).toList();
+  }
+
+  void refresh() {
+    files.refresh();
+    for (PeerEngine engine : engines.toArray(new PeerEngine[0])) {
+      if (!engine.checkAgain()) {
+        engines.remove(engine);
+      }
+    }
+    Optional<String> found = findOwnProblem();
+    if (!found.equals(ownProblem)) {
+      found.ifPresent(problem -> logger.warn("{}", problem));
+    }
+    ownProblem = found;
+  }
+
+  private Optional<String> findOwnProblem() {
+    try {
+      check(files.get().identity().chain());
+    } catch (RefusedCertificateException e) {
+      return Optional.of(e.detail() + ": other nodes refuse this one until it has a new one");
+    }
+    Duration life = Duration.between(certificate().getNotBefore().toInstant(), expiry());
+    return clock.instant().isAfter(expiry().minus(life.dividedBy(10)))
+        ? Optional.of(NodeNames.describe(certificate()) + " expires at " + expiry() + ": renew it")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,243 @@
+package org.raftactors.security;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The settings {@code raft-actors.security} of an actor system at work. A thread of its own reads
+ * the files again, if there are any: a busy application must not delay a revocation. Nothing is
+ * durable. Thread-safe.
+ */
+public final class Security implements Extension {
+
+  private static final class Id extends AbstractExtensionId<Security> {
+    @Override
+    public Security createExtension(ExtendedActorSystem system) {
+      Security made = new Security(system.settings().config(), InstantSource.system());
+      var unused = system.getWhenTerminated().thenRun(made::stop);
+      if (made.tls != null) {
+        made.keepRefreshing();
+      }
+      return made;
+    }
+  }
+
+  private static final Logger logger = LoggerFactory.getLogger(Security.class);
+  private static final Id ID = new Id();
+  private static final String INTERVAL = "raft-actors.security.reload-interval";
+
+  private final Config config;
+  private final InstantSource clock;
+  private final Duration interval;
+  private final Refusals refusals;
+  private final PlainText plainText;
+  private final @Nullable NodeTls tls;
+  private final List<WatchedFiles<?>> watched = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean refreshing = new AtomicBoolean();
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  Security(Config config, InstantSource clock) {
+    this.config = config;
+    this.clock = clock;
+    interval = config.getDuration(INTERVAL);
+    if (interval.toMillis() < 10 || interval.compareTo(Duration.ofHours(1)) > 0) {
+      throw new IllegalArgumentException(
+          INTERVAL + " = " + config.getString(INTERVAL) + " must be from 10 ms to 1 h");
+    }
+    refusals = new Refusals(clock);
+    plainText = new PlainText(config);
+    tls = hasTls(config) ? new NodeTls(config, clock, refusals) : null;
+    if (tls != null) {
+      plainText.securedBy(NodeTls.CERTIFICATE);
+    }
+  }
+
+  /**
+   * The security of an actor system. The first call reads the files.
+   *
+   * @param system typed or classic
+   * @return always the same
+   * @throws IllegalArgumentException naming the setting or file that is wrong
+   */
+  public static Security get(ClassicActorSystemProvider system) {
+    return ID.get(system);
+  }
+
+  /**
+   * Tells whether a configuration asks for TLS.
+   *
+   * @param config of an actor system
+   * @return true if anything in {@code raft-actors.security.tls} is set
+   */
+  public static boolean hasTls(Config config) {
+    return Stream.of(NodeTls.CERTIFICATE, NodeTls.KEY, NodeTls.CA, NodeTls.CRL)
+        .anyMatch(key -> isSet(config, key));
+  }
+
+  static boolean isSet(Config config, String key) {
+    return config.hasPath(key) && !config.getString(key).isEmpty();
+  }
+
+  /** {@return the present state, without any I/O} */
+  public SecurityStatus status() {
+    List<String> problems = new ArrayList<>(tls == null ? List.of() : tls.problems());
+    watched.forEach(files -> files.problem().ifPresent(problems::add));
+    return new SecurityStatus(
+        tls().map(NodeTls::expiry),
+        List.copyOf(problems),
+        plainText.undeclared(),
+        refusals.newestFirst(),
+        refusals.counts());
+  }
+
+  /** {@return TLS between nodes; empty if it is not configured} */
+  public Optional<NodeTls> tls() {
+    return Optional.ofNullable(tls);
+  }
+
+  /**
+   * Engines for an HTTPS server that shows the node's certificate, and asks clients for none.
+   *
+   * @return makes one for each connection, with the newest certificate; empty without TLS
+   */
+  public Optional<Supplier<SSLEngine>> httpsEngines() {
+    return tls().map(node -> () -> httpsEngine(node.forClients()));
+  }
+
+  /**
+   * Engines for an HTTPS server with a certificate of its own, for instance of a public CA.
+   *
+   * @param certificateSetting the setting that names the PEM file with the chain
+   * @param keySetting the setting that names the PEM file with the key
+   * @return makes one for each connection, with the newest certificate
+   * @throws IllegalArgumentException naming the setting or file that is wrong
+   */
+  public Supplier<SSLEngine> httpsEngines(String certificateSetting, String keySetting) {
+    Supplier<SSLContext> context =
+        watch(List.of(certificateSetting, keySetting), this::httpsContext);
+    return () -> httpsEngine(context.get());
+  }
+
+  private SSLContext httpsContext(List<TextFile> files) {
+    Identity identity = new Identity(files.get(0), files.get(1));
+    try {
+      Trust.checkValidity(identity.certificate(), clock.instant());
+    } catch (RefusedCertificateException e) {
+      throw files.get(0).bad(e.detail());
+    }
+    return identity.context();
+  }
+
+  private static SSLEngine httpsEngine(SSLContext context) {
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    // Those of TLS 1.3, and of TLS 1.2 those with forward secrecy and authenticated encryption.
+    engine.setEnabledCipherSuites(
+        Arrays.stream(engine.getEnabledCipherSuites())
+            .filter(
+                suite ->
+                    !suite.contains("_WITH_")
+                        || (suite.contains("_ECDHE_") && !suite.contains("_CBC_")))
+            .toArray(String[]::new));
+    return engine;
+  }
+
+  /**
+   * Reads files with secrets now, and again whenever they change. From then on, plain text beyond
+   * loopback has to be allowed in the configuration.
+   *
+   * @param settings that name the files
+   * @param parser gets them in this order; throws {@link TextFile#bad} to keep the old value
+   * @param <T> the value
+   * @return gives the newest good value, without any I/O
+   * @throws IllegalArgumentException if the files are bad now, or plain text is spoken undeclared
+   */
+  public <T> Supplier<T> watch(List<String> settings, Function<List<TextFile>, T> parser) {
+    WatchedFiles<T> files = new WatchedFiles<>(config, settings, (read, old) -> parser.apply(read));
+    plainText.securedBy(settings.get(0));
+    watched.add(files);
+    keepRefreshing();
+    return files;
+  }
+
+  /**
+   * Applies {@code raft-actors.security.plain-text} to a listener without TLS. Looks up its host.
+   *
+   * @param listener its name, for messages
+   * @param host that it binds
+   * @throws IllegalArgumentException if it must not listen
+   */
+  public void checkPlainText(String listener, String host) {
+    plainText.check(listener, host);
+  }
+
+  /**
+   * Counts a refusal, and logs it unless it repeats others.
+   *
+   * @param channel one of few names, such as {@code http}
+   * @param reason of the refusal
+   * @param peer address of the other side; empty if it is not known
+   * @param detail the reason as a sentence, without secrets
+   */
+  public void refused(String channel, RefusalReason reason, String peer, String detail) {
+    refusals.add(channel, reason, peer, detail);
+  }
+
+  private void keepRefreshing() {
+    if (refreshing.compareAndSet(false, true)) {
+      Thread thread = new Thread(this::refreshUntilStopped, "raft-security");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private void refreshUntilStopped() {
+    boolean failing = false;
+    while (stopped.getCount() > 0) {
+      try {
+        if (!stopped.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+          refresh();
+        }
+        failing = false;
+      } catch (InterruptedException e) {
+        return;
+      } catch (RuntimeException | OutOfMemoryError e) {
+        if (!failing) {
+          logger.error("certificates and tokens could not be checked; it is tried again", e);
+        }
+        failing = true;
+      }
+    }
+  }
+
+  void refresh() {
+    tls().ifPresent(NodeTls::refresh);
+    watched.forEach(WatchedFiles::refresh);
+  }
+
+  private void stop() {
+    stopped.countDown();
+  }
+}

@@ -1,0 +1,167 @@
+package org.raftactors.security;
+
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertStore;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.PKIXCertPathBuilderResult;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CRL;
+import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The trusted CAs and their revocation lists. The JDK validates paths. Revocation is checked here,
+ * since the JDK would refuse every node once a list is overdue, or a CA has none. Immutable.
+ */
+final class Trust {
+
+  private record Revocations(X509CRL list, PublicKey signer) {}
+
+  private static final List<String> SERVER_AND_CLIENT =
+      List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
+
+  private final String source;
+  private final List<X509Certificate> authorities;
+  private final List<Revocations> revocations = new ArrayList<>();
+
+  /**
+   * Reads the files.
+   *
+   * @param ownChain has the intermediate CAs that may sign lists, too
+   */
+  Trust(TextFile ca, @Nullable TextFile crl, List<X509Certificate> ownChain) {
+    source = ca.path();
+    authorities = Pem.certificates(ca);
+    if (crl == null) {
+      return;
+    }
+    for (X509CRL list : Pem.revocationLists(crl)) {
+      PublicKey signer =
+          Stream.concat(authorities.stream(), ownChain.stream().skip(1))
+              .map(X509Certificate::getPublicKey)
+              .filter(key -> verifies(() -> list.verify(key)))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      crl.bad(
+                          "the list of '%s' is signed by no CA in %s"
+                              .formatted(list.getIssuerX500Principal(), source)));
+      revocations.add(new Revocations(list, signer));
+    }
+  }
+
+  /** Checks all but the names of a chain, which begins with the certificate of a node. */
+  void check(List<X509Certificate> chain, Instant now) throws RefusedCertificateException {
+    checkValidity(chain.get(0), now);
+    for (X509Certificate each : path(chain, now)) {
+      for (Revocations of : revocations) {
+        // A new CA may have the name and the serial numbers of an old one.
+        if (of.list().isRevoked(each) && verifies(() -> each.verify(of.signer()))) {
+          throw new RefusedCertificateException(RefusalReason.REVOKED, each, "is revoked");
+        }
+      }
+    }
+    if (!isForBothEnds(chain.get(0))) {
+      throw new RefusedCertificateException(
+          RefusalReason.FOREIGN,
+          chain.get(0),
+          "must allow the usages digitalSignature, serverAuth and clientAuth");
+    }
+  }
+
+  /** Finds the way from a certificate to a trusted CA, with both ends. */
+  private List<X509Certificate> path(List<X509Certificate> chain, Instant now)
+      throws RefusedCertificateException {
+    X509CertSelector target = new X509CertSelector();
+    target.setCertificate(chain.get(0));
+    Set<TrustAnchor> anchors =
+        authorities.stream()
+            .filter(ca -> isValid(ca, now))
+            .map(ca -> new TrustAnchor(ca, null))
+            .collect(Collectors.toSet());
+    try {
+      PKIXBuilderParameters rules = new PKIXBuilderParameters(anchors, target);
+      rules.setDate(Date.from(now));
+      rules.setRevocationEnabled(false);
+      rules.addCertStore(
+          CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
+      var found = (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(rules);
+      return Stream.concat(
+              found.getCertPath().getCertificates().stream().map(X509Certificate.class::cast),
+              Stream.of(found.getTrustAnchor().getTrustedCert()))
+          .toList();
+    } catch (GeneralSecurityException noPath) {
+      checkValidityOfIssuers(chain, now);
+      throw new RefusedCertificateException(
+          RefusalReason.FOREIGN,
+          chain.get(0),
+          "is issued by '%s', and has no valid chain to a CA in %s"
+              .formatted(chain.get(0).getIssuerX500Principal(), source));
+    }
+  }
+
+  private void checkValidityOfIssuers(List<X509Certificate> chain, Instant now)
+      throws RefusedCertificateException {
+    for (X509Certificate each : chain) {
+      checkValidity(each, now);
+      for (X509Certificate ca : authorities) {
+        if (ca.getSubjectX500Principal().equals(each.getIssuerX500Principal())) {
+          checkValidity(ca, now);
+        }
+      }
+    }
+  }
+
+  private static boolean isValid(X509Certificate certificate, Instant now) {
+    return verifies(() -> certificate.checkValidity(Date.from(now)));
+  }
+
+  static void checkValidity(X509Certificate certificate, Instant now)
+      throws RefusedCertificateException {
+    if (!isValid(certificate, now)) {
+      Instant from = certificate.getNotBefore().toInstant();
+      throw new RefusedCertificateException(
+          RefusalReason.EXPIRED,
+          certificate,
+          now.isBefore(from)
+              ? "is not valid before " + from
+              : "has expired at " + certificate.getNotAfter().toInstant());
+    }
+  }
+
+  private static boolean isForBothEnds(X509Certificate certificate) {
+    try {
+      boolean[] usage = certificate.getKeyUsage();
+      List<String> purposes = certificate.getExtendedKeyUsage();
+      return (usage == null || usage[0])
+          && (purposes == null || purposes.containsAll(SERVER_AND_CLIENT));
+    } catch (CertificateParsingException unreadable) {
+      return false;
+    }
+  }
+
+  private interface Verification {
+    void run() throws GeneralSecurityException;
+  }
+
+  private static boolean verifies(Verification verification) {
+    try {
+      verification.run();
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+}

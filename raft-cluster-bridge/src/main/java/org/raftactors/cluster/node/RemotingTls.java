@@ -1,0 +1,53 @@
+package org.raftactors.cluster.node;
+
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.raftactors.security.NodeTls;
+import org.raftactors.security.Security;
+import scala.Option;
+
+/**
+ * Secures Pekko's remoting by {@code raft-actors.security.tls}. The engines check certificates
+ * within the handshake, which leaves nothing to verify after it.
+ */
+public final class RemotingTls implements SSLEngineProvider {
+
+  private static final String CHANNEL = "remoting";
+
+  private final NodeTls tls;
+
+  /** Called by Pekko, which has the name of this class from {@code raft-node-tls.conf}. */
+  public RemotingTls(ActorSystem system) {
+    tls =
+        Security.get(system)
+            .tls()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "raft-node-tls.conf needs raft-actors.security.tls.certificate, key and"
+                            + " ca"));
+  }
+
+  /** Gets the address of this node: remoting does not tell that of the other side. */
+  @Override
+  public SSLEngine createServerSSLEngine(String hostname, int port) {
+    return tls.accepting(CHANNEL, "");
+  }
+
+  @Override
+  public SSLEngine createClientSSLEngine(String hostname, int port) {
+    return tls.connecting(CHANNEL, hostname, port);
+  }
+
+  @Override
+  public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+    return Option.empty();
+  }
+
+  @Override
+  public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+    return Option.empty();
+  }
+}
