@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +58,20 @@ final class FrozenMap<K extends Comparable<K>, V> {
     return size;
   }
 
+  /** Replaces the value of a key, null if it has none, and returns the new one. */
+  V update(K key, Function<@Nullable V, V> next) {
+    if (isFrozen() || !changes.isEmpty()) {
+      V value = next.apply(get(key));
+      change(key, value);
+      return value;
+    }
+    V value = base.compute(key, (same, before) -> next.apply(before)); // one search, not three
+    size = base.size();
+    return value;
+  }
+
   void put(K key, V value) {
-    change(key, value);
+    update(key, before -> value);
   }
 
   /** Returns what the key had. */

@@ -1,11 +1,10 @@
 package org.raftactors.examples.kv;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
@@ -19,8 +18,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -61,14 +60,17 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final ServerSettings settings;
   private final PekkoRoutes routes;
   private final HttpResponses responses;
+  private final ConnectionTimer timer = new ConnectionTimer();
 
   private Phase phase = Phase.IDLE;
   private HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
   private ByteBuf body = Unpooled.EMPTY_BUFFER;
-  private @Nullable Future<?> timeout;
   private boolean isLast;
   private boolean stopping;
   private boolean inputEnded;
+
+  /** True once the client has sent a request before it had the last response. */
+  private boolean pipelines;
 
   KvConnection(
       KvLimits limits, ServerSettings settings, PekkoRoutes routes, HttpResponses responses) {
@@ -76,6 +78,27 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     this.settings = settings;
     this.routes = routes;
     this.responses = responses;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    String queue = context.pipeline().context(FlowControlHandler.class).name();
+    context.pipeline().addBefore(queue, null, new PipeliningWatch());
+  }
+
+  /**
+   * Stops reading when a request comes early, so that it waits in the queue behind this handler.
+   * Other clients are spared that: to stop and go on takes two system calls for each request.
+   */
+  private final class PipeliningWatch extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object part) {
+      if (part instanceof HttpRequest && (phase == Phase.ANSWERING || phase == Phase.RESPONDING)) {
+        pipelines = true;
+        context.channel().config().setAutoRead(false);
+      }
+      context.fireChannelRead(part);
+    }
   }
 
   @Override
@@ -122,7 +145,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else {
       body.writeBytes(part.content());
       if (part instanceof LastHttpContent) {
-        context.channel().config().setAutoRead(false);
+        context.channel().config().setAutoRead(!pipelines);
         answer(context, ByteString.fromArrayUnsafe(ByteBufUtil.getBytes(body)), length);
       }
     }
@@ -163,17 +186,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void respondAfter(
       ChannelHandlerContext context, long millis, Supplier<HttpResponse> response) {
-    cancelTimeout();
-    timeout =
-        context
-            .executor()
-            .schedule(() -> respondLast(context, response.get()), millis, MILLISECONDS);
-  }
-
-  private void cancelTimeout() {
-    if (timeout != null) {
-      timeout.cancel(false);
-    }
+    timer.set(context.executor(), millis, () -> respondLast(context, response.get()));
   }
 
   private void respondLast(ChannelHandlerContext context, HttpResponse response) {
@@ -187,7 +200,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     phase = Phase.RESPONDING;
     body = Unpooled.EMPTY_BUFFER;
-    cancelTimeout();
+    timer.clear();
     isLast |= !responses.canFollow(request, response);
     var unused =
         responses
@@ -215,7 +228,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void closeAfter(ChannelHandlerContext context, long millis) {
-    timeout = context.executor().schedule(() -> close(context), millis, MILLISECONDS);
+    timer.set(context.executor(), millis, () -> close(context));
   }
 
   private static void close(ChannelHandlerContext context) {
@@ -246,7 +259,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     phase = Phase.DISCARDING;
-    cancelTimeout();
+    timer.close();
   }
 
   @Override

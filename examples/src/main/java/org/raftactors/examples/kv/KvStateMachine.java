@@ -72,10 +72,10 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
   }
 
   private long write(String key, ByteString value) {
-    Stored before = store.get(key);
-    long version = before == null ? 1 : before.version() + 1;
-    store.put(key, new Stored(value, lastIndex, version));
-    return version;
+    return store
+        .update(
+            key, before -> new Stored(value, lastIndex, before == null ? 1 : before.version() + 1))
+        .version();
   }
 
   @Override
