@@ -39,6 +39,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.snapshot.TimerLimit;
@@ -161,6 +162,9 @@ public final class RaftNode implements Extension {
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
+    Monitor.get(system)
+        .nameNodes(
+            id().value(), (partition, replica) -> nodeOf(partition, replica).map(NodeId::value));
   }
 
   /**
