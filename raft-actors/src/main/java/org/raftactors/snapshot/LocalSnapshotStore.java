@@ -56,11 +56,18 @@ public final class LocalSnapshotStore implements SnapshotStore {
 
   static LocalSnapshotStore open(
       Path root, ReplicaSpec spec, FileOperations files, long minFreeDisk) throws IOException {
+    LocalSnapshotStore store = at(root, spec, files, minFreeDisk);
+    files.createDirectories(store.directory);
+    return store;
+  }
+
+  /** Touches no file: the directory may be missing. */
+  static LocalSnapshotStore at(
+      Path root, ReplicaSpec spec, FileOperations files, long minFreeDisk) {
     Path directory =
         root.resolve(directoryName(spec.clusterId()))
             .resolve(Long.toString(spec.partition().value()))
             .resolve(Long.toString(spec.self().value()));
-    files.createDirectories(directory);
     return new LocalSnapshotStore(directory, files, minFreeDisk);
   }
 
@@ -86,7 +93,11 @@ public final class LocalSnapshotStore implements SnapshotStore {
     return name;
   }
 
-  private Path snapshot(String name) {
+  Path directory() {
+    return directory;
+  }
+
+  Path snapshot(String name) {
     return directory.resolve(checked(name) + SNAPSHOT);
   }
 

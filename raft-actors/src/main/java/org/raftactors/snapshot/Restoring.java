@@ -60,7 +60,7 @@ public final class Restoring {
     return new RestoreOutcome.NoneUsable<>(List.copyOf(damaged));
   }
 
-  private static void feed(
+  static void feed(
       Snapshots snapshots,
       SnapshotInfo info,
       StateMachine<?, ?, ?> machine,

@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -41,7 +43,10 @@ final class Database implements AutoCloseable {
 
   private final Path directory;
   private final DBOptions options;
-  private final GradualDeletion gradualDeletion;
+
+  /** Null if it is only read. */
+  private final @Nullable GradualDeletion gradualDeletion;
+
   private final ColumnFamilyOptions familyOptions;
   private final RocksDB db;
   private final List<ColumnFamilyHandle> handles;
@@ -54,20 +59,21 @@ final class Database implements AutoCloseable {
   private boolean closed;
 
   private Database(
-      StoreSettings settings,
+      Path directory,
+      boolean sync,
       DBOptions options,
-      GradualDeletion gradualDeletion,
+      @Nullable GradualDeletion gradualDeletion,
       ColumnFamilyOptions familyOptions,
       List<ColumnFamilyHandle> handles,
       RocksDB db)
       throws RocksDBException, DamagedRecordException {
-    this.directory = settings.directory();
+    this.directory = directory;
     this.options = options;
     this.gradualDeletion = gradualDeletion;
     this.familyOptions = familyOptions;
     this.handles = handles;
     this.db = db;
-    this.writeOptions = new WriteOptions().setSync(settings.sync());
+    this.writeOptions = new WriteOptions().setSync(sync);
     try {
       this.identity = MetaTable.identify(this);
     } catch (RocksDBException | DamagedRecordException e) {
@@ -98,12 +104,7 @@ final class Database implements AutoCloseable {
     DirectoryLock.checkLogs(settings);
     DBOptions options = DatabaseOptions.database(settings, memory);
     ColumnFamilyOptions familyOptions = DatabaseOptions.columnFamily(settings, memory);
-    List<ColumnFamilyDescriptor> families = new ArrayList<>();
-    families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
-    for (String name : COLUMN_FAMILIES) {
-      families.add(
-          new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), familyOptions));
-    }
+    List<ColumnFamilyDescriptor> families = families(familyOptions);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     OpeningLeftovers leftovers = OpeningLeftovers.before(settings.directory());
     GradualDeletion gradualDeletion = null;
@@ -124,12 +125,55 @@ final class Database implements AutoCloseable {
       throw failure;
     }
     try {
-      return new Database(settings, options, gradualDeletion, familyOptions, handles, db);
+      return new Database(
+          settings.directory(),
+          settings.sync(),
+          options,
+          gradualDeletion,
+          familyOptions,
+          handles,
+          db);
     } catch (RocksDBException e) {
       throw StoreErrors.opening(settings, e);
     } catch (DamagedRecordException e) {
       throw StoreErrors.damaged(settings.directory(), "a store header", e);
     }
+  }
+
+  /**
+   * Opens a database without writing to its directory.
+   *
+   * @param upToUnreadable true to leave out what the logs hold from their first unreadable place on
+   */
+  static Database openReadOnly(Path directory, boolean upToUnreadable) {
+    DBOptions options = DatabaseOptions.readOnly(upToUnreadable);
+    ColumnFamilyOptions familyOptions = new ColumnFamilyOptions();
+    List<ColumnFamilyHandle> handles = new ArrayList<>();
+    try {
+      RocksDB db =
+          RocksDB.openReadOnly(options, directory.toString(), families(familyOptions), handles);
+      return new Database(directory, false, options, null, familyOptions, handles, db);
+    } catch (RocksDBException e) {
+      familyOptions.close();
+      options.close();
+      throw StoreErrors.reading(directory, "its files", e);
+    } catch (DamagedRecordException e) {
+      throw StoreErrors.damaged(directory, "a store header", e);
+    }
+  }
+
+  private static List<ColumnFamilyDescriptor> families(ColumnFamilyOptions familyOptions) {
+    List<ColumnFamilyDescriptor> families = new ArrayList<>();
+    families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
+    for (String name : COLUMN_FAMILIES) {
+      families.add(
+          new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), familyOptions));
+    }
+    return families;
+  }
+
+  boolean isReadOnly() {
+    return gradualDeletion == null;
   }
 
   RocksDB rocks() {
@@ -191,7 +235,7 @@ final class Database implements AutoCloseable {
   }
 
   GradualDeletion gradualDeletion() {
-    return gradualDeletion;
+    return Objects.requireNonNull(gradualDeletion, "the database is only read");
   }
 
   StoreIdentity identity() {
@@ -226,7 +270,7 @@ final class Database implements AutoCloseable {
    * through. Without it nothing is lost, the log has it all.
    */
   void flush() {
-    gradualDeletion.hurry();
+    gradualDeletion().hurry();
     try (FlushOptions options =
         new FlushOptions()
             .setWaitForFlush(true)
@@ -256,7 +300,9 @@ final class Database implements AutoCloseable {
       writeOptions.close();
       familyOptions.close();
       options.close();
-      gradualDeletion.close();
+      if (gradualDeletion != null) {
+        gradualDeletion.close();
+      }
     } finally {
       lock.writeLock().unlock();
     }

@@ -28,7 +28,7 @@ final class DatabaseOptions {
 
   private DatabaseOptions() {}
 
-  static DBOptions database(StoreSettings settings, StoreMemory memory) {
+  private static DBOptions verifyingLogs() {
     // There are no setters for these two. They make a vanished log file an error instead of a loss.
     Properties verifyLogs = new Properties();
     verifyLogs.setProperty("track_and_verify_wals_in_manifest", "true");
@@ -39,7 +39,21 @@ final class DatabaseOptions {
           "This RocksDB library does not know track_and_verify_wals(_in_manifest): use the version"
               + " that this plugin was built with.");
     }
-    return options
+    return options;
+  }
+
+  /** A reader cannot cut a torn end off, as a start does: it has RocksDB stop there. */
+  static DBOptions readOnly(boolean upToUnreadable) {
+    return verifyingLogs()
+        .setParanoidChecks(true)
+        .setWalRecoveryMode(
+            upToUnreadable
+                ? WALRecoveryMode.PointInTimeRecovery
+                : WALRecoveryMode.TolerateCorruptedTailRecords);
+  }
+
+  static DBOptions database(StoreSettings settings, StoreMemory memory) {
+    return verifyingLogs()
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         .setParanoidChecks(true)

@@ -20,7 +20,7 @@ final class DirectoryLock {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
 
-  private static final String FILE = "LOCK";
+  static final String FILE = "LOCK";
 
   private DirectoryLock() {}
 

@@ -85,7 +85,7 @@ final class HighWaterMark implements AutoCloseable {
     }
   }
 
-  private static void refuseUnknown(Path path, Path storeDirectory, MarkFile.Content content) {
+  static void refuseUnknown(Path path, Path storeDirectory, MarkFile.Content content) {
     if (content.unknownVersion() != 0) {
       throw StoreErrors.error(
           Reason.FORMAT,

@@ -58,11 +58,13 @@ final class LogCheck {
   }
 
   private static RocksDbStoreException damaged(StoreSettings settings, Path log, LogScan scan) {
-    return StoreErrors.damagedFiles(
-        settings,
-        "%s cannot be read from byte %d on, but what was written later can, from byte %d on"
-            .formatted(log.getFileName(), scan.unreadableFrom(), scan.nextBatch()),
-        null);
+    return StoreErrors.damagedFiles(settings, gap(log, scan), null);
+  }
+
+  /** Describes the damage of a log. */
+  static String gap(Path log, LogScan scan) {
+    return "%s cannot be read from byte %d on, but what was written later can, from byte %d on"
+        .formatted(log.getFileName(), scan.unreadableFrom(), scan.nextBatch());
   }
 
   private static void cut(StoreSettings settings, Path log, LogScan scan) throws IOException {
@@ -100,7 +102,7 @@ final class LogCheck {
     }
   }
 
-  private static List<Path> logs(Path directory) throws IOException {
+  static List<Path> logs(Path directory) throws IOException {
     List<Path> logs = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
       files.forEach(logs::add);

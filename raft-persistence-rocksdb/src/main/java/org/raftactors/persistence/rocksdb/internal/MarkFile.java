@@ -70,6 +70,13 @@ final class MarkFile implements AutoCloseable {
     channel.force(false);
   }
 
+  /** Reads a file without the right to write it. */
+  static Content read(Path file) throws IOException {
+    try (MarkFile marks = new MarkFile(FileChannel.open(file, StandardOpenOption.READ))) {
+      return marks.read();
+    }
+  }
+
   Content read() throws IOException {
     Slot even = readSlot(0);
     Slot odd = readSlot(SLOT_DISTANCE);

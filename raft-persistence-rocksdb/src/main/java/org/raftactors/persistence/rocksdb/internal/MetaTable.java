@@ -27,6 +27,11 @@ final class MetaTable {
     byte[] version = get(database, StoreKeys.FORMAT_VERSION);
     if (version == null) {
       refuseUnlessEmpty(database);
+      if (database.isReadOnly()) {
+        throw new DamagedRecordException(
+            Reason.CORRUPTED,
+            "the database is empty; its write-ahead log is lost or unreadable from the beginning");
+      }
       return create(database);
     }
     int found = version.length == Integer.BYTES ? ByteBuffer.wrap(version).getInt() : -1;

@@ -1,11 +1,14 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.util.Arrays;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
 
 /**
  * The only place that iterates. An iterator of RocksDB that meets damage becomes invalid like one
@@ -50,6 +53,16 @@ final class RangeReader {
   static void backward(RocksDB db, Range range, Visitor visitor)
       throws RocksDBException, DamagedRecordException {
     scan(db, range, 0, true, visitor);
+  }
+
+  /** Tells whether a single data file has a key. */
+  static boolean contains(SstFileReader file, byte[] key) throws RocksDBException {
+    try (ReadOptions options = new ReadOptions();
+        SstFileReaderIterator iterator = file.newIterator(options)) {
+      iterator.seek(key);
+      iterator.status();
+      return iterator.isValid() && Arrays.equals(iterator.key(), key);
+    }
   }
 
   private static void scan(

@@ -128,7 +128,7 @@ final class TornEnds {
   }
 
   /** By the number of the log. */
-  private static List<Path> files(Path directory, String suffix) throws IOException {
+  static List<Path> files(Path directory, String suffix) throws IOException {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.log" + suffix)) {
       found.forEach(files::add);

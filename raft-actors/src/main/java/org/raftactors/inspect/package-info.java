@@ -1,0 +1,8 @@
+/**
+ * The data of a replica that does not run: its log and snapshots, checks of both, and its state as
+ * of an index. Nothing in here writes, or needs an actor system.
+ */
+@NullMarked
+package org.raftactors.inspect;
+
+import org.jspecify.annotations.NullMarked;

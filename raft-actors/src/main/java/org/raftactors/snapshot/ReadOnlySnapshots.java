@@ -1,0 +1,83 @@
+package org.raftactors.snapshot;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.StateMachine;
+
+/**
+ * The snapshot files of a replica that does not run. Creates and removes nothing, not even drafts.
+ */
+public final class ReadOnlySnapshots {
+
+  private final LocalSnapshotStore store;
+  private final Snapshots snapshots;
+
+  /**
+   * Opens nothing yet.
+   *
+   * @param root the directory of the snapshots of all replicas
+   * @param spec the replica
+   */
+  public ReadOnlySnapshots(Path root, ReplicaSpec spec) {
+    this.store = LocalSnapshotStore.at(root, spec, new RealFiles(), 0);
+    this.snapshots = new Snapshots(spec, store);
+  }
+
+  /** {@return the directory of the replica, which may be missing} */
+  public Path directory() {
+    return store.directory();
+  }
+
+  /**
+   * Finds the file of a snapshot.
+   *
+   * @param name of the snapshot
+   * @return its file
+   */
+  public Path file(String name) {
+    return store.snapshot(name);
+  }
+
+  /**
+   * Looks at the beginning and the end of each snapshot.
+   *
+   * @return usable and damaged snapshots
+   * @throws IOException if the files cannot be read
+   */
+  public Snapshots.Listing list() throws IOException {
+    return Files.notExists(directory())
+        ? new Snapshots.Listing(List.of(), List.of())
+        : snapshots.list();
+  }
+
+  /**
+   * Reads all of a snapshot. A damaged one is listed as such from then on.
+   *
+   * @param info the snapshot
+   * @return true if it is undamaged
+   * @throws IOException if the file cannot be read
+   */
+  public boolean isIntact(SnapshotInfo info) throws IOException {
+    try {
+      snapshots.verify(info);
+      return true;
+    } catch (UnusableSnapshotException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Gives a state machine the state of a snapshot.
+   *
+   * @param info the snapshot
+   * @param machine one that has applied nothing
+   * @throws IOException if the snapshot is damaged or cannot be read
+   * @throws RestoreFailedException if the state machine fails
+   */
+  public void restore(SnapshotInfo info, StateMachine<?, ?, ?> machine) throws IOException {
+    Restoring.feed(snapshots, info, machine, bytes -> {}, () -> false);
+  }
+}

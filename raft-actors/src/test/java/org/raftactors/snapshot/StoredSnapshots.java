@@ -1,0 +1,22 @@
+package org.raftactors.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.raftactors.ReplicaSpec;
+
+/** Snapshot files as a replica writes them. */
+public final class StoredSnapshots {
+
+  private StoredSnapshots() {}
+
+  public static Path write(Path root, ReplicaSpec spec, SnapshotHeader header, String state)
+      throws IOException {
+    LocalSnapshotStore store = LocalSnapshotStore.open(root, spec, new RealFiles(), 0);
+    return store.snapshot(
+        new Snapshots(spec, store)
+            .write(header, out -> out.write(state.getBytes(UTF_8)), () -> false)
+            .name());
+  }
+}

@@ -1,0 +1,182 @@
+package org.raftactors.cluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.inspect.Finding;
+import org.raftactors.inspect.ReplicaData;
+import org.raftactors.inspect.UnreadableDataException;
+
+/**
+ * The data of a stopped node, to verify it, to inspect it, and to open a partition as of an index.
+ * No byte of it changes, so a read-only copy will do, also one of a node that was killed. A running
+ * node is refused, and the node cannot start until this is closed.
+ *
+ * <p>Needs no actor system. All methods block, and are for one thread at a time. Damage that keeps
+ * one from answering is an {@link UnreadableDataException}.
+ */
+public final class NodeData implements AutoCloseable {
+
+  private final NodeFiles files;
+
+  private NodeData(NodeFiles files) {
+    this.files = files;
+  }
+
+  /**
+   * Opens the directory of a node.
+   *
+   * @param directory its {@code raft-actors.persistence.rocksdb.store.directory}
+   * @return its data, to be closed
+   * @throws IOException if the node runs, there is no store, or nothing of it can be read
+   */
+  public static NodeData open(Path directory) throws IOException {
+    return new NodeData(NodeFiles.open(directory));
+  }
+
+  /**
+   * Opens a node that keeps some files elsewhere.
+   *
+   * @param directory its {@code raft-actors.persistence.rocksdb.store.directory}
+   * @param snapshotDirectory its {@code raft-actors.partition.snapshot-directory}, if that is set
+   * @param markDirectory the {@code mark-directory} of its store, if that is set
+   * @return its data, to be closed
+   * @throws IOException if the node runs, there is no store, or nothing of it can be read
+   */
+  public static NodeData open(
+      Path directory, Optional<Path> snapshotDirectory, Optional<Path> markDirectory)
+      throws IOException {
+    return new NodeData(NodeFiles.open(directory, snapshotDirectory, markDirectory));
+  }
+
+  /**
+   * Reads the id of the node.
+   *
+   * @return the id
+   * @throws IOException if the node's record is damaged, or it has none yet
+   */
+  public NodeId nodeId() throws IOException {
+    return new NodeId(files.node());
+  }
+
+  /**
+   * Reads the id of its cluster.
+   *
+   * @return the id
+   * @throws IOException if the node's record is damaged, or it has none yet
+   */
+  public String clusterId() throws IOException {
+    return files.record().clusterId();
+  }
+
+  /** {@return the id of its store} */
+  public UUID storeId() {
+    return files.store().storeId();
+  }
+
+  /**
+   * Reads all replicas, also removed ones and that of the system partition.
+   *
+   * @return them by partition and id, usable until this is closed
+   * @throws IOException if they cannot be listed
+   */
+  public List<ReplicaData> replicas() throws IOException {
+    return files.replicas();
+  }
+
+  /**
+   * Reads the replica of a partition.
+   *
+   * @param partition the partition
+   * @return the replica, usable until this is closed
+   * @throws IOException if the node has none
+   */
+  public ReplicaData replica(PartitionId partition) throws IOException {
+    return files
+        .replica(partition)
+        .orElseThrow(
+            () ->
+                new UnreadableDataException(
+                    "%s holds no replica of partition %d"
+                        .formatted(files.directory(), partition.value()),
+                    null));
+  }
+
+  /**
+   * Finds the partition of a key.
+   *
+   * @param key as it is given to {@link RaftClient}
+   * @return its partition
+   * @throws IOException if the node's record is damaged, or it has none yet
+   */
+  public PartitionId partitionOf(String key) throws IOException {
+    KeySpace keys = new KeySpace(files.record().partitions());
+    return keys.initialPartition(keys.position(key));
+  }
+
+  /**
+   * Finds the nodes of all replicas, by the last map of the cluster that is known here to be
+   * committed.
+   *
+   * @return the node of each replica, by partition
+   * @throws IOException if the node's record or the system partition is damaged
+   */
+  public Map<PartitionId, Map<ReplicaId, NodeId>> placement() throws IOException {
+    Map<PartitionId, Map<ReplicaId, NodeId>> placement = new TreeMap<>();
+    Optional<ClusterMap> map = files.map();
+    if (map.isPresent()) {
+      Stream.concat(Stream.of(map.get().system()), map.get().partitions().all().stream())
+          .forEach(
+              each ->
+                  placement.put(
+                      each.id(),
+                      each.replicas().stream()
+                          .collect(Collectors.toMap(MappedReplica::id, MappedReplica::node))));
+    } else {
+      NodeRecord record = files.record();
+      Map<ReplicaId, NodeId> founders = new TreeMap<>();
+      record
+          .stores()
+          .keySet()
+          .forEach(node -> founders.put(new ReplicaId(founders.size() + 1L), new NodeId(node)));
+      LongStream.rangeClosed(0, record.partitions())
+          .forEach(id -> placement.put(new PartitionId(id), Map.copyOf(founders)));
+    }
+    return placement;
+  }
+
+  /** {@return the findings of the opening; with damage among them, the logs may end too early} */
+  public List<Finding> problems() {
+    return files.problems();
+  }
+
+  /**
+   * Reads and checks everything: files, records and their chains, the high-water mark, entries,
+   * snapshots, and that snapshots and logs join up.
+   *
+   * @return the findings; the data is sound if none of them is damage
+   * @throws IOException if files cannot be read for another reason than damage
+   */
+  public List<Finding> verify() throws IOException {
+    return files.verify();
+  }
+
+  @Override
+  public void close() {
+    files.close();
+  }
+}

@@ -1,0 +1,129 @@
+package org.raftactors.persistence.rocksdb.internal;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.StoreVerdict;
+
+/** The checks of a start, with their findings collected: nothing is mended, nothing refused. */
+final class ReadOnlyChecks {
+
+  private final Path directory;
+  private final Path markFile;
+  private final List<Problem> problems = new ArrayList<>();
+  private @Nullable Path tornLog;
+  private long tornAt;
+  private boolean unreadableLog;
+  private boolean mayLackItsEnd;
+
+  ReadOnlyChecks(Path directory, Path markDirectory) {
+    this.directory = directory;
+    this.markFile = markDirectory.resolve(HighWaterMark.FILE);
+  }
+
+  List<Problem> problems() {
+    return List.copyOf(problems);
+  }
+
+  boolean mayLackItsEnd() {
+    return mayLackItsEnd;
+  }
+
+  /** Tells whether RocksDB has to stop at a place in its logs that is reported here. */
+  boolean hasUnreadableLog() {
+    return unreadableLog;
+  }
+
+  /** Looks at the write-ahead logs, as {@link LogCheck} does. */
+  void beforeOpening() throws IOException {
+    noteRefusal(directory.resolve(DamageFlag.FILE), () -> DamageFlag.refuseIfRaised(directory));
+    Path last = null;
+    LogScan lastScan = null;
+    for (Path log : LogCheck.logs(directory)) {
+      LogScan scan = LogScan.of(log);
+      if (scan.isDamaged()) {
+        unreadableLog = true;
+        problems.add(new Problem(log, true, LogCheck.gap(log, scan)));
+      }
+      if (scan.hasBatches()) {
+        last = log;
+        lastScan = scan;
+      }
+    }
+    if (last != null && lastScan != null && lastScan.isTorn()) {
+      noteTornEnd(last, lastScan);
+    }
+    for (Path end : TornEnds.files(directory, TornEnds.UNREADABLE)) {
+      mayLackItsEnd = true;
+      problems.add(
+          new Problem(
+              end,
+              false,
+              "a start has cut this unreadable end off the log; it may have been acknowledged"));
+    }
+  }
+
+  private void noteTornEnd(Path log, LogScan scan) {
+    unreadableLog = true;
+    tornLog = log;
+    tornAt = scan.unreadableFrom();
+    mayLackItsEnd = !scan.isShort();
+    String kind =
+        scan.isShort()
+            ? "incomplete, as a crash leaves it"
+            : "unreadable, as a power cut leaves it, and may have been acknowledged";
+    problems.add(
+        new Problem(
+            log,
+            false,
+            "the last write, from byte %d on, is %s; a start cuts it off".formatted(tornAt, kind)));
+  }
+
+  /** Compares the database with the ends of its logs and with its mark. */
+  void afterOpening(StoreIdentity store, HistoryEntry history) throws IOException {
+    long batch = history.position().batch();
+    if (tornLog != null) {
+      try (FileChannel log = FileChannel.open(tornLog, StandardOpenOption.READ)) {
+        BatchEnd beyond = BatchEnd.latest(log, tornAt, log.size());
+        if (beyond.provesLoss(batch, log.size())) {
+          problems.add(
+              new Problem(
+                  tornLog,
+                  true,
+                  "it can be read up to batch %d, but batch %d was written"
+                      .formatted(batch, beyond.batch())));
+        }
+      }
+    }
+    noteRefusal(directory, () -> TornEnds.refuseLoss(directory, batch));
+    StoreVerdict verdict =
+        Files.exists(markFile) ? checkMark(store, history) : MarkCheck.withoutFile(history);
+    if (verdict.damaged()) {
+      problems.add(new Problem(markFile, true, "the store cannot be trusted: " + verdict.detail()));
+    }
+  }
+
+  private StoreVerdict checkMark(StoreIdentity store, HistoryEntry history) throws IOException {
+    MarkFile.Content content = MarkFile.read(markFile);
+    HighWaterMark.refuseUnknown(markFile, directory, content);
+    if (content.newest() != null && content.otherDamaged()) {
+      problems.add(new Problem(markFile, false, "one of its two slots cannot be read"));
+    }
+    return MarkCheck.withFile(store, history, content);
+  }
+
+  private void noteRefusal(Path file, Runnable check) {
+    try {
+      check.run();
+    } catch (RocksDbStoreException e) {
+      problems.add(new Problem(file, true, e.verdict().orElseThrow(() -> e).detail()));
+    }
+  }
+}

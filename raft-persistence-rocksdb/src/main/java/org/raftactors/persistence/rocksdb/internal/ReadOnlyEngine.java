@@ -1,0 +1,255 @@
+package org.raftactors.persistence.rocksdb.internal;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.persistence.rocksdb.JournalDamage;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.rocksdb.RocksDBException;
+
+/**
+ * A store that is only read, by the caller's thread. RocksDB applies its write-ahead logs in
+ * memory. Nothing is written, so a crash leaves nothing.
+ */
+@InternalApi
+public final class ReadOnlyEngine implements ReadOnlyStore {
+
+  private static final int CHUNK_RECORDS = 1000;
+  private static final long CHUNK_BYTES = 1 << 20;
+
+  private final ReadLock lock;
+  private final Database database;
+  private final ReadOnlyChecks checks;
+  private final KnownDamage noted = new KnownDamage();
+  private final long batch;
+
+  private ReadOnlyEngine(ReadLock lock, Path directory, Path markDirectory) throws IOException {
+    this.lock = lock;
+    this.checks = new ReadOnlyChecks(directory, markDirectory);
+    checks.beforeOpening();
+    this.database = Database.openReadOnly(directory, checks.hasUnreadableLog());
+    try {
+      HistoryEntry history =
+          database.read(
+              "its history",
+              db -> {
+                noted.load(db);
+                return MetaTable.history(db);
+              });
+      this.batch = history.position().batch();
+      checks.afterOpening(database.identity(), history);
+    } catch (IOException | RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  /** Opens a store; {@link ReadOnlyStore#open} describes it. */
+  public static ReadOnlyStore open(Path directory, Path markDirectory) {
+    try {
+      requireStore(directory, markDirectory);
+      NativeLibrary.load();
+      ReadLock lock = ReadLock.take(directory);
+      try {
+        return new ReadOnlyEngine(lock, directory, markDirectory);
+      } catch (IOException | RuntimeException e) {
+        lock.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw StoreErrors.error(
+          Reason.IO,
+          directory,
+          "The RocksDB store at %s cannot be read (%s).".formatted(directory, e),
+          e);
+    }
+  }
+
+  private static void requireStore(Path directory, Path markDirectory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw StoreErrors.error(
+          Reason.DIRECTORY, directory, "There is no directory " + directory + ".", null);
+    }
+    if (!Files.isReadable(directory)) {
+      throw new AccessDeniedException(directory.toString());
+    }
+    if (!Files.exists(directory.resolve("CURRENT"))) {
+      boolean lost = Files.exists(markDirectory.resolve(HighWaterMark.FILE));
+      throw StoreErrors.error(
+          lost ? Reason.CORRUPTED : Reason.DIRECTORY,
+          directory,
+          (lost
+                  ? "The RocksDB store at %s has lost its file CURRENT."
+                  : "The directory %s holds no store: it has no file CURRENT.")
+              .formatted(directory),
+          null);
+    }
+  }
+
+  @Override
+  public UUID storeId() {
+    return database.identity().storeId();
+  }
+
+  @Override
+  public long batch() {
+    return batch;
+  }
+
+  @Override
+  public boolean mayLackItsEnd() {
+    return checks.mayLackItsEnd();
+  }
+
+  @Override
+  public List<Problem> problems() {
+    return checks.problems();
+  }
+
+  @Override
+  public List<Problem> verifyFiles() {
+    return database.read("its data files", DataFiles::verify);
+  }
+
+  @Override
+  public List<String> persistenceIds() {
+    PersistenceIdChunk all =
+        database.read(
+            "the persistence ids",
+            db ->
+                PersistenceIdChunk.read(
+                    db, StoreKeys.FIRST_PERSISTENCE_ID, Integer.MAX_VALUE, true));
+    return Stream.concat(
+            all.persistenceIds().stream(), all.damages().stream().map(JournalDamage::persistenceId))
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public Optional<JournalDamage> verify(String persistenceId) {
+    try {
+      events(persistenceId, 1, event -> true);
+      database.read(
+          "snapshots of persistence id " + persistenceId,
+          db ->
+              SnapshotCheck.read(db, persistenceId, number(db, persistenceId), 0, Long.MAX_VALUE));
+      return noted.of(persistenceId);
+    } catch (RocksDbStoreException e) {
+      return Optional.of(e.damage().orElseThrow(() -> e));
+    }
+  }
+
+  /** The number in the keys of a persistence id; 0, which no key has, for an unknown one. */
+  private static long number(Database db, String persistenceId)
+      throws RocksDBException, DamagedRecordException {
+    IdEntry entry = MetaTable.entry(db, persistenceId);
+    return entry == null ? 0 : entry.id();
+  }
+
+  @Override
+  public Path fileOf(String persistenceId, long sequenceNr) {
+    return database
+        .read("its data files", db -> locate(db, persistenceId, sequenceNr))
+        .orElse(database.directory());
+  }
+
+  private static Optional<Path> locate(Database db, String persistenceId, long sequenceNr)
+      throws RocksDBException {
+    try {
+      return DataFiles.holding(
+          db, db.journal(), StoreKeys.of(number(db, persistenceId), sequenceNr));
+    } catch (DamagedRecordException e) {
+      return DataFiles.holding(db, db.meta(), StoreKeys.persistenceId(persistenceId));
+    }
+  }
+
+  @Override
+  public Optional<Serialized> newestSnapshot(String persistenceId) {
+    return database.read(
+        "a snapshot of persistence id " + persistenceId,
+        db -> {
+          List<Serialized> found = new ArrayList<>();
+          RangeReader.backward(
+              db.rocks(),
+              SnapshotSelection.to(Long.MAX_VALUE).range(db, number(db, persistenceId)),
+              cursor -> {
+                Payload payload = RecordCodec.decode(cursor.value(), cursor.key()).payload();
+                found.add(
+                    serialized(
+                        StoreKeys.sequenceNr(cursor.key()), Objects.requireNonNull(payload)));
+                return false;
+              });
+          return found.stream().findFirst();
+        });
+  }
+
+  @Override
+  public void events(String persistenceId, long fromSequenceNr, Predicate<Serialized> visitor) {
+    String what = "events of persistence id " + persistenceId;
+    IdEntry entry = database.read(what, db -> end(db, persistenceId));
+    JournalChunk.Request next =
+        JournalChunk.Request.first(persistenceId, entry, fromSequenceNr, Long.MAX_VALUE);
+    while (!next.isDone()) {
+      JournalChunk.Request request = next;
+      JournalChunk chunk = database.read(what, db -> upToDamage(db, request));
+      for (JournalChunk.Event event : chunk.events()) {
+        if (!visitor.test(serialized(event.sequenceNr(), event.payload()))) {
+          return;
+        }
+      }
+      next = request.after(chunk);
+    }
+  }
+
+  /** An end that cannot be read is left open: reading forward finds where the damage begins. */
+  private static IdEntry end(Database db, String persistenceId)
+      throws RocksDBException, DamagedRecordException {
+    try {
+      return JournalEnd.find(db, persistenceId);
+    } catch (RocksDBException e) {
+      IdEntry entry = MetaTable.entry(db, persistenceId);
+      if (entry == null || !StoreErrors.isCorruption(e)) {
+        throw e;
+      }
+      return new IdEntry(
+          entry.id(), entry.journaled(), entry.deletedTo(), Long.MAX_VALUE, entry.anchor());
+    }
+  }
+
+  /** Reads a chunk that ends before damage, unless it begins with it. */
+  private static JournalChunk upToDamage(Database db, JournalChunk.Request request)
+      throws RocksDBException, DamagedRecordException {
+    try {
+      return JournalChunk.read(db, request.limited(CHUNK_RECORDS, CHUNK_BYTES, 0));
+    } catch (DamagedRecordException e) {
+      JournalDamage damage = e.damage();
+      if (damage == null || damage.sequenceNr() <= request.from()) {
+        throw e;
+      }
+      return JournalChunk.read(
+          db, request.limited(damage.sequenceNr() - request.from(), CHUNK_BYTES, 0));
+    }
+  }
+
+  private static Serialized serialized(long sequenceNr, Payload payload) {
+    return new Serialized(sequenceNr, payload.serializerId(), payload.manifest(), payload.bytes());
+  }
+
+  @Override
+  public void close() {
+    try (lock) {
+      database.close();
+    }
+  }
+}
