@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.raftactors.security.Security;
 
 /**
  * The command line of a node as configuration. The rest comes from {@code application.conf} and the
@@ -60,8 +61,15 @@ public record NodeConfig(
     settings.put("raft-actors.persistence.rocksdb.store.directory", dataDir.toString());
     // Settings given to the JVM with -D win over all of these. Nothing is resolved before all are
     // there: a section that is defined by another one follows it.
-    return ConfigFactory.load(
+    Config own =
         ConfigFactory.parseMap(settings, "the command line")
-            .withFallback(ConfigFactory.defaultApplication()));
+            .withFallback(ConfigFactory.defaultApplication());
+    Config loaded = ConfigFactory.load(own);
+    if (!Security.hasTls(loaded)) {
+      return loaded;
+    }
+    // As if application.conf included the file for TLS.
+    Config tls = ConfigFactory.parseResources("raft-node-tls.conf");
+    return ConfigFactory.load(own.withoutPath("pekko.remote.artery.transport").withFallback(tls));
   }
 }

@@ -9,6 +9,7 @@ import org.raftactors.codec.DecodeException;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.UnknownTypeException;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class InboundLink implements Runnable {
 
   private static final Logger logger = LoggerFactory.getLogger(InboundLink.class);
+  private static final ThrottledLog throttled = new ThrottledLog(logger);
 
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -54,7 +56,7 @@ final class InboundLink implements Runnable {
         in.compact();
       }
     } catch (DecodeException e) {
-      logger.error("a replication link brought what is no message, and is closed", e);
+      throttled.error("a replication link brought what is no message, and is closed", e);
     } catch (ClosedChannelException e) {
       logger.debug("a replication link was closed");
     } catch (IOException e) {

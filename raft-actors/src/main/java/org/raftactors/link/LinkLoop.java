@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.link.OutboundLink.Connection;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +71,7 @@ final class LinkLoop implements Runnable {
   private record Opening(OutboundLink link, Connection connection) {}
 
   private static final Logger logger = LoggerFactory.getLogger(LinkLoop.class);
+  private static final ThrottledLog throttled = new ThrottledLog(logger);
 
   private static final String CHANNEL = "link";
   private static final int MAX_GUESTS = 256;
@@ -289,7 +291,7 @@ final class LinkLoop implements Runnable {
                   ? new Wire.Plain(channel)
                   : new TlsWire(channel, tls.connecting(CHANNEL, address.host(), address.port())));
     } catch (IOException e) {
-      logger.warn("no socket for a replication link", e);
+      throttled.warn("no socket for a replication link", e);
       link.notYet(System.nanoTime());
       return;
     }
@@ -366,7 +368,7 @@ final class LinkLoop implements Runnable {
       guests.add(guest);
       secure(wire, key, () -> greet(guest, key), failure -> turnAway(guest, failure));
     } catch (IOException e) {
-      logger.warn("a replication link could not be accepted", e);
+      throttled.warn("a replication link could not be accepted", e);
       if (channel != null) {
         closeQuietly(channel);
       }

@@ -59,7 +59,6 @@ public final class NodeTls {
             ? List.of(CERTIFICATE, KEY, CA, CRL)
             : List.of(CERTIFICATE, KEY, CA);
     files = new WatchedFiles<>(config, settings, this::parse);
-    logger.info("TLS is on, with {}, valid until {}", NodeNames.describe(certificate()), expiry());
   }
 
   private Credentials parse(List<TextFile> read, @Nullable Credentials previous) {

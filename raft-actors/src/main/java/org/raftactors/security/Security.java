@@ -37,6 +37,10 @@ public final class Security implements Extension {
       Security made = new Security(system.settings().config(), InstantSource.system());
       var unused = system.getWhenTerminated().thenRun(made::stop);
       if (made.tls != null) {
+        logger.info(
+            "TLS is on, with {}, valid until {}",
+            NodeNames.describe(made.tls.certificate()),
+            made.tls.expiry());
         made.keepRefreshing();
       }
       return made;
@@ -93,6 +97,17 @@ public final class Security implements Extension {
   public static boolean hasTls(Config config) {
     return Stream.of(NodeTls.CERTIFICATE, NodeTls.KEY, NodeTls.CA, NodeTls.CRL)
         .anyMatch(key -> isSet(config, key));
+  }
+
+  /**
+   * Checks the settings and the files of TLS before there is an actor system, whose start would
+   * wrap the error in others.
+   *
+   * @param config for an actor system
+   * @throws IllegalArgumentException naming the setting or file that is wrong
+   */
+  public static void checkFiles(Config config) {
+    var unused = new Security(config, InstantSource.system());
   }
 
   static boolean isSet(Config config, String key) {

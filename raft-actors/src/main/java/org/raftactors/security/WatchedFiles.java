@@ -33,7 +33,7 @@ final class WatchedFiles<T> implements Supplier<T> {
   WatchedFiles(Config config, List<String> settings, Parser<T> parser) {
     this.parser = parser;
     for (String setting : settings) {
-      if (config.getString(setting).isEmpty()) {
+      if (!Security.isSet(config, setting)) {
         throw new IllegalArgumentException(setting + " is empty, but must name a file");
       }
     }

@@ -17,9 +17,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.admin.cli.NodeAddresses;
 
 /**
@@ -39,8 +41,10 @@ final class KvClient {
 
       Asks the first node that can be reached of those in KV_NODES
       (default: http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083).
+      RAFT_CA names a PEM file with the CAs of https:// nodes. RAFT_TOKEN is the token, or
+      RAFT_TOKEN_FILE names a file with it.
 
-      Exit status: 0 done, 1 absent or not swapped, 2 bad command line or refused input,
+      Exit status: 0 done, 1 absent or not swapped, 2 bad command line or refused input or token,
       3 it did not happen and never will (status: not every node answered),
       4 nobody knows whether it happened.
       """;
@@ -53,8 +57,7 @@ final class KvClient {
 
   private static final Reply NOBODY = Reply.of(503, "rejected", "no node can be reached");
 
-  private final HttpClient http =
-      HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+  private final ClientCredentials credentials = new ClientCredentials(System.getenv());
   private final ObjectMapper json = new ObjectMapper();
   private final String nodeList;
   private final InputStream in;
@@ -172,7 +175,7 @@ final class KvClient {
           case 200 -> DONE;
           case 404 -> reply.text().startsWith("{\"error\":\"absent\"") ? NOT_SO : BAD;
           case 503 -> REJECTED;
-          case 400, 405, 409, 413 -> BAD;
+          case 400, 401, 403, 405, 409, 413 -> BAD;
           default -> UNKNOWN;
         };
     (status == DONE ? out : err).println(reply.text());
@@ -181,9 +184,18 @@ final class KvClient {
 
   private Reply send(String path, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
+    try {
+      return send(credentials.client().connectTimeout(Duration.ofSeconds(5)).build(), path, method);
+    } catch (IllegalArgumentException e) {
+      return Reply.of(400, "bad-request", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Reply send(HttpClient http, String path, UnaryOperator<HttpRequest.Builder> method)
+      throws InterruptedException {
     for (String node : nodes) {
       HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create(node + path)).timeout(Duration.ofSeconds(60));
+          credentials.request(URI.create(node + path)).timeout(Duration.ofSeconds(60));
       try {
         HttpResponse<byte[]> response =
             http.send(method.apply(request).build(), HttpResponse.BodyHandlers.ofByteArray());
@@ -191,7 +203,11 @@ final class KvClient {
       } catch (ConnectException | HttpConnectTimeoutException e) {
         err.println(node + " cannot be reached");
       } catch (IOException e) {
-        return Reply.of(504, "unknown", node + ": " + e);
+        Optional<String> distrust = ClientCredentials.distrust(e);
+        if (distrust.isEmpty()) {
+          return Reply.of(504, "unknown", node + ": " + e);
+        }
+        err.println(node + ": " + distrust.get());
       }
     }
     return NOBODY;

@@ -25,7 +25,12 @@ record KvLimits(
 
   private static final List<String> KEYS =
       List.of(
-          "body-timeout", "max-key-bytes", "max-staleness", "max-value-bytes", "request-timeout");
+          "body-timeout",
+          "https",
+          "max-key-bytes",
+          "max-staleness",
+          "max-value-bytes",
+          "request-timeout");
 
   /** Upper bound of the bytes in a compare-and-set besides its key and its two values. */
   private static final int COMMAND_ROOM = 64;

@@ -18,6 +18,7 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,7 @@ public final class KvNode {
       PortCheck.require(
           "--port", config.getString(BIND + "hostname"), config.getInt(BIND + "port"));
       PortCheck.require("--http-port", parsed.bind(), parsed.httpPort());
+      Security.checkFiles(config);
       system = ActorSystem.create(Behaviors.empty(), "kv", config);
     } catch (RuntimeException e) {
       fail(1, reason(e));
@@ -104,16 +106,19 @@ public final class KvNode {
     RaftClient<KvCommand, KvQuery, KvResult> client = node.client(application);
     KvBackend backend = new RaftBackend(system, node, client, limits.requestTimeout());
     // HTTP comes first: a node that waits for others can say so.
-    new KvServer(
-        system,
-        arguments.bind(),
-        arguments.httpPort(),
-        HttpSettings.of(ServerSettings.create(system.classicSystem()), limits),
-        backend,
-        limits);
+    KvServer server =
+        new KvServer(
+            system,
+            arguments.bind(),
+            arguments.httpPort(),
+            HttpSettings.of(ServerSettings.create(system.classicSystem()), limits),
+            backend,
+            limits);
+    server.onFailure(KvNode::haltWithoutServer);
     LOG.info(
-        "Node {} listens for clients at http://{}:{}",
+        "Node {} listens for clients at {}://{}:{}",
         arguments.nodeId(),
+        server.scheme(),
         arguments.host(),
         arguments.httpPort());
     node.start(application).toCompletableFuture().get();
@@ -128,6 +133,15 @@ public final class KvNode {
     if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
       signalled = true;
       System.exit(stop(system, CoordinatedShutdown.jvmExitReason()) ? 0 : 1);
+    }
+  }
+
+  /** Ends a node that no client can reach any more. A clean stop would need memory. */
+  private static void haltWithoutServer() {
+    try {
+      System.err.println("kv-node: the HTTP server has failed, most likely for lack of memory");
+    } finally {
+      Runtime.getRuntime().halt(1);
     }
   }
 

@@ -14,13 +14,13 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
-import org.slf4j.Logger;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /** The store over HTTP. Any node answers for any key. */
 final class KvRoutes extends AllDirectives {
 
-  private static final Logger LOG = LoggerFactory.getLogger(KvRoutes.class);
+  private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(KvRoutes.class));
 
   private final KvBackend backend;
   private final KvLimits limits;

@@ -25,14 +25,17 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.raftactors.security.Security;
 
 /**
  * The HTTP server of the service: Netty's, for routes of Pekko HTTP. One thread has all
@@ -54,12 +57,15 @@ final class KvServer {
   /** Upper bound of the method and the version beside an address. */
   private static final int LINE_ROOM = 32;
 
+  private volatile Runnable onFailure = () -> {};
+  private volatile boolean ending;
   private final EventLoopGroup threads =
       new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("kv-http", true), NioIoHandler.newFactory());
+          1, (ThreadFactory) this::newThread, NioIoHandler.newFactory());
   private final EventLoop loop = threads.next();
   private final ChannelGroup connections = new DefaultChannelGroup(loop);
   private final int maxConnections;
+  private final Optional<Https> https;
   private final Channel socket;
 
   /**
@@ -77,8 +83,12 @@ final class KvServer {
       KvLimits limits)
       throws ExecutionException, InterruptedException {
     maxConnections = settings.getMaxConnections();
-    var unused = system.getWhenTerminated().thenApply(done -> threads.shutdownGracefully());
+    var unused = system.getWhenTerminated().thenRun(this::endThread);
     PekkoRoutes routes = new PekkoRoutes(system, settings, new KvRoutes(backend, limits), limits);
+    https = Https.of(system);
+    if (https.isEmpty()) {
+      Security.get(system).checkPlainText("HTTP", host);
+    }
     HttpResponses responses = new HttpResponses(system, settings);
     HttpDecoderConfig decoding =
         new HttpDecoderConfig()
@@ -108,12 +118,50 @@ final class KvServer {
                             new HttpServerCodec(decoding, MAX_READ_BYTES),
                             new FlowControlHandler(),
                             new KvConnection(limits, settings, routes, responses));
+                    https.ifPresent(tls -> tls.secure(client));
                   }
                 })
             .bind(host, port);
     binding.get();
     socket = binding.channel();
+    socket.closeFuture().addListener(closed -> failUnlessEnding());
     stopWith(system);
+  }
+
+  private Thread newThread(Runnable eventLoop) {
+    return new DefaultThreadFactory("kv-http", true)
+        .newThread(
+            () -> {
+              try {
+                eventLoop.run();
+              } finally {
+                failUnlessEnding();
+              }
+            });
+  }
+
+  /**
+   * Sets the action for when an error, such as a full heap, ends the server's thread or closes its
+   * port. The thread itself runs it: Netty's notice of its end needs memory, and may never come.
+   */
+  void onFailure(Runnable action) {
+    onFailure = action;
+  }
+
+  private void failUnlessEnding() {
+    if (!ending) {
+      onFailure.run();
+    }
+  }
+
+  private void endThread() {
+    ending = true;
+    var unused = threads.shutdownGracefully();
+  }
+
+  /** The scheme of its addresses. */
+  String scheme() {
+    return https.isPresent() ? "https" : "http";
   }
 
   private void stopWith(ActorSystem<?> system) {
@@ -164,6 +212,7 @@ final class KvServer {
 
   private CompletionStage<Done> unbind() {
     CompletableFuture<Done> unbound = new CompletableFuture<>();
+    ending = true;
     socket.close().addListener(closed -> unbound.complete(Done.getInstance()));
     return unbound;
   }

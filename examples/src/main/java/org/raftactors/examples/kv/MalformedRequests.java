@@ -6,6 +6,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.ErrorInfo;
 import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers what is not even a request, before any route sees it: an address that is too long is an
@@ -14,12 +16,16 @@ import org.apache.pekko.http.scaladsl.settings.ServerSettings;
  */
 final class MalformedRequests extends ParsingErrorHandler {
 
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(MalformedRequests.class));
+
   private static final int URI_TOO_LONG = 414;
 
   @Override
   public HttpResponse handle(
       StatusCode status, ErrorInfo problem, LoggingAdapter log, ServerSettings settings) {
-    log.warning("Request refused with {}: {}", status.intValue(), problem.formatPretty());
+    // Without the problem, which may quote a key or a token.
+    LOG.warn("A malformed request was refused with {}", status.intValue());
     return status.intValue() == URI_TOO_LONG
         ? Answers.tooLarge(problem.summary())
         : Answers.error(status, "bad-request", problem.summary());

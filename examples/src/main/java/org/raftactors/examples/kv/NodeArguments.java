@@ -26,6 +26,7 @@ import org.raftactors.examples.NodeConfig;
  * @param mayCreate true if the node may take part in creating a cluster
  * @param joins true if the seeds are nodes of a cluster that this one joins
  * @param replaces the node whose place it takes, empty if none
+ * @param settings those that further arguments stand for, by their keys
  */
 record NodeArguments(
     String nodeId,
@@ -38,7 +39,8 @@ record NodeArguments(
     int partitions,
     boolean mayCreate,
     boolean joins,
-    String replaces) {
+    String replaces,
+    Map<String, Object> settings) {
 
   static final String USAGE =
       """
@@ -66,11 +68,27 @@ record NodeArguments(
         --bootstrap MODE  'off' once the cluster exists: the node then refuses to start without its
                           data, where 'on' (the default) lets nodes that all find empty directories
                           create a new cluster
+        --link-port PORT  second port for the other nodes, for replication (default: any free one)
         --help            prints this
+
+      Security. The files are read again when they change:
+
+        --tls-cert FILE   certificate chain (PEM) with the name URI:urn:raft-actors:node:ID. Nodes
+                          speak mutual TLS then, and clients HTTPS
+        --tls-key FILE    its key
+        --tls-ca FILE     certificates of the CAs that admit nodes
+        --tls-crl FILE    their revocation lists (optional)
+        --https-cert FILE, --https-key FILE
+                          another certificate for clients than the node's
+        --https on|off    'off' for plain HTTP although there is a certificate
+        --tokens FILE     bearer tokens of clients, a line each: monitor|read|write|admin TOKEN
+        --plain-text allowed|refused
+                          listening without TLS beyond loopback. By default refused with TLS or
+                          tokens, and otherwise allowed with a warning
 
       Exit status, with a line on stderr for each but 0:
          0  after a clean stop
-         1  the node could not start or stop, or was refused at its start
+         1  the node could not start or stop, was refused at its start, or has lost its HTTP server
          2  bad command line
         75  the running node was downed or is in another Pekko cluster than the others: start it again
         78  the running node was found not to belong to the others: see to the cause first
@@ -82,6 +100,7 @@ record NodeArguments(
           "--host",
           "--port",
           "--http-port",
+          "--link-port",
           "--seeds",
           "--join",
           "--replaces",
@@ -106,13 +125,14 @@ record NodeArguments(
 
   NodeArguments {
     seeds = List.copyOf(seeds);
+    settings = Map.copyOf(settings);
   }
 
   static NodeArguments parse(String... arguments) throws BadArgumentException {
     Map<String, String> given = new LinkedHashMap<>();
     for (int i = 0; i < arguments.length; i += 2) {
       String name = arguments[i];
-      if (!NAMES.contains(name)) {
+      if (!NAMES.contains(name) && !SecurityArguments.SETTINGS.containsKey(name)) {
         throw new BadArgumentException("'" + name + "' is not an argument of kv-node");
       }
       if (i + 1 == arguments.length) {
@@ -148,7 +168,8 @@ record NodeArguments(
             joins,
             joins && given.containsKey("--replaces")
                 ? nodeId("--replaces", given.get("--replaces"))
-                : "");
+                : "",
+            settings(given, port, httpPort));
     Seed self = new Seed(nodeId, host, port);
     if (!joins && !parsed.seeds().contains(self)) {
       throw new BadArgumentException(
@@ -158,6 +179,20 @@ record NodeArguments(
           "--join is '" + given.get("--join") + "', but must name another node than this one");
     }
     return parsed;
+  }
+
+  private static Map<String, Object> settings(Map<String, String> given, int port, int httpPort)
+      throws BadArgumentException {
+    Map<String, Object> settings = new HashMap<>(SecurityArguments.settings(given));
+    if (given.containsKey("--link-port")) {
+      int link = number("--link-port", given.get("--link-port"), 65535);
+      if (link == port || link == httpPort) {
+        throw new BadArgumentException(
+            "--link-port is '" + link + "', but must differ from --port and --http-port");
+      }
+      settings.put("raft-actors.replication-link.port", link);
+    }
+    return settings;
   }
 
   private static void checkJoin(Map<String, String> given, String nodeId)
@@ -190,7 +225,7 @@ record NodeArguments(
   }
 
   private Map<String, Object> more() {
-    Map<String, Object> more = new HashMap<>();
+    Map<String, Object> more = new HashMap<>(settings);
     if (!mayCreate) {
       more.put("raft-actors.node.bootstrap", "off");
     }

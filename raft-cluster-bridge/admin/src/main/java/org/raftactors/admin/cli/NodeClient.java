@@ -8,10 +8,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the operators' routes of nodes, each request once. */
 final class NodeClient {
@@ -21,11 +23,15 @@ final class NodeClient {
 
   private static final int LONGEST_MESSAGE = 10_000;
 
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .build();
+  private final ClientCredentials credentials = new ClientCredentials(System.getenv());
+  private @Nullable HttpClient http;
+
+  /** Nothing was done, for lack of a CA or a token. */
+  static final class CredentialsException extends IOException {
+    CredentialsException(String message) {
+      super(message);
+    }
+  }
 
   /**
    * An answer whose body is still to be read, for as long as it takes, unless nothing comes for a
@@ -52,22 +58,47 @@ final class NodeClient {
     return send(node, path, "POST");
   }
 
+  private synchronized CompletableFuture<HttpResponse<InputStream>> begin(URI target, String method)
+      throws CredentialsException {
+    try {
+      if (http == null) {
+        http =
+            credentials
+                .client()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(5))
+                .build();
+      }
+      HttpRequest request =
+          credentials.request(target).method(method, HttpRequest.BodyPublishers.noBody()).build();
+      return http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+    } catch (IllegalArgumentException e) {
+      throw new CredentialsException(String.valueOf(e.getMessage()));
+    }
+  }
+
   private Answer send(String node, String path, String method)
       throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(node + path))
-            .method(method, HttpRequest.BodyPublishers.noBody())
-            .build();
     // Not the request's own time-out: on newer JDKs it covers the body, of whatever size.
-    CompletableFuture<HttpResponse<InputStream>> sent =
-        http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+    CompletableFuture<HttpResponse<InputStream>> sent = begin(URI.create(node + path), method);
     try {
       HttpResponse<InputStream> response = sent.get(SILENCE.toSeconds(), TimeUnit.SECONDS);
+      if (response.statusCode() == 401 || response.statusCode() == 403) {
+        response.body().close();
+        throw new CredentialsException(
+            response.statusCode() == 401
+                ? "it needs a token that it knows, in RAFT_TOKEN or RAFT_TOKEN_FILE (401)"
+                : "the token lacks the role admin (403)");
+      }
       return new Answer(response.statusCode(), new StallGuard(response.body(), SILENCE));
     } catch (TimeoutException e) {
       sent.cancel(true);
       throw new IOException("no answer has come for " + SILENCE.toSeconds() + " s", e);
     } catch (ExecutionException e) {
+      Optional<String> distrust = ClientCredentials.distrust(e);
+      if (distrust.isPresent()) {
+        throw new CredentialsException(distrust.get());
+      }
       throw e.getCause() instanceof IOException failure
           ? failure
           : new IOException(String.valueOf(e.getCause()), e);

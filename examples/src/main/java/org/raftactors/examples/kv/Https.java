@@ -1,0 +1,92 @@
+package org.raftactors.examples.kv;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.raftactors.security.RefusalReason;
+import org.raftactors.security.Security;
+
+/** TLS on the connections of clients, by {@code kv.https}. Reports those that fail. */
+@ChannelHandler.Sharable
+final class Https extends ChannelInboundHandlerAdapter {
+
+  private static final String ENABLED = "kv.https.enabled";
+  private static final String CERTIFICATE = "kv.https.certificate";
+  private static final String KEY = "kv.https.key";
+
+  private final Security security;
+  private final Supplier<SSLEngine> engines;
+  private final Executor handshakes;
+
+  private Https(ActorSystem<?> system, Supplier<SSLEngine> engines) {
+    this.security = Security.get(system);
+    this.engines = engines;
+    this.handshakes = system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /** Returns nothing if clients are to speak plain HTTP. */
+  static Optional<Https> of(ActorSystem<?> system) {
+    // A file that replaces application.conf need not have the section.
+    Config config =
+        system
+            .settings()
+            .config()
+            .withFallback(
+                ConfigFactory.parseMap(Map.of(ENABLED, "auto", CERTIFICATE, "", KEY, "")));
+    if (config.getObject("kv.https").size() > 3) {
+      throw new IllegalArgumentException(
+          "kv.https has "
+              + config.getObject("kv.https").keySet()
+              + ", but its settings are certificate, enabled and key");
+    }
+    Security security = Security.get(system);
+    boolean hasOwn = !config.getString(CERTIFICATE).isEmpty() || !config.getString(KEY).isEmpty();
+    String enabled = config.getString(ENABLED);
+    if (!enabled.equals("auto") && !config.getBoolean(ENABLED)) {
+      return Optional.empty();
+    }
+    Optional<Supplier<SSLEngine>> engines =
+        hasOwn ? Optional.of(security.httpsEngines(CERTIFICATE, KEY)) : security.httpsEngines();
+    if (engines.isEmpty() && !enabled.equals("auto")) {
+      throw new IllegalArgumentException(
+          ENABLED + " = " + enabled + " needs raft-actors.security.tls or " + CERTIFICATE);
+    }
+    return engines.map(made -> new Https(system, made));
+  }
+
+  void secure(Channel client) {
+    client.pipeline().addFirst(new SslHandler(engines.get(), handshakes), this);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+    if (!(failure.getCause() instanceof SSLException cause)) {
+      context.fireExceptionCaught(failure);
+      return;
+    }
+    String peer =
+        context.channel().remoteAddress() instanceof InetSocketAddress from
+            ? from.getHostString()
+            : "";
+    if (cause instanceof NotSslRecordException) { // its message may quote the request
+      security.refused("http", RefusalReason.PLAIN_TEXT, peer, "the client must use https://");
+    } else {
+      security.refused("http", RefusalReason.HANDSHAKE, peer, String.valueOf(cause.getMessage()));
+    }
+    var unused = context.close();
+  }
+}

@@ -1,0 +1,232 @@
+package org.raftactors.examples.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.admin.cli.ClientCredentials;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.examples.ThrowAwayCa;
+import org.raftactors.examples.embedding.SecuredOperators;
+import org.raftactors.examples.process.FreePorts;
+import org.raftactors.security.Security;
+
+/** Nodes of the service with TLS and tokens, in this JVM. One cluster serves all checks. */
+class SecuredClusterTest {
+
+  private static final Duration CEILING = Duration.ofSeconds(60);
+  private static final String HOST = "127.0.0.1";
+  private static final List<String> ROLES = List.of("", "monitor", "read", "write", "admin");
+  private static final String QUICK =
+      """
+      raft-actors.security.reload-interval = 200ms
+      pekko.cluster.jmx.enabled = off
+      pekko.remote.artery.advanced { outbound-restart-backoff = 500ms, shutdown-flush-timeout = 100ms }
+      pekko.coordinated-shutdown {
+        run-by-actor-system-terminate = off
+        reason-overrides {
+          "org.raftactors.cluster.RaftNode$Refused".exit-jvm = off
+          "org.raftactors.cluster.RaftNode$OtherCluster".exit-jvm = off
+          "org.apache.pekko.actor.CoordinatedShutdown$ClusterDowningReason$".exit-jvm = off
+        }
+      }
+      """;
+
+  private record Node(ActorSystem<Void> system, int port) {
+
+    void stop() {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    void awaitRefusal(String reason, String detail) {
+      await()
+          .atMost(CEILING)
+          .untilAsserted(
+              () ->
+                  assertThat(Security.get(system).status().refusals())
+                      .anyMatch(
+                          each -> each.reason().equals(reason) && each.detail().contains(detail)));
+    }
+  }
+
+  @TempDir Path directory;
+  private final List<Integer> ports = FreePorts.find(3);
+  private final List<Node> nodes = new ArrayList<>();
+  private ThrowAwayCa ca;
+  private HttpClient http;
+
+  @BeforeEach
+  void makeCa() throws Exception {
+    ca = new ThrowAwayCa(directory);
+    ca.writeTokens();
+    http = new ClientCredentials(Map.of("RAFT_CA", file("ca.crt"))).client().build();
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(node -> node.system().terminate());
+    nodes.forEach(Node::stop);
+  }
+
+  private String file(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  private String seed(int place) {
+    return "n" + place + "@" + HOST + ":" + ports.get(place - 1);
+  }
+
+  private Node start(String id, int place, String... more) throws Exception {
+    ca.issue(id);
+    List<String> line = new ArrayList<>(List.of(more));
+    Collections.addAll(line, "--node-id", id, "--data-dir", file(id), "--http-port", "1");
+    Collections.addAll(line, "--host", HOST, "--port", ports.get(place - 1).toString());
+    Collections.addAll(line, "--tls-cert", file(id + ".crt"), "--tls-key", file(id + ".key"));
+    Collections.addAll(line, "--tls-ca", file("ca.crt"), "--tls-crl", file("ca.crl"));
+    Collections.addAll(line, "--tokens", file("tokens"));
+    Config config =
+        ConfigFactory.parseString(QUICK)
+            .withFallback(NodeArguments.parse(line.toArray(String[]::new)).config());
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "kv", config);
+    var application = RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine());
+    RaftNode raft = RaftNode.get(system);
+    KvBackend backend =
+        new RaftBackend(system, raft, raft.client(application), Duration.ofSeconds(3));
+    ServerSettings settings = ServerSettings.create(system.classicSystem());
+    Node node =
+        new Node(
+            system, new KvServer(system, HOST, 0, settings, backend, KvLimits.from(config)).port());
+    nodes.add(node);
+    var unused = raft.start(application);
+    return node;
+  }
+
+  private HttpResponse<String> send(int port, String role, String request) throws Exception {
+    String[] words = request.split(" ", 3);
+    var credentials =
+        new ClientCredentials(
+            Map.of("RAFT_TOKEN_FILE", role.isEmpty() ? "" : file(role + ".token")));
+    return http.send(
+        credentials
+            .request(URI.create("https://" + HOST + ":" + port + words[1]))
+            .timeout(CEILING)
+            .method(words[0], HttpRequest.BodyPublishers.ofString(words.length > 2 ? words[2] : ""))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private String awaitStatus(Node node, String role, String request, int status) {
+    return await(request)
+        .atMost(CEILING)
+        .pollInterval(Duration.ofMillis(250))
+        .until(() -> send(node.port(), role, request), answer -> answer.statusCode() == status)
+        .body();
+  }
+
+  private void assertNeeds(int port, String needed, String... requests) throws Exception {
+    for (String request : requests) {
+      for (String role : ROLES.subList(0, ROLES.indexOf(needed))) {
+        HttpResponse<String> answer = send(port, role, request);
+        assertThat(answer.statusCode() + answer.body())
+            .as("%s as '%s'", request, role)
+            .startsWith(
+                role.isEmpty() ? "401{\"error\":\"unauthorized\"" : "403{\"error\":\"forbidden\"");
+      }
+      assertThat(send(port, needed, request).statusCode()).as(request).isNotIn(401, 403);
+    }
+  }
+
+  @Test
+  void cluster_admitsOnlyCertifiedNodesAndClientsWithTokens() throws Exception {
+    String[] founding = {"--partitions", "1", "--seeds", seed(1) + "," + seed(2) + "," + seed(3)};
+    Node n1 = start("n1", 1, founding);
+    Node n2 = start("n2", 2, founding);
+    Node n3 = start("n3", 3, founding);
+    awaitStatus(n3, "write", "PUT /kv/a first", 200);
+    checkRoles(n1);
+    checkTokensChange(n1);
+
+    ca.revoke("n3");
+    n1.awaitRefusal("revoked", "node n3");
+    n2.awaitRefusal("revoked", "node n3");
+    awaitStatus(n1, "write", "PUT /kv/a second", 200);
+    assertThat(send(n3.port(), "read", "GET /kv/a").statusCode()).isEqualTo(503);
+    assertThat(send(n3.port(), "read", "GET /kv/a?level=stale&maxLagMs=999999").body())
+        .isNotEqualTo("second");
+    ca.issue("n3");
+    assertThat(awaitStatus(n3, "read", "GET /kv/a", 200)).isEqualTo("second");
+
+    await()
+        .atMost(CEILING)
+        .until(
+            () ->
+                !send(n1.port(), "monitor", "GET /cluster/nodes")
+                    .body()
+                    .contains("unreachableSince"));
+    n3.stop();
+    Node n4 = start("n4", 3, "--join", seed(1), "--replaces", "n3");
+    n1.awaitRefusal("wrong-name", "does not name node n3");
+    ca.issue("n4", "n3");
+    assertThat(awaitStatus(n4, "read", "GET /kv/a", 200)).isEqualTo("second");
+  }
+
+  private void checkRoles(Node node) throws Exception {
+    int embedded =
+        SecuredOperators.serve(node.system(), HOST, 0)
+            .toCompletableFuture()
+            .join()
+            .localAddress()
+            .getPort();
+    for (int port : List.of(node.port(), embedded)) {
+      assertNeeds(port, "", "GET /health/live", "GET /");
+      assertNeeds(port, "monitor", "GET /raft/partitions", "GET /cluster/members");
+      assertNeeds(port, "admin", "GET /raft/%62ackup", "POST /cluster/drain", "GET /unknown");
+      for (String way : List.of("", "/health/..", "/ui/%2e%2E", "/kv/..", "/cluster/.%2e")) {
+        assertThat(send(port, "write", "GET " + way + "/raft/backup?/health/").statusCode())
+            .as(way)
+            .isEqualTo(403);
+      }
+      assertThat(send(port, "", "GET /ui/..%2Fraft%2Fbackup").statusCode()).isEqualTo(404);
+    }
+    assertNeeds(node.port(), "read", "GET /kv/a", "GET /kv/a%20b", "GET /kv-digest?partition=1");
+    assertNeeds(node.port(), "write", "PUT /kv/b 1", "DELETE /kv/b", "POST /kv/b/cas {}");
+    URI plain = URI.create("http://" + HOST + ":" + node.port() + "/health/live");
+    assertThatThrownBy(
+            () ->
+                http.send(
+                    HttpRequest.newBuilder(plain).build(), HttpResponse.BodyHandlers.discarding()))
+        .isInstanceOf(IOException.class);
+    node.awaitRefusal("plain-text", "https://");
+  }
+
+  private void checkTokensChange(Node node) throws IOException {
+    Files.copy(directory.resolve("admin.token"), directory.resolve("old.token"));
+    ca.writeTokens();
+    awaitStatus(node, "old", "GET /cluster/members", 401);
+    nodes.forEach(each -> awaitStatus(each, "admin", "GET /cluster/members", 200));
+  }
+}

@@ -1,0 +1,129 @@
+package org.raftactors.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.RaftPartition;
+import org.raftactors.codec.PeerFrames;
+import org.raftactors.codec.PeerMessage;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.message.AppendRequest;
+import org.raftactors.security.NodeTls;
+import org.raftactors.security.TestCa;
+import org.raftactors.security.TestCa.Node;
+
+class TlsLinksTest {
+
+  private static final Duration CEILING = Duration.ofSeconds(60);
+  private static final String HOST = "127.0.0.1";
+  private static final long GROUP = 99;
+
+  private final List<TcpLinks> all = new ArrayList<>();
+  private final TestInbox<RaftPartition.Command> inbox = TestInbox.create();
+  private Node n1;
+  private Node n2;
+  private TcpLinks receiver;
+  private OutboundLink link;
+
+  private TcpLinks links(@Nullable NodeTls tls) throws IOException {
+    LinkSettings settings = new LinkSettings(true, HOST, HOST, 0, 64 << 20, CEILING);
+    TcpLinks made = new TcpLinks(HOST, settings, tls, task -> new Thread(task).start());
+    all.add(made);
+    return made;
+  }
+
+  @BeforeEach
+  void open(@TempDir Path directory) throws Exception {
+    TestCa ca = new TestCa();
+    n1 = ca.node(directory, "n1").expecting("");
+    n2 = ca.node(directory, "n2").expecting("");
+    receiver = links(n2.tls());
+    receiver.attach(GROUP, new ReplicaId(2), inbox.getRef());
+    link = (OutboundLink) links(n1.tls()).to(receiver.address());
+    await().atMost(CEILING).until(() -> link.send(message(1, 2, 1)));
+    await().atMost(CEILING).until(() -> !inbox.getAllReceived().isEmpty());
+  }
+
+  @AfterEach
+  void close() {
+    all.forEach(TcpLinks::close);
+  }
+
+  private static PeerMessage message(long from, long to, int bytes) {
+    byte[] payload = new byte[bytes];
+    new SplittableRandom(bytes).nextBytes(payload);
+    LogEntry entry = new LogEntry(2, 7, 1, EntryKind.COMMAND, Payload.of(payload));
+    return new PeerMessage(
+        GROUP,
+        new ReplicaId(from),
+        new ReplicaId(to),
+        new AppendRequest(7, new LogPosition(1, 6), List.of(entry), 0));
+  }
+
+  @Test
+  void messages_arriveWholeAndInOrder() {
+    List<ByteBuffer> sent = new ArrayList<>();
+    for (int bytes : new int[] {1, 16_300, 16_384, 256 << 10, 3, 6 << 20, 5, 900 << 10, 7}) {
+      PeerMessage message = message(1, 2, bytes);
+      sent.add(PeerFrames.encode(message));
+      assertThat(link.send(message)).isTrue();
+    }
+    List<RaftPartition.Command> arrived = new ArrayList<>();
+    await()
+        .atMost(CEILING)
+        .until(() -> arrived.addAll(inbox.getAllReceived()) && arrived.size() >= sent.size());
+    assertThat(arrived).map(each -> PeerFrames.encode((PeerMessage) each)).isEqualTo(sent);
+  }
+
+  private void assertEndsUndelivered(PeerMessage message, String reason) {
+    link.send(message);
+    await().atMost(CEILING).until(() -> !link.isOpen() || inbox.hasMessages());
+    assertThat(inbox.hasMessages()).isFalse();
+    assertThat(n2.refusals()).containsExactly(reason);
+  }
+
+  @Test
+  void messageInTheNameOfAnotherNode_endsTheLink() {
+    assertEndsUndelivered(message(3, 2, 1), "wrong-name");
+  }
+
+  @Test
+  void messageForAnotherNode_isNotSent() {
+    assertThat(link.send(message(1, 3, 1))).isFalse();
+    assertThat(n1.refusals()).containsExactly("wrong-name");
+  }
+
+  @Test
+  void link_endsAndStaysClosed_onceTheCertificateHasExpired() {
+    n2.advanceTo(11);
+    assertEndsUndelivered(message(1, 2, 1), "expired");
+    await()
+        .atMost(CEILING)
+        .until(() -> link.send(message(1, 2, 1)) || n1.refusals().contains("refused-by-peer"));
+    assertThat(link.isOpen()).isFalse();
+  }
+
+  @Test
+  void plainLink_isRefused_despiteTheRightToken() throws IOException {
+    ReplicaLinks.Link plain = links(null).to(receiver.address());
+    await().atMost(CEILING).until(() -> plain.send(message(1, 2, 1)) || !n2.refusals().isEmpty());
+    assertThat(n2.refusals()).containsExactly("plain-text");
+  }
+}

@@ -1,0 +1,81 @@
+package org.raftactors.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+class SecurityTest {
+
+  private static final String EVERYWHERE = "0.0.0.0";
+
+  private static Config plainText(String decision) {
+    return ConfigFactory.parseMap(Map.of("raft-actors.security.plain-text", decision))
+        .withFallback(ConfigFactory.defaultReference());
+  }
+
+  @Test
+  void undeclaredPlainText_isTolerated_untilAnythingIsSecured() {
+    PlainText rule = new PlainText(plainText(""));
+    rule.check("remoting", EVERYWHERE);
+    assertThat(rule.undeclared()).containsExactly("remoting at 0.0.0.0");
+    assertThatThrownBy(() -> rule.securedBy("tokens"))
+        .hasMessageContainingAll("remoting at 0.0.0.0", "tokens is set", "plain-text = allowed");
+  }
+
+  @Test
+  void plainText_isRefusedBeyondLoopback_withTls(@TempDir Path directory) throws Exception {
+    Security security = new TestCa().node(directory, "n1").security;
+    security.checkPlainText("HTTP", "127.0.0.1");
+    assertThatThrownBy(() -> security.checkPlainText("HTTP", EVERYWHERE))
+        .hasMessageContaining("tls.certificate is set");
+  }
+
+  @Test
+  void declaredDecision_counts() {
+    PlainText allowed = new PlainText(plainText("allowed"));
+    allowed.securedBy("tokens");
+    allowed.check("HTTP", EVERYWHERE);
+    assertThat(allowed.undeclared()).isEmpty();
+    assertThatThrownBy(() -> new PlainText(plainText("refused")).check("HTTP", EVERYWHERE))
+        .hasMessageContaining("plain-text = refused");
+    assertThatThrownBy(() -> new PlainText(plainText("on")))
+        .hasMessageContaining("must be allowed or refused");
+  }
+
+  @Test
+  void refusals_fillNeitherLogNorMemory() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Security.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(ch.qos.logback.classic.Level.WARN);
+    Refusals refusals = new Refusals(() -> TestCa.START);
+    try {
+      for (int i = 0; i < 1000; i++) {
+        refusals.add("link", RefusalReason.FOREIGN, "", "stranger " + i);
+        refusals.add("link", RefusalReason.REVOKED, "host", "two\nlines");
+      }
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(null);
+    }
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .hasSize(12)
+        .contains(
+            "link with host refused (revoked): two?lines",
+            "link with host refused (revoked, 100 times): two?lines");
+    assertThat(refusals.newestFirst()).hasSize(32);
+    assertThat(refusals.counts()).containsEntry("foreign", 1000L).containsEntry("expired", 0L);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.security;
+
+import org.jspecify.annotations.NullMarked;
