@@ -35,7 +35,7 @@ final class UnfinishedBackup implements Closeable {
   private final Path file;
   private final FileChannel channel;
 
-  private UnfinishedBackup(Path file, FileChannel channel) {
+  UnfinishedBackup(Path file, FileChannel channel) {
     this.file = file;
     this.channel = channel;
   }
@@ -85,7 +85,7 @@ final class UnfinishedBackup implements Closeable {
   }
 
   /** Backups hold what others must not read. */
-  private static FileAttribute<?>[] ownerOnly() {
+  static FileAttribute<?>[] ownerOnly() {
     return FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))

@@ -1,0 +1,62 @@
+package org.raftactors.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A place for backups away from the cluster: a directory, or a bucket of an object store. Holds
+ * bytes under names, and does not interpret them.
+ *
+ * <p>It needs no rename, no conditional write and no atomic upload. No name is written twice. Names
+ * consist of letters, digits, {@code .}, {@code -} and {@code _}. All methods block, and should
+ * fail when the store stays silent. Its {@code toString} names it in messages.
+ */
+public interface BackupStore {
+
+  /**
+   * Makes the store of a directory, such as a mounted share.
+   *
+   * @param directory which has to exist, so that a missing mount is noticed
+   * @return the store
+   */
+  static BackupStore inDirectory(Path directory) {
+    return new DirectoryStore(directory.toAbsolutePath().normalize());
+  }
+
+  /**
+   * Stores an object. It is durable and can be read when this returns.
+   *
+   * @param name of the object
+   * @param content its bytes; the caller's to close
+   * @param size their number, perhaps 0
+   * @throws IOException if it fails, which may leave nothing, a part or all of the object
+   */
+  void put(String name, InputStream content, long size) throws IOException;
+
+  /**
+   * Reads an object.
+   *
+   * @param name of the object
+   * @return its bytes, to be closed
+   * @throws IOException if there is none, or it cannot be read
+   */
+  InputStream get(String name) throws IOException;
+
+  /**
+   * Lists all objects.
+   *
+   * @return their names, in any order
+   * @throws IOException if not all can be listed
+   */
+  List<String> list() throws IOException;
+
+  /**
+   * Deletes an object.
+   *
+   * @param name of an object, or of none
+   * @throws IOException if it fails
+   */
+  void delete(String name) throws IOException;
+}

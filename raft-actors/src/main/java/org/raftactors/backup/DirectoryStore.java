@@ -1,0 +1,75 @@
+package org.raftactors.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Objects as files that only their owner may read. A crash during a write leaves a part of the
+ * file.
+ */
+record DirectoryStore(Path directory) implements BackupStore {
+
+  @Override
+  public void put(String name, InputStream content, long size) throws IOException {
+    try (FileChannel file =
+        FileChannel.open(
+            file(name),
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            UnfinishedBackup.ownerOnly())) {
+      long written = content.transferTo(Channels.newOutputStream(file));
+      if (written != size) {
+        throw new IOException("%s got %d bytes instead of %d".formatted(file(name), written, size));
+      }
+      file.force(true);
+    }
+    BackupFile.syncDirectory(directory);
+  }
+
+  @Override
+  public InputStream get(String name) throws IOException {
+    return Files.newInputStream(file(name));
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw new FileSystemException(
+          directory.toString(), null, "there is no such directory: mount it, or create it");
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> String.valueOf(file.getFileName())).toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Files.deleteIfExists(file(name));
+  }
+
+  private Path file(String name) {
+    if (!name.matches("\\w[\\w.-]*")) {
+      throw new IllegalArgumentException(
+          "'"
+              + name
+              + "' is no name of an object, which consists of letters, digits, '.', '-' and '_'");
+    }
+    return directory.resolve(name);
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
+  }
+}

@@ -1,0 +1,153 @@
+package org.raftactors.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds a backup to an archive whenever its newest one has reached an age, on a thread of its own.
+ * The archive is the only state. So a restart keeps the rhythm, and every node may run this: the
+ * first one to look makes the backup, now and then two of them.
+ */
+public final class PeriodicBackups implements AutoCloseable {
+
+  /** Hears of each attempt, on the thread of the backups. */
+  public interface Listener {
+
+    /**
+     * A backup is complete.
+     *
+     * @param name in the store
+     */
+    void added(BackupName name);
+
+    /**
+     * An attempt has failed; another one follows.
+     *
+     * @param cause the failure
+     */
+    void failed(Exception cause);
+  }
+
+  private static final Logger logger = LoggerFactory.getLogger(PeriodicBackups.class);
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
+
+  private static final class Logging implements Listener {
+    @Override
+    public void added(BackupName name) {
+      logger.info("Archived the backup {}", name);
+    }
+
+    @Override
+    public void failed(Exception cause) {
+      logger.warn("A periodic backup has failed, and is tried again: {}", cause.toString());
+    }
+  }
+
+  private final BackupArchive archive;
+  private final BackupArchive.Source source;
+  private final Duration every;
+  private final Listener listener;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread thread = new Thread(this::run, "raft-periodic-backups");
+  private Duration retry = FIRST_RETRY;
+
+  PeriodicBackups(
+      BackupArchive archive, BackupArchive.Source source, Duration every, Listener listener) {
+    if (every.toMillis() < 1) {
+      throw new IllegalArgumentException("every = " + every + ": must be at least 1 ms");
+    }
+    this.archive = archive;
+    this.source = source;
+    this.every = every;
+    this.listener = listener;
+  }
+
+  /**
+   * Starts, and logs each attempt.
+   *
+   * @param archive gets the backups
+   * @param source of each backup
+   * @param every time between two backups
+   * @return the running schedule, to be closed before the node stops
+   */
+  public static PeriodicBackups start(
+      BackupArchive archive, BackupArchive.Source source, Duration every) {
+    return start(archive, source, every, new Logging());
+  }
+
+  /**
+   * Starts, and tells a listener of each attempt.
+   *
+   * @param archive gets the backups
+   * @param source of each backup
+   * @param every time between two backups
+   * @param listener must not throw
+   * @return the running schedule, to be closed before the node stops
+   */
+  public static PeriodicBackups start(
+      BackupArchive archive, BackupArchive.Source source, Duration every, Listener listener) {
+    PeriodicBackups backups = new PeriodicBackups(archive, source, every, listener);
+    backups.thread.setDaemon(true);
+    backups.thread.start();
+    return backups;
+  }
+
+  private void run() {
+    try {
+      long pause = 0;
+      while (!closed.await(pause, TimeUnit.MILLISECONDS)) {
+        long began = System.nanoTime();
+        long due = step(Instant.now()).toMillis();
+        long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+        // Up to a tenth more, so that several nodes do not look at the same moment.
+        pause = Math.max(0, due - spent) + ThreadLocalRandom.current().nextLong(due / 10 + 1);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Makes a backup if one is due, and returns the time until the next look. */
+  Duration step(Instant now) {
+    try {
+      Duration age =
+          archive.newest().map(newest -> Duration.between(newest.time(), now)).orElse(every);
+      // A backup from the future, made by a wrong clock, must not hold up the next ones.
+      if (!age.isNegative() && age.compareTo(every) < 0) {
+        return every.minus(age);
+      }
+      listener.added(archive.add(source));
+      retry = FIRST_RETRY;
+      return every;
+    } catch (IOException | RuntimeException e) {
+      if (closed.getCount() > 0) {
+        listener.failed(e);
+      }
+      Duration pause = retry.compareTo(every) < 0 ? retry : every;
+      retry = pause.multipliedBy(2);
+      return pause;
+    }
+  }
+
+  /**
+   * Waits until it has ended.
+   *
+   * @throws InterruptedException if the waiting thread is interrupted
+   */
+  public void awaitEnd() throws InterruptedException {
+    thread.join();
+  }
+
+  /** Interrupts a backup that is under way, and begins no other. Does not wait. */
+  @Override
+  public void close() {
+    closed.countDown();
+    thread.interrupt();
+  }
+}
