@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.cluster.NodeData;
+import org.raftactors.inspect.Finding;
 
 /** A cluster is backed up while it is written to, and another one begins with that. */
 class BackupRestoreIT {
@@ -40,7 +42,9 @@ class BackupRestoreIT {
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("JAVA_OPTS", "-Xmx16m -XX:+UseSerialGC");
+    if (!arguments[0].equals("get")) { // which holds the state of a partition
+      builder.environment().put("JAVA_OPTS", "-Xmx16m -XX:+UseSerialGC");
+    }
     Process process = builder.start();
     assertThat(process.waitFor(300, TimeUnit.SECONDS)).as("%s ends", command).isTrue();
     return new Ended(process.exitValue(), Files.readString(output));
@@ -94,9 +98,7 @@ class BackupRestoreIT {
 
     verifies(directory, backup);
     overData(directory, backup);
-    for (NodeProcess node : old.nodes()) {
-      node.kill();
-    }
+    killsAndReadsANode(directory);
     for (int i = 1; i <= 3; i++) {
       String dataDir = restored.dataDir(i).toString();
       Ended done = admin(directory, "restore", "--from", backup.toString(), "--data-dir", dataDir);
@@ -142,6 +144,20 @@ class BackupRestoreIT {
     Ended none = admin(directory, "restore", "--from", damaged.toString(), "--data-dir", dataDir);
     assertThat(none.status()).isEqualTo(1);
     assertThat(Path.of(dataDir, "restored")).doesNotExist();
+  }
+
+  private void killsAndReadsANode(Path directory) throws Exception {
+    Ended running = admin(directory, "verify", old.dataDir(1).toString());
+    assertThat(running.output()).contains("is in use by another process");
+    for (NodeProcess node : old.nodes()) {
+      node.kill();
+    }
+    String dataDir = old.dataDir(1).toString();
+    try (NodeData data = NodeData.open(old.dataDir(1))) {
+      assertThat(data.verify()).noneMatch(Finding::isDamage);
+    }
+    Ended read = admin(directory, "get", "w1", "--data-dir", dataDir);
+    assertThat(read.output()).contains("{\"found\":true,\"value\":\"v1\"");
   }
 
   private void overData(Path directory, Path backup) throws Exception {

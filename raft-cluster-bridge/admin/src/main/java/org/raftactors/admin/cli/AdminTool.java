@@ -5,6 +5,8 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import org.raftactors.cluster.RaftApplication;
 
 /**
  * The operators' command line: shows the nodes and partitions of a cluster, lets nodes go, has them
@@ -20,7 +22,6 @@ public final class AdminTool {
       """
       Usage: PROGRAM status [--nodes LIST]
              PROGRAM backup --out FILE [--nodes LIST]
-             PROGRAM verify FILE
              PROGRAM restore --from FILE --data-dir DIR
              PROGRAM snapshot --partition N [--nodes LIST]
              PROGRAM nodes [--json] [--nodes LIST]
@@ -32,7 +33,6 @@ public final class AdminTool {
         backup    writes all data of a running cluster to a file: everything that was acknowledged
                   before the command began, and perhaps some of what came after. Made by the first
                   node that can; the others are tried if it cannot go on. Writes go on meanwhile.
-        verify    reads a backup and checks all of it. Says which partition and byte is damaged.
         restore   makes a node of a new cluster begin with a backup. To be run for each initial node
                   of the new cluster, on its machine, before any of them is started; then start
                   them as always, with the same number of partitions as the old cluster. DIR is
@@ -61,6 +61,9 @@ public final class AdminTool {
                        NODES
         --help         prints this
 
+        RAFT_CA in the environment names a PEM file with the CAs of https:// nodes. RAFT_TOKEN is the
+        token, or RAFT_TOKEN_FILE names a file with it.
+
       Exit status, with a line on stderr for each but 0:
          0  done
          1  not done: refused, damaged, or no node could
@@ -68,7 +71,13 @@ public final class AdminTool {
       """;
 
   private static final List<Subcommand> SUBCOMMANDS =
-      List.of(new DrainCommand(), new ReadyCommand());
+      List.of(
+          new DrainCommand(),
+          new ReadyCommand(),
+          new ArchiveCommand(),
+          new StandbyCommand(),
+          new VerifyCommand(),
+          new InspectCommand());
 
   private static final int DONE = 0;
   private static final int FAILED = 1;
@@ -77,6 +86,7 @@ public final class AdminTool {
   private final String program;
   private final String variable;
   private final String nodes;
+  private final List<Subcommand> subcommands;
 
   /**
    * Makes a tool.
@@ -87,9 +97,34 @@ public final class AdminTool {
    *     http://n1:8081,http://n2:8081}; empty if there are none
    */
   public AdminTool(String program, String variable, String nodes) {
+    this(program, variable, nodes, SUBCOMMANDS);
+  }
+
+  private AdminTool(String program, String variable, String nodes, List<Subcommand> subcommands) {
     this.program = program;
     this.variable = variable;
     this.nodes = nodes;
+    this.subcommands = subcommands;
+  }
+
+  /**
+   * Adds the command {@code get}, which reads a key from a stopped node's data as of an index.
+   *
+   * @param application its factory must give a state machine with storage of its own an empty
+   *     place, never that of a node
+   * @param query makes the query for a key
+   * @param result turns the answer into a text, number, list, map or record, which is printed as
+   *     JSON
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a tool with that command as well
+   */
+  public <C, Q, R> AdminTool withGet(
+      RaftApplication<C, Q, R> application, Function<String, Q> query, Function<R, Object> result) {
+    List<Subcommand> more = new ArrayList<>(SUBCOMMANDS);
+    more.add(new GetCommand<>(application, query, result));
+    return new AdminTool(program, variable, nodes, more);
   }
 
   /**
@@ -151,12 +186,6 @@ public final class AdminTool {
         CommandLine line = new CommandLine(command, rest, Set.of("--out", "--nodes"));
         return commands.backup(line.path("--out"), nodes(line));
       }
-      case "verify" -> {
-        if (rest.size() != 1) {
-          throw new BadArgumentException("verify needs one file");
-        }
-        return commands.verify(CommandLine.path("FILE", rest.get(0)));
-      }
       case "restore" -> {
         CommandLine line = new CommandLine(command, rest, Set.of("--from", "--data-dir"));
         return commands.restore(line.path("--from"), line.path("--data-dir"));
@@ -187,17 +216,17 @@ public final class AdminTool {
   }
 
   private Subcommand subcommand(String name) {
-    return SUBCOMMANDS.stream()
+    return subcommands.stream()
         .filter(command -> command.name().equals(name))
         .findFirst()
         .orElseThrow(
             () -> new BadArgumentException("'" + name + "' is not a command of " + program));
   }
 
-  private static String usage() {
+  private String usage() {
     StringBuilder forms = new StringBuilder();
     StringBuilder help = new StringBuilder();
-    for (Subcommand command : SUBCOMMANDS) {
+    for (Subcommand command : subcommands) {
       command.usage().lines().forEach(form -> forms.append("       PROGRAM " + form + "\n"));
       help.append("  %-9s %s".formatted(command.name(), command.help().indent(12).stripLeading()));
     }

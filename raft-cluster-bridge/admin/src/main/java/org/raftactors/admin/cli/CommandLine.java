@@ -2,12 +2,15 @@ package org.raftactors.admin.cli;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The arguments of a command in any order: names with a value, names alone, and one without name.
@@ -37,7 +40,9 @@ final class CommandLine {
       String needed) {
     for (Iterator<String> left = arguments.iterator(); left.hasNext(); ) {
       String argument = left.next();
-      if (switches.contains(argument)) {
+      if (argument.equals("--") && !needed.isEmpty() && operand.isEmpty() && left.hasNext()) {
+        operand = left.next();
+      } else if (switches.contains(argument)) {
         flags.add(argument);
       } else if (names.contains(argument)) {
         if (!left.hasNext()) {
@@ -86,6 +91,16 @@ final class CommandLine {
       throw new BadArgumentException(name + " is '" + value + "', but must be a number");
     }
     return Long.parseLong(value);
+  }
+
+  Duration duration(String name) {
+    String value = text(name);
+    Matcher parts = Pattern.compile("([1-9][0-9]{0,5}) ?([smhd])").matcher(value);
+    if (!parts.matches()) {
+      throw new BadArgumentException(
+          name + " is '" + value + "', but must be a time above 0, such as 30s, 15m, 2h or 1d");
+    }
+    return Duration.parse((value.endsWith("d") ? "P" : "PT") + parts.group(1) + parts.group(2));
   }
 
   Path path(String name) {

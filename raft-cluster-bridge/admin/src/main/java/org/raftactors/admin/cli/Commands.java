@@ -84,13 +84,6 @@ final class Commands {
     return false;
   }
 
-  boolean verify(Path file) throws IOException {
-    BackupContents contents = BackupFile.verify(file);
-    output.say(file + " is whole and undamaged");
-    output.print(contents);
-    return true;
-  }
-
   boolean restore(Path file, Path dataDir) throws IOException {
     BackupContents contents = Restore.restore(file, dataDir);
     output.say("restored for the first start of the node that keeps its data in " + dataDir);

@@ -1,6 +1,8 @@
 package org.raftactors.admin.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.ConnectException;
@@ -9,6 +11,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import org.raftactors.backup.BackupContents;
+import org.raftactors.backup.BackupLabel;
 
 /** The results of commands as text for people, and problems as one line each. */
 final class TextOutput {
@@ -50,6 +53,16 @@ final class TextOutput {
           part.position().term(),
           part.sizeBytes());
     }
+  }
+
+  static ObjectNode json(BackupLabel label) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("id", label.id())
+        .put("clusterId", label.clusterId())
+        .put("createdAt", label.createdAt().toString())
+        .put("partitions", label.partitions())
+        .put("sizeBytes", label.sizeBytes());
   }
 
   /** Prints what {@code /raft/partitions} of a node has answered. */

@@ -1,0 +1,111 @@
+package org.raftactors.admin.cli;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.OptionalLong;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.inspect.ReplicaData;
+
+/** Prints a range of a log while it is read: a line of text or a JSON object for each entry. */
+final class EntryListing {
+
+  private static final String ROW = "%10s %6s  %-24s  %-13s %8s  %-9s  %s";
+
+  private final OptionalLong from;
+  private final OptionalLong to;
+  private final boolean payloads;
+  private final boolean json;
+
+  EntryListing(CommandLine line) {
+    String range = line.text("--entries");
+    String[] ends = range.split("-", 2);
+    if (!range.matches("[0-9]{1,18}|[0-9]{0,18}-[0-9]{0,18}")) {
+      throw new BadArgumentException(
+          "--entries is '"
+              + range
+              + "', but must be an index or a range, such as 7, 100-120, 100- or -");
+    }
+    this.from = index(ends[0]);
+    this.to = index(ends[ends.length - 1]);
+    if (from.orElse(0) > to.orElse(Long.MAX_VALUE)) {
+      throw new BadArgumentException(
+          "--entries is '" + range + "', but must not end before it begins");
+    }
+    this.payloads = line.has("--payloads");
+    this.json = line.has("--json");
+  }
+
+  private static OptionalLong index(String digits) {
+    return digits.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(digits));
+  }
+
+  void print(ReplicaData replica, TextOutput output) throws IOException {
+    if (!json) {
+      output.say(
+          ROW.formatted("INDEX", "TERM", "TIME", "KIND", "BYTES", "COMMITTED", "").stripTrailing());
+    }
+    long commit = replica.commitIndex();
+    // An open end never makes the range empty: an index outside the log is refused as such.
+    long first = from.orElse(Math.min(replica.base().index() + 1, to.orElse(Long.MAX_VALUE)));
+    long last = to.orElse(Math.max(replica.last().index(), from.orElse(0)));
+    replica.entries(
+        first,
+        last,
+        entry ->
+            output.say(
+                json
+                    ? json(entry, entry.index() <= commit)
+                    : text(entry, entry.index() <= commit)));
+  }
+
+  private String text(LogEntry entry, boolean committed) {
+    String content = payloads ? payload(entry) : "";
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      content = ReplicaListing.roles(entry.configuration()).toString();
+    }
+    return ROW.formatted(
+            entry.index(),
+            entry.term(),
+            Instant.ofEpochMilli(entry.timestampMillis()),
+            kind(entry),
+            entry.payload().length(),
+            committed ? "yes" : "unknown",
+            content)
+        .stripTrailing();
+  }
+
+  private String json(LogEntry entry, boolean committed) {
+    ObjectNode one =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("index", entry.index())
+            .put("term", entry.term())
+            .put("time", Instant.ofEpochMilli(entry.timestampMillis()).toString())
+            .put("kind", kind(entry))
+            .put("sizeBytes", entry.payload().length())
+            .put("knownCommitted", committed);
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      ReplicaListing.roles(entry.configuration())
+          .forEach(
+              (role, ids) -> {
+                ArrayNode members = one.putArray(role);
+                ids.forEach(id -> members.add(id.value()));
+              });
+    }
+    return (payloads ? one.put("payload", payload(entry)) : one).toString();
+  }
+
+  private static String kind(LogEntry entry) {
+    return entry.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static String payload(LogEntry entry) {
+    return Base64.getEncoder().encodeToString(entry.payload().toArray());
+  }
+}
