@@ -43,7 +43,6 @@ public final class BucketStore implements BackupStore {
     this.authorize = authorize;
   }
 
-  // #bucket
   @Override
   public void put(String name, InputStream content, long size) throws IOException {
     HttpURLConnection request = request("PUT", "/" + name);
@@ -60,7 +59,6 @@ public final class BucketStore implements BackupStore {
     return answer(request("GET", "/" + name));
   }
 
-  // #bucket
 
   @Override
   public void delete(String name) throws IOException {
