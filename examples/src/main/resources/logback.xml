@@ -4,7 +4,8 @@
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} - %msg%n</pattern>
+      <!-- Fields of the MDC appear where they are set. No message can begin a line of its own. -->
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24}%replace( node=%X{node} partition=%X{partition} term=%X{term}){' [a-z]+=(?= |$)', ''} - %replace(%msg){'[\x00-\x1f\x7f-\x9f]', ' '}%n</pattern>
     </encoder>
   </appender>
   <!-- Remoting warns here of each attempt to reach a node that is down; the node itself says once that

@@ -1,5 +1,6 @@
 package org.raftactors;
 
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,12 +60,16 @@ public final class ReadBack {
       if (!command.equals(read)) {
         comparable.yes = false;
         if (isAnother(codec, command, bytes, read)) {
-          LOG.warn("{}", difference(command, read));
+          LOG.warn(
+              "a command of {} would arrive as another one. Its codec should write all that"
+                  + " equals() compares; ReadBack.encodeExactly shows both",
+              command.getClass().getName());
         }
       }
     } catch (RuntimeException e) {
       comparable.yes = false;
-      LOG.debug("Commands of {} cannot be compared", command.getClass().getName(), e);
+      LOG.debug(
+          "Commands of {} cannot be compared", command.getClass().getName(), LogText.redact(e));
     }
   }
 

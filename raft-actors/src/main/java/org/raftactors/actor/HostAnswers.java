@@ -17,6 +17,8 @@ import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ final class HostAnswers<Q, R> {
   /** The generation of a partition whose key range never changed. */
   private static final long GENERATION = 1;
 
+  private final ThrottledLog repeated = new ThrottledLog(logger);
   private final PartitionId partition;
   private final String label;
   private final Codec<Q> queries;
@@ -93,7 +96,8 @@ final class HostAnswers<Q, R> {
         value = results.encode((R) result, ResultWriter.Kind.COMMAND, replyTo);
       } catch (RuntimeException | StackOverflowError e) {
         // The entry is applied, here as everywhere: nothing is wrong with this replica.
-        logger.error("{} cannot encode the result of entry {}", label, entry.position(), e);
+        repeated.error(
+            "{} cannot encode the result of entry {}", label, entry.position(), LogText.redact(e));
         return new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
       }
     }
@@ -129,13 +133,13 @@ final class HostAnswers<Q, R> {
       again = NEVER_AGAIN; // the others have the same state
       return new ReadResult.Answered<>(query(machine, query, read), tokenOf(position));
     } catch (ResultWriter.TooLarge e) {
-      logger.warn("{} cannot answer a query at {}: {}", label, position, e.getMessage());
+      repeated.warn("{} cannot answer a query at {}: {}", label, position, e.getMessage());
       return Answers.refused(RejectReason.TOO_LARGE, Duration.ZERO);
     } catch (RuntimeException | StackOverflowError e) {
-      logger.warn("{} cannot answer a query at {}", label, position, e);
+      repeated.warn("{} cannot answer a query at {}", label, position, LogText.redact(e));
       return Answers.refused(RejectReason.UNAVAILABLE, again);
     } catch (AssertionError | LinkageError e) {
-      throw new StateMachineFailure(label + " cannot answer a query at " + position + ": " + e, e);
+      throw StateMachineFailure.redacted(label + " cannot answer a query at " + position, e);
     }
   }
 

@@ -28,7 +28,10 @@ final class MachineWatch {
   /** The host applies no more: who waits for that learns it now, and the log goes on. */
   void blocked(ShellMessage.MachineBlocked message, RaftCore core, long now) {
     blocked = message;
-    log.error("{}: {}; it goes on voting and acknowledging", blueprint.label(), words(message));
+    log.error(
+        "{}: {}; it goes on voting and acknowledging",
+        blueprint.label(),
+        words(message, "the replica's status has the codec's message"));
     unanswered.abandonEntries();
     core.machineBlocked(now);
   }
@@ -69,15 +72,16 @@ final class MachineWatch {
           "its state machine has not returned from a call for "
               + blueprint.settings().core().applyStallTimeout() / 1_000_000
               + " ms or more (raft-actors.partition.apply-stall-timeout)";
-      case BLOCKED -> blocked == null ? "its state machine is blocked" : words(blocked);
+      case BLOCKED ->
+          blocked == null ? "its state machine is blocked" : words(blocked, blocked.why());
     };
   }
 
-  private static String words(ShellMessage.MachineBlocked message) {
+  private static String words(ShellMessage.MachineBlocked message, String why) {
     return "its state machine is blocked at entry "
         + message.index()
         + ", which this version of the application cannot apply ("
-        + message.why()
+        + why
         + "): start the node with the version that wrote it";
   }
 }

@@ -302,8 +302,9 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     replica = null;
     crash = cause;
     endStart();
-    blueprint.environment().ends().ended(cause);
-    String fatal = RestartPolicy.reason(cause, blueprint);
+    Throwable whole = StateMachineFailure.whole(cause);
+    blueprint.environment().ends().ended(whole);
+    String fatal = RestartPolicy.reason(whole, blueprint);
     if (fatal != null) {
       stateWithout = PartitionStatus.State.FAILED;
       detail = fatal;
@@ -316,7 +317,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
           .error(
               "{} has FAILED and stays stopped, its files are kept: {}",
               blueprint.label(),
-              fatal,
+              RestartPolicy.reason(cause, blueprint),
               cause);
     } else {
       stateWithout = PartitionStatus.State.RESTARTING;

@@ -181,7 +181,7 @@ record RecoveredStateMachine<C, Q, R>(
       return Restoring.restore(
           snapshots, wanted, () -> make(blueprint, tenancy), restored, tenancy::isLeft);
     } catch (RestoreFailedException e) {
-      throw new StateMachineFailure(blueprint.label() + ": " + e.getMessage(), e);
+      throw StateMachineFailure.redacted(blueprint.label() + " cannot restore a snapshot", e);
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
     }
@@ -195,7 +195,7 @@ record RecoveredStateMachine<C, Q, R>(
     }
     return cause instanceof RuntimeException known
         ? known
-        : new StateMachineFailure(label + " cannot restore its state machine: " + cause, cause);
+        : StateMachineFailure.redacted(label + " cannot restore its state machine", cause);
   }
 
   private static <C, Q, R> StateMachine<C, Q, R> make(

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StartProgress;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.snapshot.TimerLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,6 +186,7 @@ public final class StartLimiter implements Extension {
   private static final String PATH = "raft-actors.starts";
   private static final Logger logger = LoggerFactory.getLogger(StartLimiter.class);
 
+  private final ThrottledLog repeated = new ThrottledLog(logger);
   private final ActorSystem<?> system;
   private final ReplicaClock clock = ReplicaClock.ofSystem();
   private final Duration reportEvery;
@@ -348,6 +350,7 @@ public final class StartLimiter implements Extension {
     StartProgress progress;
     List<Runnable> turns;
     int stuck = 0;
+    boolean moved = false;
     synchronized (this) {
       progress = progress();
       if (progress.isOver() && reports != null) {
@@ -355,6 +358,7 @@ public final class StartLimiter implements Extension {
         reports = null;
       }
       for (Start start : underWay) {
+        moved |= start.moved;
         start.quietNanos = start.moved ? 0 : start.quietNanos + reportEvery.toNanos();
         start.moved = false;
         if (start.holdsUp != null && start.quietNanos >= stuckAfter.toNanos()) {
@@ -364,7 +368,11 @@ public final class StartLimiter implements Extension {
       }
       turns = nextTurns();
     }
-    logger.info(progress.text());
+    if (moved || progress.isOver()) {
+      logger.info(progress.text());
+    } else {
+      repeated.info("{}", progress.text());
+    }
     if (stuck > 0) {
       logger.warn(
           "{} partitions have not got further in their starts for {}: others go on beside them",

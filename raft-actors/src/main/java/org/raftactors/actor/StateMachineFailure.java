@@ -3,6 +3,8 @@ package org.raftactors.actor;
 import java.io.UncheckedIOException;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.LogText;
 
 /**
  * The application's state machine failed. Trying again would fail again or, worse, not: the replica
@@ -12,12 +14,36 @@ final class StateMachineFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  StateMachineFailure(String message, Throwable cause) {
+  /** The same with the application's messages; null if nothing was left out. */
+  private final @Nullable StateMachineFailure whole;
+
+  private StateMachineFailure(
+      String message, @Nullable Throwable cause, @Nullable StateMachineFailure whole) {
     super(message, cause);
+    this.whole = whole;
+  }
+
+  StateMachineFailure(String message, Throwable cause) {
+    this(message, cause, null);
   }
 
   StateMachineFailure(String message) {
-    super(message);
+    this(message, null, null);
+  }
+
+  /** Wraps an exception that may quote a payload. Pekko logs what an actor throws. */
+  static StateMachineFailure redacted(String what, Throwable cause) {
+    return new StateMachineFailure(
+        what + ": " + LogText.rootClass(cause),
+        LogText.redact(cause),
+        new StateMachineFailure(what + ": " + cause, cause));
+  }
+
+  /** A failure with all of its messages: for the replica's status, never for the log. */
+  static @Nullable Throwable whole(@Nullable Throwable failure) {
+    return failure instanceof StateMachineFailure known && known.whole != null
+        ? known.whole
+        : failure;
   }
 
   /**
@@ -29,7 +55,7 @@ final class StateMachineFailure extends RuntimeException {
       Throwable cause = failed.getCause();
       return cause instanceof StateMachineFailure || cause instanceof UncheckedIOException
           ? cause
-          : new StateMachineFailure("its host crashed: " + cause, cause);
+          : redacted("its host crashed", cause);
     }
     return new StateMachineFailure("its host stopped");
   }

@@ -19,6 +19,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.snapshot.OfferedView;
 import org.raftactors.snapshot.RestoreOutcome;
 import org.raftactors.snapshot.SnapshotEvent;
@@ -145,7 +146,7 @@ final class StateMachineHost<C, Q, R> {
         applied(machine, batch, results, count, 0);
       }
       blocked = true;
-      logger.debug("{} cannot read entry {}", label, e.told().index(), e);
+      logger.debug("{} cannot read entry {}", label, e.told().index(), LogText.redact(e));
       shell.tell(e.told());
     }
     return Behaviors.same();
@@ -166,15 +167,14 @@ final class StateMachineHost<C, Q, R> {
       R result = machine.apply(at, command);
       progress.returned();
       return result;
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+    } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
       // The last two would end the process, for an entry that is in the log of every replica.
-      throw new StateMachineFailure(
+      throw StateMachineFailure.redacted(
           label
               + " cannot apply entry "
               + entry.position()
               + ", which every replica has to apply: deploy a state machine that can, and start"
-              + " again. "
-              + e,
+              + " again. It threw",
           e);
     }
   }
@@ -211,7 +211,7 @@ final class StateMachineHost<C, Q, R> {
     try {
       machine.endBatch(position.index());
     } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
-      throw new StateMachineFailure(label + " cannot end the batch at " + position + ": " + e, e);
+      throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
     }
     progress.returned();
     answers.tellProposers(batch, results, count);
@@ -254,7 +254,7 @@ final class StateMachineHost<C, Q, R> {
     } catch (RuntimeException e) {
       replyTo.tell(new SnapshotTaker.NotTaken(e)); // the state is as good as before
     } catch (AssertionError | LinkageError | StackOverflowError e) {
-      throw new StateMachineFailure(label + " cannot make a view at " + position + ": " + e, e);
+      throw StateMachineFailure.redacted(label + " cannot make a view at " + position, e);
     } finally {
       progress.otherCall(false);
     }

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.snapshot.Snapshots;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ final class StateMachineRecovery<C, Q, R> {
   private static final Duration REMIND_AFTER = Duration.ofSeconds(10);
   private static final Logger logger = LoggerFactory.getLogger(StateMachineRecovery.class);
 
+  private final ThrottledLog repeated = new ThrottledLog(logger);
   private final ReplicaBlueprint<C, Q, R> blueprint;
   private final Tenancy tenancy;
   private final StartLimiter.Start start;
@@ -107,7 +109,7 @@ final class StateMachineRecovery<C, Q, R> {
 
   private void remind() {
     if (tenancy.waitsFor() != null) {
-      logger.warn(
+      repeated.warn(
           "{} is {}. Nothing interrupts that; if it hangs, restart the process",
           blueprint.label(),
           detail());

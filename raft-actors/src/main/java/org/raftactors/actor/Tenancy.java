@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,7 +168,10 @@ final class Tenancy {
       try {
         instance.close();
       } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-        logger.error("{}: closing its state machine failed; it goes on without it", label, e);
+        logger.error(
+            "{}: closing its state machine failed; it goes on without it",
+            label,
+            LogText.redact(e));
       }
     }
   }

@@ -18,6 +18,7 @@ import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,7 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
 
   private static final Logger logger = LoggerFactory.getLogger(SnapshotReceiver.class);
 
+  private final ThrottledLog repeated = new ThrottledLog(logger);
   private final TimerScheduler<RaftPartition.Command> timers;
   private final ReplicaSpec spec;
   private final SnapshotSettings settings;
@@ -210,7 +212,7 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
   }
 
   private void onDamage(Incoming incoming, UnusableSnapshotException damage) {
-    logger.warn("{} received what cannot be: {}", spec.persistenceId(), damage.getMessage());
+    repeated.warn("{} received what cannot be: {}", spec.persistenceId(), damage.getMessage());
     if (incoming.damagedBefore()) {
       fail(incoming, SnapshotMessage.Outcome.DAMAGED, damage);
     } else {

@@ -1,5 +1,7 @@
 package org.raftactors.snapshot;
 
+import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,6 +19,8 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -152,6 +156,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
           SnapshotResult.Reason.NOTHING_APPLIED,
           "nothing is applied yet, or another state is being taken over");
 
+  private final ThrottledLog repeated = new ThrottledLog(logger);
   private final TimerScheduler<Command> timers;
   private final PartitionSettings settings;
   private final SnapshotWork work;
@@ -309,7 +314,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private Behavior<Command> onViewIsLate() {
     if (state == State.VIEWING && permit != null) {
       releasePermit();
-      logger.warn(
+      repeated.warn(
           "{} waits for a view of its state machine for {}: that hangs or is slow, and others may"
               + " write their snapshots meanwhile",
           label,
@@ -342,7 +347,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   /** It cannot be interrupted: it is the application's code or the disk that hangs. */
   private Behavior<Command> onWatch() {
     if (work.standsStill()) {
-      logger.warn(
+      repeated.warn(
           "{} is taking a snapshot and has written nothing of it for {}: its view or the disk"
               + " hangs, and it holds one of raft-actors.snapshots.max-concurrent-writes",
           label,
@@ -398,7 +403,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
       return onFailure(causeOf(written.failure()));
     }
     SnapshotInfo info = done.info();
-    logger.info("{} saved snapshot {} of {} bytes", label, info.name(), info.sizeBytes());
+
     anyway = false; // whoever needs one meanwhile gets this one
     pause = settings.restartBackoffMin();
     host.saved(info.sizeBytes());
@@ -431,7 +436,8 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     }
     state = State.PAUSING;
     anyway |= askedAnyway;
-    logger.error("{} could not take a snapshot; it is tried again in {}", label, pause, failure);
+    repeated.error(
+        "{} could not take a snapshot; it is tried again in {}", label, pause, loggable(failure));
     shell.tell(new SnapshotEvent.SaveFailed(String.valueOf(failure), false));
     requests.answerAll(notTaken(SnapshotResult.Reason.FAILED, String.valueOf(failure)));
     timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause));
@@ -439,6 +445,15 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     Duration max = settings.restartBackoffMax();
     pause = doubled.compareTo(max) < 0 ? doubled : max;
     return this;
+  }
+
+  /** Errors of the disk keep their messages. Those of a view may quote the state. */
+  private static @Nullable Throwable loggable(@Nullable Throwable failure) {
+    return failure == null
+            || failure.getClass() == IOException.class
+            || failure instanceof FileSystemException
+        ? failure
+        : LogText.redact(failure);
   }
 
   private Behavior<Command> onPrune(Prune prune) {

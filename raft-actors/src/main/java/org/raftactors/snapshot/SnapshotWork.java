@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ final class SnapshotWork {
 
   private static final Logger logger = LoggerFactory.getLogger(SnapshotWork.class);
 
+  private final ThrottledLog repeated = new ThrottledLog(logger);
   private final Snapshots snapshots;
   private final Executor blocking;
   private final String label;
@@ -111,11 +113,11 @@ final class SnapshotWork {
         () -> {
           try {
             for (String name : snapshots.prune(keep, appliedIndex)) {
-              logger.info("{} deleted snapshot {}", label, name);
+              logger.debug("{} deleted snapshot {}", label, name);
             }
           } catch (IOException | RuntimeException e) {
             // They are deleted the next time.
-            logger.warn("{} could not delete old snapshots", label, e);
+            repeated.warn("{} could not delete old snapshots", label, e);
           }
         });
   }

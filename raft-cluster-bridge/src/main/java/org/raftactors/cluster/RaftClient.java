@@ -101,7 +101,7 @@ public final class RaftClient<C, Q, R> {
    */
   public CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
     byte[] bytes = ReadBack.encode(codecs.command(), command);
-    tooLarge.check("command", bytes.length, key);
+    tooLarge.check("command", bytes.length);
     KeySpace keys = node.keys();
     return engine
         .propose(keys, keys.position(key), bytes, checked(within))
@@ -169,7 +169,7 @@ public final class RaftClient<C, Q, R> {
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
     byte[] bytes = codecs.query().encode(query);
-    tooLarge.check("query", bytes.length, partition.id());
+    tooLarge.check("query", bytes.length);
     return engine
         .read(partition, bytes, level, checked(within))
         .thenApply(result -> decoded(result));

@@ -4,7 +4,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -20,7 +21,7 @@ final class Inbox {
     Runnable run();
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
+  private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Inbox.class));
   private static final int BATCH = 256;
 
   private final Executor executor;
@@ -61,7 +62,7 @@ final class Inbox {
       try {
         each.run();
       } catch (RuntimeException e) {
-        LOG.error("a callback on the answer of a request failed", e);
+        LOG.error("a callback on the answer of a request failed", LogText.redact(e));
       }
     }
   }

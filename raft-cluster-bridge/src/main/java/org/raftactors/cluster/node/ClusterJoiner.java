@@ -23,6 +23,8 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.Monitor;
+import org.slf4j.event.Level;
 
 /** Lets the policy see, and does what it decides. Part of the node's actor. */
 final class ClusterJoiner {
@@ -149,10 +151,12 @@ final class ClusterJoiner {
   void reachability(ClusterEvent.ReachabilityEvent event) {
     Member member = event.member();
     String node = nodeAt(member.address()).map(NodeId::value).orElse("(none of ours)");
+    Monitor monitor = Monitor.get(context.getSystem());
     if (event instanceof ClusterEvent.UnreachableMember) {
-      context.getLog().warn("node {} at {} is unreachable", node, member.address());
+      monitor.report(Level.WARN, "node " + node + " at " + member.address() + " is unreachable");
     } else {
-      context.getLog().info("node {} at {} is reachable again", node, member.address());
+      monitor.report(
+          Level.INFO, "node " + node + " at " + member.address() + " is reachable again");
     }
   }
 

@@ -41,6 +41,8 @@ import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.Monitor;
+import org.slf4j.event.Level;
 
 /**
  * Changes the cluster's map as its {@link Planner} wants it, and finishes the moves in it. Each
@@ -99,6 +101,9 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
 
   /** Version of the map once it has taken all that was proposed since it was confirmed. */
   private long expected;
+
+  /** Commands of the last plan. Those that got lost are proposed again, and logged once. */
+  private List<SystemCommand> proposed = List.of();
 
   /** Version of the map that the planner was last asked about. */
   private long planned;
@@ -241,6 +246,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
 
   /** Proposes what is next for the map, and for the one that this leads to. */
   private void plan() {
+    List<SystemCommand> before = proposed;
+    proposed = new ArrayList<>();
     ClusterMap map = confirmed;
     for (int i = 0; i < MOST_COMMANDS; i++) {
       Optional<SystemCommand> next = Planner.next(map, sight);
@@ -248,7 +255,10 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         return;
       }
       SystemCommand command = next.get();
-      getContext().getLog().info("the cluster's map changes: {}", command);
+      proposed.add(command);
+      if (!before.contains(command)) {
+        report(Level.INFO, "the cluster's map changes: " + MapWords.of(command, map));
+      }
       askSystem(
           confirmed,
           replyTo -> Propose.of(SystemMachine.CODECS.command(), command, replyTo),
@@ -256,6 +266,10 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       map = Planner.after(map, command);
       expected = map.version();
     }
+  }
+
+  private void report(Level level, String text) {
+    Monitor.get(getContext().getSystem()).report(level, text);
   }
 
   private MoveAttempt attempt(PartitionId partition) {
@@ -274,9 +288,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
           MoveStep.next(
               confirmed, partition, status, replica -> sight.isLost(partition.id(), replica));
       if (attempt.isNew(step, now)) {
-        getContext()
-            .getLog()
-            .info("move {} of {}: {}", partition.move().get().id(), partition.id(), step);
+        report(Level.INFO, "move of " + partition.id() + ": " + MapWords.of(step, partition));
       }
       take(partition, status, step);
     }
@@ -315,7 +327,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
 
   private Behavior<Event> onRefused(Refused event) {
     if (attempt(event.partition()).isNew(event.reason())) {
-      getContext().getLog().warn("{} cannot move: {}", event.partition(), event.reason());
+      report(Level.WARN, event.partition() + " cannot move: " + event.reason());
     }
     return this;
   }
