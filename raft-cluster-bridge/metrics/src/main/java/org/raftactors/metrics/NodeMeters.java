@@ -1,0 +1,102 @@
+package org.raftactors.metrics;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.client.ClientCounters;
+import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.security.Security;
+
+/** All meters of one node in one registry. Used under the lock of the binder. */
+final class NodeMeters {
+
+  private final ActorSystem<?> system;
+  private final RaftNode node;
+  private final Meters meters;
+  private final ProtocolMeters protocol;
+  private final ReplicaMeters replicas;
+  private final MeterFamily<Duration> peers;
+
+  /** Null until the node has a store: asking for it earlier would create one. */
+  private @Nullable StoreMeters store;
+
+  NodeMeters(MeterRegistry registry, ActorSystem<?> system, RaftNode node) {
+    this.system = system;
+    this.node = node;
+    this.meters = new Meters(registry, Tags.of("node", node.id().value()));
+    this.protocol = new ProtocolMeters(meters, Monitor.get(system));
+    this.replicas = new ReplicaMeters(meters, node::nodeOf);
+    this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
+    ClientMeters.register(meters, ClientCounters.get(system));
+    registerSecurity(Security.get(system));
+    meters.gauge(
+        "raft.moving.partitions",
+        "Partitions whose replicas are being moved",
+        () -> node.cluster().movingPartitions());
+    meters.counter(
+        "raft.state.differences",
+        "Times that replicas had applied different entries",
+        () -> node.alarms().stateDifferences());
+    meters.counter(
+        "raft.clock.differences",
+        "Reports of wall clocks that differ",
+        () -> node.alarms().clockDifferences());
+  }
+
+  private void registerSecurity(Security security) {
+    meters.time(
+        "raft.certificate.remaining",
+        "Time until the node's certificate expires; NaN without TLS",
+        () -> security.status().certificateExpiry().map(NodeMeters::nanosUntil).orElse(Double.NaN));
+    for (String reason : security.status().refusalCounts().keySet()) {
+      meters.counter(
+          "raft.security.refusals",
+          "Connections and requests refused for a certificate or a token",
+          () -> security.status().refusalCounts().getOrDefault(reason, 0L),
+          "reason",
+          reason);
+    }
+  }
+
+  /** Certificates may be valid for longer than a {@code long} holds nanoseconds. */
+  private static double nanosUntil(Instant time) {
+    return Duration.between(Instant.now(), time).toSeconds() * 1e9;
+  }
+
+  private static void registerPeer(Meters meters, Supplier<Duration> silence) {
+    meters.time(
+        "raft.peer.silence", "Time since the other node was heard", () -> silence.get().toNanos());
+  }
+
+  void refresh() {
+    protocol.refresh();
+    replicas.update(Monitor.get(system).replicas());
+    Map<Tags, Duration> silences = new HashMap<>();
+    node.cluster()
+        .silence()
+        .forEach((peer, silence) -> silences.put(Tags.of("peer", peer.value()), silence));
+    peers.update(silences);
+    if (store == null && node.storage().isPresent()) {
+      String path = StorageSettings.storePath(system.settings().config());
+      store = new StoreMeters(meters, RocksDbStores.get(system).store(path));
+    }
+    if (store != null) {
+      store.refresh();
+    }
+  }
+
+  void remove() {
+    replicas.remove();
+    peers.remove();
+    meters.remove();
+  }
+}

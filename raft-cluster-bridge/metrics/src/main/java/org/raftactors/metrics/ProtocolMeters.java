@@ -1,0 +1,127 @@
+package org.raftactors.metrics;
+
+import java.util.List;
+import java.util.Map;
+import org.raftactors.RejectReason;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Distribution;
+import org.raftactors.monitoring.Monitor;
+
+/** Counters and histograms over all replicas of a node, also those that have left. */
+final class ProtocolMeters {
+
+  private final Meters meters;
+  private final Monitor monitor;
+  private final List<HistogramFeed> histograms;
+
+  ProtocolMeters(Meters meters, Monitor monitor) {
+    this.meters = meters;
+    this.monitor = monitor;
+    this.histograms =
+        List.of(
+            timer(
+                "raft.commit.latency",
+                "From the admission of a batch's first command to its commit",
+                Distribution.COMMIT_LATENCY),
+            timer(
+                "raft.election.duration",
+                "From the loss of a leader until the next one is known",
+                Distribution.ELECTION_DURATION),
+            timer(
+                "raft.election.delay",
+                "Silence of a leader until a follower asked for pre-votes",
+                Distribution.ELECTION_DELAY),
+            timer(
+                "raft.heartbeat.delay",
+                "Time by which a leader's heartbeats were late",
+                Distribution.HEARTBEAT_DELAY),
+            meters.summary(
+                "raft.wal.batch.size",
+                "Entries in one write of a replica",
+                monitor.histogram(Distribution.WRITE_ENTRIES)::buckets));
+    registerProtocol();
+    registerSnapshots();
+  }
+
+  void refresh() {
+    histograms.forEach(HistogramFeed::refresh);
+  }
+
+  private void registerProtocol() {
+    count(
+        "raft.commands.committed",
+        "Commands that leaders on the node have committed",
+        Counter.COMMANDS_COMMITTED);
+    count("raft.term.changes", "Changes of a replica's term", Counter.TERM_CHANGES);
+    count("raft.heartbeats.sent", "Heartbeats sent, also for reads", Counter.HEARTBEATS_SENT);
+    count(
+        "raft.replica.crashes",
+        "Crashes after which a replica is started again",
+        Counter.REPLICA_CRASHES);
+    count(
+        "raft.leadership.transfers",
+        "Attempts to hand leadership over",
+        "outcome",
+        Map.of(
+            "done", Counter.LEADERSHIP_TRANSFERS, "failed", Counter.LEADERSHIP_TRANSFERS_FAILED));
+    count(
+        "raft.executor.operations",
+        "Messages that replicas have handled",
+        "operation.class",
+        Map.of(
+            "peer",
+            Counter.PEER_MESSAGES,
+            "client",
+            Counter.CLIENT_MESSAGES,
+            "internal",
+            Counter.INTERNAL_MESSAGES));
+    for (RejectReason reason : RejectReason.values()) {
+      meters.counter(
+          "raft.executor.rejections",
+          "Proposals and reads that replicas did not admit",
+          () -> monitor.rejections(reason),
+          "reason",
+          Meters.label(reason));
+    }
+  }
+
+  private void registerSnapshots() {
+    count(
+        "raft.snapshots",
+        "Attempts to take a snapshot",
+        "outcome",
+        Map.of("done", Counter.SNAPSHOTS_TAKEN, "failed", Counter.SNAPSHOTS_FAILED));
+    count(
+        "raft.snapshot.written.bytes",
+        "Bytes of the snapshots taken",
+        Counter.SNAPSHOT_BYTES_WRITTEN);
+    count(
+        "raft.snapshot.transfers",
+        "Snapshots transferred",
+        "direction",
+        Map.of("out", Counter.SNAPSHOTS_SENT, "in", Counter.SNAPSHOTS_RECEIVED));
+    count(
+        "raft.snapshot.transfer.failures",
+        "Failed transfers of snapshots",
+        "direction",
+        Map.of("out", Counter.SNAPSHOT_SENDS_FAILED, "in", Counter.SNAPSHOT_RECEIVES_FAILED));
+    count(
+        "raft.wal.compaction.passes",
+        "Deletions of the log behind a snapshot",
+        "outcome",
+        Map.of("effective", Counter.COMPACTIONS, "failed", Counter.COMPACTIONS_FAILED));
+  }
+
+  private HistogramFeed timer(String name, String help, Distribution distribution) {
+    return meters.timer(name, help, monitor.histogram(distribution)::buckets);
+  }
+
+  private void count(String name, String help, Counter counter) {
+    meters.counter(name, help, () -> monitor.total(counter));
+  }
+
+  private void count(String name, String help, String tag, Map<String, Counter> counters) {
+    counters.forEach(
+        (value, counter) -> meters.counter(name, help, () -> monitor.total(counter), tag, value));
+  }
+}

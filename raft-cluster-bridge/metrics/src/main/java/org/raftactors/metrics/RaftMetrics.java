@@ -1,0 +1,92 @@
+package org.raftactors.metrics;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The meters of a node: {@code RaftMetrics.of(system).bindTo(registry)}, before or after its start.
+ * Each has the tag {@code node}.
+ *
+ * <p>Replicas and store count for themselves, and never call Micrometer. A thread of this class
+ * copies their figures once a second, and adds and removes the meters of replicas. Neither it nor a
+ * scrape waits for an actor or a disk. It ends with the actor system.
+ */
+public final class RaftMetrics implements MeterBinder, AutoCloseable {
+
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(RaftMetrics.class));
+  private final ActorSystem<?> system;
+  private final RaftNode node;
+  private final Map<MeterRegistry, NodeMeters> bound = new HashMap<>();
+  private final ScheduledExecutorService refresher =
+      Executors.newSingleThreadScheduledExecutor(RaftMetrics::newThread);
+
+  private RaftMetrics(ActorSystem<?> system) {
+    this.system = system;
+    this.node = RaftNode.get(system);
+  }
+
+  /**
+   * Makes a binder. Make one for a node, and bind it to any number of registries.
+   *
+   * @param system the actor system of the node
+   * @return not bound yet
+   */
+  public static RaftMetrics of(ActorSystem<?> system) {
+    RaftMetrics metrics = new RaftMetrics(system);
+    var unused = system.getWhenTerminated().thenRun(metrics::close);
+    return metrics;
+  }
+
+  private static Thread newThread(Runnable task) {
+    Thread thread = new Thread(task, "raft-metrics");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /**
+   * Registers the meters. A second call for the same registry does nothing.
+   *
+   * @throws IllegalStateException if this binder was closed, or the actor system has terminated
+   */
+  @Override
+  public synchronized void bindTo(MeterRegistry registry) {
+    if (refresher.isShutdown()) {
+      throw new IllegalStateException("the metrics of node " + node.id() + " are closed");
+    }
+    if (bound.isEmpty()) {
+      var unused = refresher.scheduleWithFixedDelay(this::refreshOrLog, 1, 1, TimeUnit.SECONDS);
+    }
+    bound.computeIfAbsent(registry, any -> new NodeMeters(registry, system, node)).refresh();
+  }
+
+  /** Copies the figures now, for instance just before a scrape. */
+  public synchronized void refresh() {
+    bound.values().forEach(NodeMeters::refresh);
+  }
+
+  /** An exception would end the schedule, and leave the meters standing without a word. */
+  private void refreshOrLog() {
+    try {
+      refresh();
+    } catch (RuntimeException e) {
+      log.warn("the metrics of node {} could not be refreshed", node.id(), e);
+    }
+  }
+
+  /** Removes all meters, and ends the thread. */
+  @Override
+  public synchronized void close() {
+    refresher.shutdown();
+    bound.values().forEach(NodeMeters::remove);
+    bound.clear();
+  }
+}

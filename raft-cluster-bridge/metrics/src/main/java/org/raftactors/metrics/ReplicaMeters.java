@@ -1,0 +1,220 @@
+package org.raftactors.metrics;
+
+import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.Role;
+import org.raftactors.core.Vitals;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ReplicaSample;
+
+/** Meters of each replica, of each follower of a leader, and their sums over the node. */
+final class ReplicaMeters {
+
+  private static final long IDLE_AFTER = Duration.ofMinutes(1).toNanos();
+
+  private record Follower(long lagEntries, long silenceNanos) {
+    Follower worse(Follower other) {
+      return new Follower(
+          Math.max(lagEntries, other.lagEntries), Math.max(silenceNanos, other.silenceNanos));
+    }
+  }
+
+  private final BiFunction<PartitionId, ReplicaId, Optional<NodeId>> nodeOf;
+  private final MeterFamily<ReplicaSample> replicas;
+  private final MeterFamily<Follower> followers;
+  private volatile List<ReplicaSample> samples = List.of();
+
+  ReplicaMeters(Meters meters, BiFunction<PartitionId, ReplicaId, Optional<NodeId>> nodeOf) {
+    this.nodeOf = nodeOf;
+    this.replicas = new MeterFamily<>(meters, ReplicaMeters::registerReplica);
+    this.followers = new MeterFamily<>(meters, ReplicaMeters::registerFollower);
+    registerSums(meters);
+  }
+
+  void update(List<ReplicaSample> present) {
+    Map<Tags, ReplicaSample> byPartition = new HashMap<>();
+    Map<Tags, Follower> byFollower = new HashMap<>();
+    for (ReplicaSample sample : present) {
+      PartitionStatus status = sample.status();
+      Tags tags = Tags.of("partition", Long.toString(status.partition().value()));
+      byPartition.put(tags, sample);
+      for (PartitionStatus.Peer peer : status.peers()) {
+        String node =
+            nodeOf
+                .apply(status.partition(), peer.replica())
+                .map(NodeId::value)
+                .orElseGet(peer.replica()::toString);
+        long silence = sample.vitals().followerSilenceNanos().getOrDefault(peer.replica(), 0L);
+        // A damaged replica and its successor may be on the same node.
+        byFollower.merge(
+            tags.and("follower", node),
+            new Follower(status.lastIndex() - peer.matchIndex(), silence),
+            Follower::worse);
+      }
+    }
+    samples = present;
+    replicas.update(byPartition);
+    followers.update(byFollower);
+  }
+
+  void remove() {
+    replicas.remove();
+    followers.remove();
+  }
+
+  private static void registerReplica(Meters meters, Supplier<ReplicaSample> sample) {
+    for (Role role : List.of(Role.LEADER, Role.FOLLOWER, Role.CANDIDATE)) {
+      meters.flag(
+          "raft.state",
+          "1 for the role of the replica",
+          () -> hasRole(sample.get(), role),
+          "state",
+          Meters.label(role));
+    }
+    meters.flag(
+        "raft.has.leader",
+        "1 if the replica knows a leader",
+        () -> sample.get().status().leader().isPresent());
+    meters.time(
+        "raft.election.timeout",
+        "Election timeout that the replica has drawn last",
+        () -> sample.get().hasLog() ? sample.get().vitals().electionTimeoutNanos() : Double.NaN);
+    meters.counter(
+        "raft.elections.started",
+        "Terms in which the replica was a candidate",
+        () -> sample.get().elections());
+    meters.counter(
+        "raft.leader.changes",
+        "Terms whose leader the replica has come to know",
+        () -> sample.get().leaderChanges());
+    meters.gauge(
+        "raft.executor.client.queue.depth",
+        "Commands that wait for a batch, and reads that wait",
+        () -> queued(sample.get().vitals()));
+    registerLog(meters, sample);
+  }
+
+  private static void registerLog(Meters meters, Supplier<ReplicaSample> sample) {
+    meters.gauge(
+        "raft.current.term",
+        "Term of the replica",
+        () -> known(sample.get(), PartitionStatus::term));
+    meters.gauge(
+        "raft.commit.index",
+        "Highest index known to be committed",
+        () -> known(sample.get(), PartitionStatus::commitIndex));
+    meters.gauge(
+        "raft.applied.index",
+        "Highest index that the state machine has applied",
+        () -> known(sample.get(), PartitionStatus::appliedIndex));
+    meters.gauge(
+        "raft.apply.lag.entries",
+        "Entries committed and not applied",
+        () -> of(sample.get(), status -> status.commitIndex() - status.appliedIndex()));
+    meters.gauge(
+        "raft.wal.queue.depth",
+        "Entries appended and not durable",
+        () -> of(sample.get(), status -> status.lastIndex() - status.durableIndex()));
+    meters.gauge(
+        "raft.log.entries",
+        "Entries that no snapshot has replaced",
+        () -> of(sample.get(), status -> status.lastIndex() - status.snapshots().baseIndex()));
+  }
+
+  private static void registerFollower(Meters meters, Supplier<Follower> follower) {
+    meters.gauge(
+        "raft.replication.lag.entries",
+        "Entries of the leader that the follower has not acknowledged",
+        () -> follower.get().lagEntries());
+    meters.time(
+        "raft.follower.silence",
+        "Time since the follower last answered its leader",
+        () -> follower.get().silenceNanos());
+  }
+
+  private void registerSums(Meters meters) {
+    for (PartitionStatus.State state : PartitionStatus.State.values()) {
+      meters.gauge(
+          "raft.replicas",
+          "Replicas on the node",
+          () -> count(each -> each.status().state() == state && !each.status().removed()),
+          "state",
+          Meters.label(state));
+    }
+    for (MachineCondition condition : MachineCondition.values()) {
+      meters.gauge(
+          "raft.state.machines",
+          "State machines of the replicas that have read their logs",
+          () -> count(each -> each.hasLog() && each.vitals().machine() == condition),
+          "condition",
+          Meters.label(condition));
+    }
+    meters.gauge(
+        "raft.leaders",
+        "Partitions that the node leads",
+        () -> count(each -> hasRole(each, Role.LEADER)));
+    meters.gauge(
+        "raft.idle.partitions",
+        "Replicas whose log has not grown for a minute",
+        () -> count(each -> each.hasLog() && each.idleNanos() >= IDLE_AFTER));
+    meters.gauge(
+        "raft.uncommitted.bytes",
+        "Bytes admitted or appended, and not committed",
+        () -> all(each -> each.vitals().uncommittedBytes()).sum());
+    meters.gauge(
+        "raft.snapshot.pending.bytes",
+        "Bytes still to come of the snapshots being received",
+        () -> all(each -> pendingBytes(each.status().snapshots())).sum());
+    meters.time(
+        "raft.commit.wait",
+        "Age of the oldest batch that a leader has not committed",
+        () -> all(each -> each.vitals().commitWaitNanos()).max().orElse(0));
+    meters.time(
+        "raft.sample.age",
+        "Longest time for which a replica has not published its figures",
+        () -> all(ReplicaSample::ageNanos).max().orElse(0));
+  }
+
+  private long count(Predicate<ReplicaSample> condition) {
+    return samples.stream().filter(condition).count();
+  }
+
+  private LongStream all(ToLongFunction<ReplicaSample> figure) {
+    return samples.stream().mapToLong(figure);
+  }
+
+  private static boolean hasRole(ReplicaSample sample, Role role) {
+    Role own = sample.status().role();
+    return sample.hasLog() && role == (own == Role.PRE_CANDIDATE ? Role.CANDIDATE : own);
+  }
+
+  /** A term or an index that fell to 0 would look like lost data. */
+  private static double known(ReplicaSample sample, ToLongFunction<PartitionStatus> figure) {
+    return sample.hasLog() ? of(sample, figure) : Double.NaN;
+  }
+
+  private static double of(ReplicaSample sample, ToLongFunction<PartitionStatus> figure) {
+    return figure.applyAsLong(sample.status());
+  }
+
+  private static int queued(Vitals vitals) {
+    return vitals.queuedProposals() + vitals.pendingReads();
+  }
+
+  private static long pendingBytes(PartitionStatus.Snapshots snapshots) {
+    return snapshots.receivingBytes() - snapshots.receivedBytes();
+  }
+}
