@@ -27,6 +27,7 @@ import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.node.Addresses;
 import org.raftactors.cluster.node.CertifiedNodes;
+import org.raftactors.cluster.node.FactsActor;
 import org.raftactors.cluster.node.HandOver;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.MoveController;
@@ -107,6 +108,7 @@ final class NodeLifecycle {
     registerShutdown();
     RaftPartition.refuseUndelivered(system, partitionSettings);
     BatchReplies.get(system); // clients may be made later, even while the system stops
+    FactsActor.start(system, state, this::store);
     // Not on a dispatcher that the application blocks, too: its threads may all wait for this node.
     return CompletableFuture.completedFuture(system)
         .thenCompose(

@@ -62,6 +62,31 @@ public final class RaftCluster {
   }
 
   /**
+   * Asks all nodes how they are, and says what is wrong and what to do about it. Needs no leader
+   * and no majority, works while this node waits for its start, and changes nothing.
+   *
+   * @return within about six seconds, from the nodes that have answered by then
+   */
+  public CompletionStage<Explanation> explain() {
+    return reports.explain(Optional.empty());
+  }
+
+  /**
+   * The same for one partition, and the nodes that it has replicas on.
+   *
+   * @param partition any partition; 0 is the system partition
+   * @return fails with an {@link IllegalArgumentException} if this node knows no such partition
+   */
+  public CompletionStage<Explanation> explain(PartitionId partition) {
+    return state.map().partition(partition) == null
+        ? CompletableFuture.failedStage(
+            new IllegalArgumentException(
+                "there is no partition %s: the highest is p%d"
+                    .formatted(partition, state.map().lastPartition())))
+        : reports.explain(Optional.of(partition));
+  }
+
+  /**
    * Counts the partitions of which a replica is being moved. Asks no other node.
    *
    * @return the number, without the system partition

@@ -92,6 +92,19 @@ class TornEndsTest {
       assertThat(done(back.get("n1").node().health()).problems())
           .anyMatch(text -> text.contains(".unreadable") && text.contains("delete that file"));
 
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          done(back.get("n1").node().cluster().explain(new PartitionId(1)))
+                              .findings())
+                      .filteredOn(finding -> finding.code().equals("doubtful-log-end"))
+                      .anySatisfy(
+                          finding ->
+                              assertThat(finding.remedy())
+                                  .contains("Bring back n3", ".unreadable")));
+
       back.up("n3", SETTINGS);
       back.awaitReady();
 

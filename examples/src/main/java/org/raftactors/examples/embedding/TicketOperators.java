@@ -20,7 +20,9 @@ public final class TicketOperators {
    */
   public static CompletionStage<ServerBinding> serve(ActorSystem<?> system, int port) {
     // #operators
-    return Http.get(system).newServerAt("127.0.0.1", port).bind(AdminRoutes.of(system));
+    return Http.get(system)
+        .newServerAt("127.0.0.1", port)
+        .bind(AdminRoutes.of(system).orElse(AdminRoutes.page()));
     // #operators
   }
 }

@@ -14,7 +14,8 @@ final class OperatorRoutes extends AllDirectives {
   }
 
   Route create() {
-    return concat(backend.adminRoutes(), path("kv-digest", () -> get(this::digest)));
+    return concat(
+        backend.adminRoutes(), AdminRoutes.page(), path("kv-digest", () -> get(this::digest)));
   }
 
   private Route digest() {

@@ -1,7 +1,9 @@
 package org.raftactors.cluster.node;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,11 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterReadiness;
+import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.Diagnosis;
+import org.raftactors.cluster.explain.NodeAnswer;
+import org.raftactors.cluster.explain.Survey;
 import org.raftactors.cluster.node.NodeCommand.Report;
 import org.raftactors.cluster.node.NodeCommand.ReportRequest;
 import org.raftactors.cluster.settings.RosterNode;
@@ -66,6 +72,39 @@ public final class ClusterReports {
   /** The majorities of all partitions, not counting the replicas on some nodes. */
   public CompletionStage<ClusterReadiness> readiness(Set<NodeId> without) {
     return new MajoritySurvey(system, state, addresses, without).run();
+  }
+
+  /** Asks all nodes for their facts, about one partition or all, and explains them. */
+  public CompletionStage<Explanation> explain(Optional<PartitionId> only) {
+    NodeId self = state.presence().self();
+    List<MappedNode> nodes = toAsk(self);
+    Map<NodeId, CompletableFuture<NodeAnswer>> asked = new HashMap<>();
+    for (MappedNode node : nodes) {
+      asked.put(node.id(), new FactsInquiry(system, state, addresses, node, only).ask());
+    }
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        .thenApplyAsync(
+            done -> {
+              Map<NodeId, NodeAnswer> answers = new HashMap<>();
+              asked.forEach((node, answer) -> answers.put(node, answer.join()));
+              return Diagnosis.of(
+                  new Survey(self, Instant.now(), state.map(), nodes, answers), only);
+            },
+            system.executionContext());
+  }
+
+  /** The nodes of the map, and this one, which is not in it while it asks to join. */
+  private List<MappedNode> toAsk(NodeId self) {
+    ClusterMap map = state.map();
+    List<MappedNode> nodes = new ArrayList<>(map.nodes());
+    nodes.removeIf(node -> node.standing() == NodeStanding.GONE);
+    if (map.node(self) == null) {
+      RosterNode own = addresses.self(self);
+      nodes.add(
+          new MappedNode(self, "", own.host(), own.port(), "", 0, true, NodeStanding.JOINING));
+      nodes.sort(Comparator.comparing(MappedNode::id));
+    }
+    return nodes;
   }
 
   private ClusterNode describe(MappedNode node, int replicas, Optional<Report> report) {

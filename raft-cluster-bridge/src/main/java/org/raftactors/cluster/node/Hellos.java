@@ -222,6 +222,7 @@ final class Hellos {
 
   /** Says what is wrong with another node: once, until it changes. */
   void warn(String node, String text) {
+    presence.objected(node, text);
     if (!text.equals(warned.put(node, text))) {
       log.error("{}", text);
     }

@@ -23,12 +23,21 @@ public final class Presence {
   /** Intervals without a hello after which a node counts as absent; some are lost, or rare. */
   static final int MISSED_HELLOS = 6;
 
-  /** State of a node: interval of its last hello, and since when its replicas are damaged. */
-  private record Heard(long at, Map<PartitionId, Long> damagedSince) {}
+  /**
+   * State of a node: interval of its last hello, their number, and since when its replicas are
+   * damaged.
+   */
+  private record Heard(long at, long hellos, Map<PartitionId, Long> damagedSince) {}
+
+  private record Objection(long at, String text) {}
+
+  /** Time for which an objection is told: the node may have ended because of it. */
+  private static final Duration OBJECTIONS = Duration.ofMinutes(10);
 
   private final NodeId self;
   private final Duration interval;
   private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<NodeId, Objection> objections = new ConcurrentHashMap<>();
   private final AtomicLong intervals = new AtomicLong();
 
   Presence(NodeId self, Duration interval) {
@@ -48,7 +57,7 @@ public final class Presence {
 
   /** These nodes belong to the cluster. Those that are new count as just heard. */
   void expect(Stream<NodeId> nodes) {
-    Heard now = new Heard(intervals.get(), Map.of());
+    Heard now = new Heard(intervals.get(), 0, Map.of());
     nodes.forEach(node -> heard.putIfAbsent(node, now));
   }
 
@@ -65,7 +74,30 @@ public final class Presence {
       Long known = before == null ? null : before.damagedSince().get(partition);
       since.put(partition, known == null ? intervals.get() : known);
     }
-    heard.put(node, new Heard(intervals.get(), Map.copyOf(since)));
+    heard.put(node, new Heard(intervals.get(), hellos(node) + 1, Map.copyOf(since)));
+    objections.remove(node);
+  }
+
+  /** Number of hellos that have come from a node. */
+  long hellos(NodeId node) {
+    Heard last = heard.get(node);
+    return last == null ? 0 : last.hellos();
+  }
+
+  /** Notes what is wrong with the last hello of a node, unless that is a stranger. */
+  void objected(String name, String text) {
+    heard.keySet().stream()
+        .filter(node -> node.value().equals(name))
+        .forEach(node -> objections.put(node, new Objection(intervals.get(), text)));
+  }
+
+  /** The recent objection to the last hello of a node; empty if there is none. */
+  String objection(NodeId node) {
+    Objection last = objections.get(node);
+    return last == null
+            || interval.multipliedBy(intervals.get() - last.at()).compareTo(OBJECTIONS) > 0
+        ? ""
+        : last.text();
   }
 
   /** Tells whether a node was heard not long ago. */

@@ -72,6 +72,7 @@ public final class AdminTool {
 
   private static final List<Subcommand> SUBCOMMANDS =
       List.of(
+          new ExplainCommand(),
           new DrainCommand(),
           new ReadyCommand(),
           new ArchiveCommand(),

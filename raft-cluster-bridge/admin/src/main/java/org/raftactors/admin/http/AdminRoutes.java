@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Routes for operators: a node's partitions, data, health and view of the cluster, a snapshot of a
  * replica, a backup, and the nodes of the cluster. They check no caller, the backup holds all data,
- * and nodes can be told to leave: serve them where only operators can reach them.
+ * and nodes can be told to leave: serve them where only operators can reach them, or behind a
+ * {@link org.raftactors.admin.auth.TokenGuard}.
  *
  * <p>Answers are JSON, but for the backup. Errors have the fields {@code error} and {@code message}
  * or {@code reason}; status 503 says that nothing was done, 504 that nobody knows.
@@ -64,6 +65,17 @@ public final class AdminRoutes {
    */
   public static Route of(ActorSystem<?> system) {
     return concat(of(new RunningNode(system)), new ReadinessRoutes(system).create());
+  }
+
+  /**
+   * The status page. It is a route of its own, since an application may have another use for its
+   * paths. Its files hold no data: the browser fetches that from the routes of {@link #of}, which
+   * must be served beside it, and asks for a bearer token if these answer 401.
+   *
+   * @return {@code /} and its files below {@code /ui/}; rejects all other requests
+   */
+  public static Route page() {
+    return PageRoutes.create();
   }
 
   static Route of(OperatedNode node) {
@@ -101,6 +113,7 @@ public final class AdminRoutes {
 
   private Route create() {
     return concat(
+        new ExplainRoutes(node).create(),
         pathPrefix(
             "raft",
             () ->

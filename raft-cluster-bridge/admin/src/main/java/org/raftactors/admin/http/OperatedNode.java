@@ -9,6 +9,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
@@ -59,6 +60,9 @@ interface OperatedNode {
 
   /** The nodes of the cluster. */
   CompletionStage<List<ClusterNode>> nodes();
+
+  /** Explains one partition, or the cluster; fails for a partition that does not exist. */
+  CompletionStage<Explanation> explain(Optional<PartitionId> partition);
 
   /** Lets a node go, if need be with fewer replicas of each partition. */
   CompletionStage<ClusterChange> leave(NodeId node, boolean force);

@@ -10,12 +10,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
@@ -68,6 +70,11 @@ final class RunningNode implements OperatedNode {
   @Override
   public CompletionStage<SnapshotResult> takeSnapshot(PartitionId partition) {
     return node.takeSnapshot(partition, SNAPSHOT);
+  }
+
+  @Override
+  public CompletionStage<Explanation> explain(Optional<PartitionId> partition) {
+    return partition.map(node.cluster()::explain).orElseGet(node.cluster()::explain);
   }
 
   @Override

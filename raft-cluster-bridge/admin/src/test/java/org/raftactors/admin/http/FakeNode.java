@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.http.javadsl.Http;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -19,6 +21,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
@@ -31,6 +34,10 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 
 /** A node with a replica of one partition that is as a test wants it. */
 public final class FakeNode implements OperatedNode {
+
+  /** Answers requests for an explanation. */
+  public volatile Function<Optional<PartitionId>, CompletionStage<Explanation>> explanations =
+      Explanations.troubled(2, "it threw");
 
   private static final ScrubReport SCRUB =
       new ScrubReport(true, 2, 30, 4_000, 4_000, Duration.ofSeconds(1), Map.of());
@@ -127,6 +134,11 @@ public final class FakeNode implements OperatedNode {
   @Override
   public int level() {
     return 1;
+  }
+
+  @Override
+  public CompletionStage<Explanation> explain(Optional<PartitionId> partition) {
+    return explanations.apply(partition);
   }
 
   @Override

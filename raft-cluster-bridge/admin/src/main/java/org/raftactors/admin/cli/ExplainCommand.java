@@ -1,0 +1,180 @@
+package org.raftactors.admin.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Says what is wrong with a cluster or a partition. It asks all given nodes at once, since any of
+ * them may hang or be cut off, and shows the view of the one that reaches the most others.
+ */
+final class ExplainCommand implements Subcommand {
+
+  /** Twice the time that a node waits for the others. */
+  private static final Duration PATIENCE = Duration.ofSeconds(12);
+
+  /** The answer of one node, or the reason why there is none. */
+  private record View(String address, Optional<JsonNode> explanation, String problem) {}
+
+  @Override
+  public String name() {
+    return "explain";
+  }
+
+  @Override
+  public String usage() {
+    return "explain [PARTITION] [--json] [--nodes LIST]";
+  }
+
+  @Override
+  public String help() {
+    return """
+    says what is wrong with the cluster, or with one partition such as 3 or p3, and
+    what to do: why there is no leader, why writes wait, why a replica is behind.
+    Needs no majority, and changes nothing. Ends with 0 whatever it finds.
+    """;
+  }
+
+  @Override
+  public boolean run(List<String> arguments, Context context) throws InterruptedException {
+    boolean ofPartition =
+        IntStream.range(0, arguments.size())
+            .anyMatch(
+                i ->
+                    !arguments.get(i).startsWith("-")
+                        && (i == 0
+                            || !arguments.get(i - 1).startsWith("-")
+                            || arguments.get(i - 1).equals("--json")));
+    CommandLine line =
+        new CommandLine(
+            name(),
+            arguments,
+            Set.of("--nodes"),
+            Set.of("--json"),
+            ofPartition ? "one partition" : "");
+    String path =
+        ofPartition
+            ? "/raft/partitions/"
+                + CommandLine.number(
+                    "the partition", line.operand().replaceFirst("^p(?=[0-9]+$)", ""))
+                + "/explain"
+            : "/cluster/explain";
+    List<View> views = askAll(new NodeClient(), context.nodes().apply(line), path);
+    List<JsonNode> answers = views.stream().flatMap(view -> view.explanation().stream()).toList();
+    if (answers.isEmpty()) {
+      views.forEach(view -> context.output().complain(view.address() + ": " + view.problem()));
+      return false;
+    }
+    JsonNode widest =
+        Collections.max(
+            answers,
+            Comparator.comparing(ExplainCommand::hasCurrentMap)
+                .thenComparing(each -> reached(each).size()));
+    ArrayNode others = widest.withArrayProperty("otherViews");
+    answers.stream()
+        .filter(each -> !reached(widest).contains(each.path("node").asText()))
+        .forEach(
+            each ->
+                others.add(((ObjectNode) each.deepCopy()).retain("node", "summary", "findings")));
+    (line.has("--json") ? List.of(widest.toString()) : ExplanationText.lines(widest, ofPartition))
+        .forEach(context.output()::say);
+    return true;
+  }
+
+  private static List<String> reached(JsonNode explanation) {
+    return explanation
+        .path("nodes")
+        .valueStream()
+        .filter(node -> !node.path("condition").asText().equals("unreachable"))
+        .map(node -> node.path("id").asText())
+        .toList();
+  }
+
+  /** Waits for all, unless one has heard from every node that it runs. */
+  private static List<View> askAll(NodeClient client, List<String> addresses, String path)
+      throws InterruptedException {
+    Map<String, View> views = new LinkedHashMap<>();
+    BlockingQueue<View> arrived = new ArrayBlockingQueue<>(addresses.size());
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      for (String address : addresses) {
+        views.put(
+            address, failed(address, "no answer has come for " + PATIENCE.toSeconds() + " s"));
+        var unused = threads.submit(() -> arrived.add(ask(client, address, path)));
+      }
+      long end = System.nanoTime() + PATIENCE.toNanos();
+      for (int left = addresses.size(); left > 0; left--) {
+        View view = arrived.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        if (view == null) {
+          break;
+        } else if (view.explanation().filter(ExplainCommand::isComplete).isPresent()) {
+          return List.of(view);
+        }
+        views.put(view.address(), view);
+      }
+      return List.copyOf(views.values());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private static boolean hasCurrentMap(JsonNode explanation) {
+    return !explanation.path("findings").findValuesAsText("code").contains("stale-map");
+  }
+
+  private static boolean isComplete(JsonNode explanation) {
+    return hasCurrentMap(explanation)
+        && explanation
+            .path("nodes")
+            .valueStream()
+            .allMatch(node -> node.path("condition").asText().equals("running"));
+  }
+
+  private static View ask(NodeClient client, String address, String path)
+      throws InterruptedException {
+    try (NodeClient.Answer answer = client.get(address, path)) {
+      JsonNode body = json(answer);
+      return answer.status() == 200 && body.has("findings")
+          ? new View(address, Optional.of(body), "")
+          : failed(
+              address,
+              body.path("message")
+                  .asText(
+                      "status "
+                          + answer.status()
+                          + " without an explanation: it runs an older release, or is no node"));
+    } catch (IOException e) {
+      return failed(address, TextOutput.reason(e));
+    }
+  }
+
+  private static JsonNode json(NodeClient.Answer answer) throws IOException {
+    ObjectMapper mapper = new ObjectMapper();
+    try {
+      return mapper.readTree(answer.body());
+    } catch (JsonProcessingException noJson) {
+      return mapper.missingNode();
+    }
+  }
+
+  private static View failed(String address, String problem) {
+    return new View(address, Optional.empty(), problem);
+  }
+}

@@ -1,0 +1,174 @@
+// Fetches explanations from the node that served the page, one at a time, and shows their age.
+
+import {update} from './dom.js';
+import * as views from './views.js';
+
+const PAUSE_MILLIS = 2000;
+const STALE_MILLIS = 10000;
+const TIMEOUT_MILLIS = 15000;
+const PAGE_ROWS = 25;
+const TOKEN = 'raft-actors-token';
+
+const byId = id => document.getElementById(id);
+const partition = () => /^#p(\d+)$/.exec(location.hash)?.[1];
+
+let data;
+let receivedAt = 0;
+let problem = '';
+let paused = false;
+let page = 0;
+let request;
+let timer;
+
+function stop() {
+  clearTimeout(timer);
+  request?.abort();
+  request = undefined;
+}
+
+async function load(controller) {
+  const path = partition() ? `raft/partitions/${partition()}/explain` : 'cluster/explain';
+  const token = sessionStorage.getItem(TOKEN);
+  const timeout = setTimeout(() => controller.abort(), TIMEOUT_MILLIS);
+  try {
+    const headers = token ? {Authorization: `Bearer ${token}`} : {};
+    const response = await fetch(path, {headers, signal: controller.signal});
+    return {status: response.status, body: await response.json().catch(() => undefined)};
+  } catch {
+    return {};
+  } finally {
+    clearTimeout(timeout);
+  }
+}
+
+async function refresh() {
+  stop();
+  const own = request = new AbortController();
+  const {status, body} = await load(own);
+  if (request !== own) {
+    return;
+  }
+  if (status === 401 || status === 403) {
+    askForToken(status);
+    return;
+  }
+  byId('login').hidden = true;
+  if (status === 200 && body?.findings) {
+    data = body;
+    receivedAt = Date.now();
+    problem = '';
+  } else if (status) {
+    problem = `The node answers ${status}: ${body?.message ?? 'no explanation'}.`;
+  } else {
+    problem = 'This node does not answer. Try the page of another one.';
+  }
+  if (!paused && !document.hidden) {
+    timer = setTimeout(refresh, PAUSE_MILLIS);
+  }
+  show();
+}
+
+function askForToken(status) {
+  const refusal = status === 403 ? 'That token may not see the cluster.' : 'That token was not accepted.';
+  byId('login-problem').textContent = sessionStorage.getItem(TOKEN) ? refusal : 'It is kept until this tab is closed.';
+  sessionStorage.removeItem(TOKEN);
+  data = undefined;
+  problem = '';
+  byId('login').hidden = false;
+  byId('token').focus();
+  show();
+}
+
+function show() {
+  document.querySelector('main').hidden = !data;
+  showFreshness();
+  if (!data) {
+    return;
+  }
+  byId('source').textContent = `at ${data.node}`;
+  update(byId('verdict'), views.verdict(data, partition()));
+  update(byId('replicas'), partition() ? views.replicas(data.partitions[0]) : []);
+  for (const section of ['findings', 'nodes', 'moves', 'events']) {
+    update(byId(section), views[section](data));
+  }
+  showPartitions();
+}
+
+function showPartitions() {
+  const rows = views.partitionRows(data, byId('filter').value, byId('order').value);
+  const lastPage = Math.max(0, Math.ceil(rows.length / PAGE_ROWS) - 1);
+  page = Math.min(page, lastPage);
+  const first = page * PAGE_ROWS;
+  const shown = rows.slice(first, first + PAGE_ROWS);
+  update(byId('partition-table'), views.partitions(shown));
+  byId('partitions').hidden = partition() !== undefined;
+  byId('pager').hidden = lastPage === 0;
+  byId('range').textContent = `${first + 1} to ${first + shown.length} of ${rows.length}`;
+  byId('previous').disabled = page === 0;
+  byId('next').disabled = page === lastPage;
+}
+
+function freshness() {
+  if (!data) {
+    return [byId('login').hidden && !problem ? 'Loading' : 'No data', ''];
+  } else if (paused) {
+    return ['Paused', 'warning'];
+  }
+  return problem || Date.now() - receivedAt > STALE_MILLIS ? ['Stale', 'critical'] : ['Live', 'ok'];
+}
+
+function showFreshness() {
+  const [word, style] = freshness();
+  const age = data && word !== 'Live' ? `The data below is from ${new Date(receivedAt).toLocaleString()}.` : '';
+  const notice = `${problem} ${age}`.trim();
+  Object.assign(byId('freshness'), {textContent: word, className: `tag ${style}`});
+  update(byId('notice'), [new Text(notice)]);
+  byId('notice').hidden = !notice;
+  document.body.classList.toggle('stale', word === 'Stale');
+  document.title = data ? `${age ? word : views.verdictWords(data)} · ${data.node} · Raft Actors` : 'Raft Actors';
+}
+
+function turnTo(wanted) {
+  page = wanted;
+  showPartitions();
+}
+
+byId('filter').addEventListener('input', () => turnTo(0));
+byId('order').addEventListener('change', () => turnTo(0));
+byId('previous').addEventListener('click', () => turnTo(page - 1));
+byId('next').addEventListener('click', () => turnTo(page + 1));
+
+byId('pause').addEventListener('click', () => {
+  paused = !paused;
+  byId('pause').textContent = paused ? 'Resume' : 'Pause';
+  if (paused && data) {
+    stop();
+  } else {
+    refresh();
+  }
+  showFreshness();
+});
+
+byId('login').addEventListener('submit', event => {
+  event.preventDefault();
+  sessionStorage.setItem(TOKEN, byId('token').value.trim());
+  byId('token').value = '';
+  refresh();
+});
+
+window.addEventListener('hashchange', () => {
+  data = undefined;
+  problem = '';
+  show();
+  refresh();
+});
+
+document.addEventListener('visibilitychange', () => {
+  if (!document.hidden && !paused && byId('login').hidden) {
+    showFreshness();
+    refresh();
+  }
+});
+
+setInterval(showFreshness, 1000);
+refresh();

@@ -1,0 +1,195 @@
+package org.raftactors.admin.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.optionalHeaderValueByName;
+import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.NoSuchElementException;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+
+/** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StatusPageTest {
+
+  private static final String MARKUP =
+      "<img src=x onerror=\"document.title='run'\"><script>document.title='run'</script>&amp;"
+          + "w".repeat(120);
+
+  private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "page");
+  private final FakeNode node = new FakeNode();
+  private final List<Runnable> closers = new ArrayList<>();
+  private ChromeDriver browser;
+  private String address = "";
+
+  @BeforeAll
+  void start() {
+    browser = Browser.start();
+    closers.add(browser::quit);
+    Route data = AdminRoutes.of(node);
+    Route page = AdminRoutes.page();
+    Route locked =
+        optionalHeaderValueByName(
+            "Authorization",
+            given ->
+                given.equals(Optional.of("Bearer sesame"))
+                    ? data
+                    : complete(StatusCodes.UNAUTHORIZED));
+    Route all =
+        concat(
+            data,
+            page,
+            pathPrefix("locked", () -> concat(page, locked)),
+            pathPrefix("shop", () -> concat(data, complete("the shop"))));
+    address =
+        "http://127.0.0.1:"
+            + Http.get(system)
+                .newServerAt("127.0.0.1", 0)
+                .bind(all)
+                .toCompletableFuture()
+                .join()
+                .localAddress()
+                .getPort();
+  }
+
+  @BeforeEach
+  void reset() {
+    node.explanations = Explanations.troubled(1_000, MARKUP);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    closers.forEach(Runnable::run);
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  private WebElement find(String selector) {
+    return browser.findElement(By.cssSelector(selector));
+  }
+
+  private void shows(String selector, String text) {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(
+            e -> e instanceof NoSuchElementException || e instanceof StaleElementReferenceException)
+        .untilAsserted(() -> assertThat(find(selector).getText()).contains(text));
+  }
+
+  private void picture(String name) throws IOException {
+    Path directory = Files.createDirectories(Path.of("target", "screenshots"));
+    Files.write(directory.resolve(name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1280, 900", "375, 800"})
+  void page_fitsTheScreenAndKeepsTextAsText(int width, int height) throws IOException {
+    browser.executeCdpCommand(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    browser.get("about:blank");
+    var unused = browser.manage().logs().get("browser");
+    browser.get(address);
+
+    shows("#findings", MARKUP);
+    shows("#events", MARKUP);
+    shows("#nodes", "unreachable");
+    shows("#moves", "from n3 to n2");
+    picture("cluster-" + width);
+    assertThat(browser.findElements(By.cssSelector("main img, main script"))).isEmpty();
+    assertThat(browser.getTitle()).startsWith("Needs action now");
+    assertThat(
+            browser.executeScript(
+                "return [...document.querySelectorAll('html, .card')].filter(each =>"
+                    + " each.scrollWidth > each.clientWidth).length"))
+        .isEqualTo(0L);
+    assertThat(browser.manage().logs().get("browser").getAll()).isEmpty();
+    assertThatThrownBy(() -> browser.executeScript("document.body.innerHTML = '<b>markup</b>'"))
+        .hasMessageContaining("TrustedHTML");
+  }
+
+  @Test
+  void thousandPartitions_areOrderedPagedFilteredAndOpened() {
+    browser.get(address);
+    shows("#partitions tbody tr", "p1000");
+    find("#next").sendKeys(Keys.ENTER);
+    shows("#range", "26 to 50 of 1000");
+    find("#order").sendKeys("Most");
+    shows("#partitions tbody tr", "p599");
+    find("#filter").sendKeys("p777");
+    shows("#partitions tbody tr", "p777");
+    find("#partitions tbody a").sendKeys(Keys.ENTER);
+    shows("#replicas", "177");
+
+    browser.get(address + "/#p1001");
+    shows("#notice", "there is no partition p1001");
+  }
+
+  @Test
+  void page_marksItsDataAsStale_untilTheNodeAnswersAgain() throws IOException {
+    browser.get(address);
+    shows("#freshness", "Live");
+
+    node.explanations =
+        only -> CompletableFuture.failedStage(new IllegalStateException("it stops"));
+    shows("#freshness", "Stale");
+    shows("#notice", "The data below is from");
+    picture("stale");
+
+    node.explanations = Explanations.troubled(2, "news");
+    shows("#findings", "news");
+    shows("#freshness", "Live");
+  }
+
+  @Test
+  void page_asksForAToken_untilOneIsAccepted() throws IOException {
+    browser.get(address + "/locked/");
+    shows("#login", "asks for a token");
+    find("#token").sendKeys("wrong", Keys.ENTER);
+    shows("#login", "not accepted");
+    picture("token");
+
+    find("#token").sendKeys(" sesame ", Keys.ENTER);
+    shows("#nodes", "n3");
+    assertThat(browser.getCurrentUrl()).isEqualTo(address + "/locked/");
+  }
+
+  @Test
+  void application_keepsItsOwnPaths_unlessItAddsThePage() {
+    for (String path : List.of("/shop/", "/shop/ui/page.js")) {
+      browser.get(address + path);
+      shows("body", "the shop");
+    }
+  }
+}

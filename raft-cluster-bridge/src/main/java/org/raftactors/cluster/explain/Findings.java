@@ -1,0 +1,110 @@
+package org.raftactors.cluster.explain;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.Finding.Severity;
+import org.raftactors.cluster.NodeId;
+
+/**
+ * Collects findings, and merges those that differ only in partition and figures: a node that is
+ * down makes one finding, not one for each of a thousand partitions.
+ */
+final class Findings {
+
+  private record Key(
+      Code code, Severity severity, Optional<NodeId> node, Object cause, String remedy) {}
+
+  /** A finding that is being worded; {@link #remedy} adds it. */
+  final class Draft {
+    private final Code code;
+    private final Severity severity;
+    private final String text;
+    private final List<PartitionId> partitions = new ArrayList<>();
+    private final Map<String, Long> figures = new LinkedHashMap<>();
+    private Optional<NodeId> node = Optional.empty();
+    private Object cause = "";
+
+    private Draft(Code code, Severity severity, String text) {
+      this.code = code;
+      this.severity = severity;
+      this.text = text.endsWith(".") ? text : text + ".";
+    }
+
+    Draft at(NodeId id) {
+      node = Optional.of(id);
+      return this;
+    }
+
+    Draft in(PartitionId partition) {
+      partitions.add(partition);
+      return this;
+    }
+
+    /** Keeps it apart from findings with another cause. */
+    Draft cause(Object value) {
+      cause = value;
+      return this;
+    }
+
+    Draft figure(String name, long value) {
+      figures.put(name, value);
+      return this;
+    }
+
+    void remedy(String remedy) {
+      Key key = new Key(code, severity, node, partitions.isEmpty() ? text : cause, remedy);
+      Draft first = drafts.putIfAbsent(key, this);
+      if (first != null) {
+        first.partitions.addAll(partitions);
+      }
+    }
+
+    private Finding finding(String remedy) {
+      List<PartitionId> all = partitions.stream().distinct().toList();
+      String more =
+          all.size() > 1 ? " Likewise " + Words.some(all.subList(1, all.size())) + "." : "";
+      return new Finding(
+          code.word(),
+          severity,
+          node,
+          all,
+          text + more,
+          remedy,
+          Collections.unmodifiableMap(figures));
+    }
+  }
+
+  private final Map<Key, Draft> drafts = new LinkedHashMap<>();
+
+  Draft of(Severity severity, Code code, String text) {
+    return new Draft(code, severity, text);
+  }
+
+  Draft critical(Code code, String text) {
+    return of(Severity.CRITICAL, code, text);
+  }
+
+  Draft warning(Code code, String text) {
+    return of(Severity.WARNING, code, text);
+  }
+
+  Draft info(Code code, String text) {
+    return of(Severity.INFO, code, text);
+  }
+
+  /** All findings, the most urgent first. */
+  List<Finding> list() {
+    return drafts.entrySet().stream()
+        .sorted(
+            Map.Entry.comparingByKey(Comparator.comparing(Key::severity).thenComparing(Key::code)))
+        .map(each -> each.getValue().finding(each.getKey().remedy()))
+        .toList();
+  }
+}

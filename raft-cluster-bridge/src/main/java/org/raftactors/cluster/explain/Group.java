@@ -1,0 +1,223 @@
+package org.raftactors.cluster.explain;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.ReplicaId;
+
+/** The replicas of one partition, as the map wants them and as they have answered. */
+final class Group {
+
+  /** A replica, with its facts if it has answered. */
+  record Member(ReplicaId id, NodeId node, Optional<ReplicaFacts> facts) {
+
+    Optional<PartitionStatus> status() {
+      return facts.map(ReplicaFacts::status);
+    }
+
+    Optional<ReplicaFacts.Inner> inner() {
+      return facts.flatMap(ReplicaFacts::inner);
+    }
+  }
+
+  private final Survey survey;
+  private final MappedPartition mapped;
+  private final List<Member> members;
+  private final Optional<Member> leader;
+  private final List<List<ReplicaId>> quorums;
+
+  /** Joins the map with the answers, which may know replicas that the map does not know yet. */
+  Group(Survey survey, MappedPartition mapped, List<Member> answered) {
+    this.survey = survey;
+    this.mapped = mapped;
+    Map<ReplicaId, Member> all = new TreeMap<>();
+    mapped
+        .replicas()
+        .forEach(each -> all.put(each.id(), new Member(each.id(), each.node(), Optional.empty())));
+    answered.stream()
+        .filter(
+            each -> mapped.replica(each.id()) != null || each.id().value() > mapped.lastReplica())
+        .forEach(each -> all.put(each.id(), each));
+    this.members = all.values().stream().sorted(Comparator.comparing(Member::node)).toList();
+    this.leader = findLeader();
+    this.quorums = findQuorums();
+  }
+
+  /** A leader that did not answer counts if a follower hears it. The highest term decides. */
+  private Optional<Member> findLeader() {
+    Optional<Member> found = Optional.empty();
+    long term = -1;
+    for (Member member : members) {
+      PartitionStatus status = member.status().orElse(null);
+      if (status != null && status.term() > term) {
+        boolean hears = member.inner().map(ReplicaFacts.Inner::hearsLeader).orElse(true);
+        Optional<Member> named =
+            status.role() == Role.LEADER
+                ? Optional.of(member)
+                : status
+                    .leader()
+                    .flatMap(this::member)
+                    .filter(other -> hears && other.facts().isEmpty());
+        if (named.isPresent()) {
+          found = named;
+          term = status.term();
+        }
+      }
+    }
+    return found;
+  }
+
+  /** The log decides who votes; the map stands in if no replica has read a log as new as it. */
+  private List<List<ReplicaId>> findQuorums() {
+    return statuses()
+        .filter(status -> status.term() > 0 && !status.voters().isEmpty())
+        .filter(
+            status -> status.role() == Role.LEADER || status.commitIndex() >= mapped.settledIndex())
+        .max(Comparator.comparingLong(PartitionStatus::commitIndex))
+        .map(
+            status ->
+                Stream.concat(Stream.of(status.voters()), status.outgoing().stream()).toList())
+        .orElseGet(
+            () ->
+                List.of(
+                    mapped.replicas().stream()
+                        .filter(each -> each.role() == ReplicaRole.VOTER)
+                        .map(MappedReplica::id)
+                        .toList()));
+  }
+
+  PartitionId id() {
+    return mapped.id();
+  }
+
+  boolean isSystem() {
+    return id().equals(ClusterMap.SYSTEM);
+  }
+
+  /** Severity of an outage. Clients are served without the system partition. */
+  Finding.Severity outage() {
+    return isSystem() ? Finding.Severity.WARNING : Finding.Severity.CRITICAL;
+  }
+
+  MappedPartition mapped() {
+    return mapped;
+  }
+
+  List<Member> members() {
+    return members;
+  }
+
+  Optional<Member> member(ReplicaId id) {
+    return members.stream().filter(member -> member.id().equals(id)).findFirst();
+  }
+
+  Optional<Member> leader() {
+    return leader;
+  }
+
+  boolean leads(Member member) {
+    return leader.filter(found -> found.id().equals(member.id())).isPresent();
+  }
+
+  Stream<PartitionStatus> statuses() {
+    return members.stream().flatMap(member -> member.status().stream());
+  }
+
+  boolean votes(ReplicaId id) {
+    return quorums.stream().anyMatch(quorum -> quorum.contains(id));
+  }
+
+  /** The voters, the old ones included while they are being replaced. */
+  List<Member> voters() {
+    return members.stream().filter(member -> votes(member.id())).toList();
+  }
+
+  /** Tells whether some replicas are a majority: of the old voters and of the new ones. */
+  boolean isMajority(Predicate<Member> some) {
+    return quorums.stream()
+        .allMatch(
+            quorum ->
+                2 * quorum.stream().flatMap(id -> member(id).stream()).filter(some).count()
+                    > quorum.size());
+  }
+
+  /** The highest index that the leader knows to be durable at a replica. */
+  Optional<Long> matchIndex(Member member) {
+    return leader
+        .flatMap(Member::status)
+        .flatMap(
+            status ->
+                leads(member)
+                    ? Optional.of(status.durableIndex())
+                    : status.peers().stream()
+                        .filter(peer -> peer.replica().equals(member.id()))
+                        .map(PartitionStatus.Peer::matchIndex)
+                        .findFirst());
+  }
+
+  boolean takesPart(Member member) {
+    return obstacle(member).isEmpty();
+  }
+
+  /** The reason why a replica neither votes nor acknowledges, as a clause. */
+  Optional<String> obstacle(Member member) {
+    NodeId node = member.node();
+    NodeAnswer answer = survey.answer(node);
+    PartitionStatus status = member.status().orElse(null);
+    if (!answer.wasReached() || answer.kind() == NodeAnswer.Kind.BUSY) {
+      return Optional.of(node + " does not answer");
+    } else if (answer.facts().life().stopped()) {
+      return Optional.of(node + " has stopped");
+    } else if (!answer.runs()) {
+      return Optional.of(
+          survey.diskTrouble(node).map(disk -> disk + " and").orElse(node.value())
+              + " has not started its replicas");
+    } else if (answer.facts().life().stoodStill()) {
+      return Optional.of(node + " was suspended");
+    } else if (status == null) {
+      return Optional.of(
+          isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE
+              ? node + " runs an older release"
+              : "the replica on " + node + " does not answer");
+    }
+    return switch (status.state()) {
+      case FAILED -> Optional.of("the replica on " + node + " has failed");
+      case RESTARTING ->
+          survey.diskTrouble(node).or(() -> Optional.of("the replica on " + node + " restarts"));
+      case RESTORING ->
+          status.term() == 0
+              ? Optional.of("the replica on " + node + " reads its log")
+              : Optional.empty();
+      case RUNNING -> Optional.empty();
+    };
+  }
+
+  /** The obstacles of all voters. */
+  List<String> obstacles() {
+    return voters().stream().flatMap(voter -> obstacle(voter).stream()).toList();
+  }
+
+  /** The reason why a replica stores the leader's entries late or never, if one is known. */
+  Optional<String> delay(Member member) {
+    return obstacle(member)
+        .or(
+            () ->
+                leader
+                    .filter(found -> survey.areCut(found.node(), member.node()))
+                    .map(found -> member.node() + " is cut off from the leader " + found.node()))
+        .or(() -> survey.diskTrouble(member.node()));
+  }
+}

@@ -1,0 +1,221 @@
+package org.raftactors.cluster.explain;
+
+import java.util.List;
+import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.Explanation;
+import org.raftactors.cluster.Finding.Severity;
+
+/** Finds out what is wrong with a node as a whole: its start, disk, load, clock and certificate. */
+record HostRules(Survey survey, Explanation.Node node, Findings findings) {
+
+  private static final long CLOCK_LIMIT_MILLIS = 5_000;
+
+  void apply() {
+    NodeAnswer answer = survey.answer(node.id());
+    membership();
+    if (answer.kind() == NodeAnswer.Kind.OLDER_RELEASE) {
+      found(
+              Severity.INFO,
+              Code.OLDER_RELEASE,
+              "runs an older release, which tells nothing of its disk, network and events")
+          .remedy("Finish the upgrade.");
+    } else if (answer.kind() == NodeAnswer.Kind.NOT_STARTED) {
+      warning(
+              Code.NODE_STARTING,
+              "has a process, but the application has not called RaftNode.start")
+          .remedy("If this lasts, read the application's log.");
+    } else if (answer.kind() == NodeAnswer.Kind.BUSY) {
+      warning(Code.NODE_BUSY, "can be reached, but has not told its state in time")
+          .remedy(
+              "Ask again. If this lasts, check its processor load and garbage collection, and take"
+                  + " a thread dump.");
+    } else if (answer.kind() == NodeAnswer.Kind.TOLD) {
+      life(answer.facts().life());
+      answer.facts().disk().ifPresent(this::disk);
+      tls(answer.facts().tls());
+      clock(answer.clockAheadMillis());
+    }
+  }
+
+  private Findings.Draft found(Severity severity, Code code, String predicate) {
+    return findings.of(severity, code, node.id() + " " + predicate).at(node.id());
+  }
+
+  private Findings.Draft warning(Code code, String predicate) {
+    return found(Severity.WARNING, code, predicate);
+  }
+
+  private void membership() {
+    if (node.state() == ClusterNode.State.LEAVING) {
+      long left =
+          survey.map().partitions().all().stream()
+              .filter(each -> each.replicaOn(node.id()) != null)
+              .count();
+      found(
+              Severity.INFO,
+              Code.NODE_LEAVING,
+              "is leaving, and has " + Words.count(left, "replica") + " left to move")
+          .figure("replicas", left)
+          .remedy("Wait, or keep it with the command `stay " + node.id() + "`.");
+    } else if (node.drained()) {
+      found(
+              Severity.INFO,
+              Code.NODE_DRAINED,
+              "is drained, "
+                  + (node.leaders() == 0
+                      ? "so it gives every leadership away"
+                      : "but still leads " + Words.count(node.leaders(), "partition")))
+          .remedy("After its maintenance, use the command `undrain " + node.id() + "`.");
+    }
+  }
+
+  private void life(NodeFacts.Life life) {
+    String reason = life.reason().isEmpty() ? "" : ": " + life.reason();
+    if (life.stopped()) {
+      warning(Code.NODE_STOPPED, "has stopped, while its process still runs" + reason)
+          .remedy("Remove the cause, which its log names, and restart the process.");
+    } else if (!life.started()) {
+      warning(Code.NODE_STARTING, "has not started its replicas" + reason)
+          .remedy(
+              "It goes on by itself once it has room on its disk, hears the nodes that it needs,"
+                  + " and has the map of the cluster.");
+    } else if (life.stoodStill()) {
+      warning(
+              Code.NODE_SUSPENDED,
+              "stood still, and takes no part until a majority has confirmed that its data is"
+                  + " current")
+          .remedy(
+              "Let it reach a majority. Look for long garbage collections, swapping or a suspended"
+                  + " machine.");
+    }
+    if (life.overloaded() > 0) {
+      warning(
+              Code.OVERLOADED,
+              "has rejected requests with OVERLOADED "
+                  + Words.count(life.overloaded(), "time")
+                  + " in the last half minute")
+          .figure("rejected", life.overloaded())
+          .remedy(
+              "See first to slow disks and state machines. Otherwise send fewer requests at once,"
+                  + " or add nodes.");
+    }
+    if (life.stateDifferences() > 0) {
+      found(
+              Severity.CRITICAL,
+              Code.STATES_DIFFER,
+              "has seen, since its start, replicas that applied the same log with different"
+                  + " results")
+          .figure("differences", life.stateDifferences())
+          .remedy(
+              "Keep the files, and the log, which names the replica. Most likely the state machine"
+                  + " is not deterministic.");
+    }
+    if (life.mapVersion() > Math.max(0, survey.map().version())
+        && !node.id().equals(survey.self())) {
+      findings
+          .info(
+              Code.STALE_MAP,
+              survey.self()
+                  + " goes by an older map of the cluster than others, so nodes and replicas may be"
+                  + " missing here")
+          .at(survey.self())
+          .remedy("Ask again, or ask another node.");
+    }
+  }
+
+  private void disk(NodeFacts.Disk disk) {
+    if (disk.low()) {
+      Findings.Draft full =
+          warning(
+              Code.DISK_FULL,
+              "has too little room in %s%s: %s"
+                  .formatted(
+                      disk.directory(),
+                      disk.freeBytes().map(free -> " (" + Words.size(free) + " free)").orElse(""),
+                      disk.full()
+                          ? "its replicas store no more writes"
+                          : "its leaders take no writes"));
+      disk.freeBytes().ifPresent(free -> full.figure("freeBytes", free));
+      full.remedy(
+          "Enlarge the disk or delete other files, never those of the node, until min-free-disk is"
+              + " free. No restart is needed.");
+    } else if (!disk.failure().isEmpty()) {
+      warning(Code.DISK_FAILING, "cannot use its store: " + disk.failure())
+          .remedy(
+              "Check the disk, its mount and the kernel's log. The store keeps trying to open.");
+    }
+    if (disk.slow()) {
+      warning(
+              Code.DISK_SLOW,
+              "has a slow disk at %s: %s"
+                  .formatted(
+                      disk.directory(),
+                      disk.stuck()
+                          ? "a sync has not returned for "
+                              + Words.time(disk.currentSyncMicros() / 1_000)
+                          : "recent syncs took %s on average, and up to %s"
+                              .formatted(
+                                  Words.time(disk.meanSyncMicros() / 1_000),
+                                  Words.time(disk.maxSyncMicros() / 1_000))))
+          .figure("meanSyncMicros", disk.meanSyncMicros())
+          .figure("maxSyncMicros", disk.maxSyncMicros())
+          .figure("currentSyncMicros", disk.currentSyncMicros())
+          .remedy(
+              "Check the disk, its limits and its other users. Meanwhile the command `drain "
+                  + node.id()
+                  + "` keeps leaders off it.");
+    }
+    if (!disk.damage().isEmpty()) {
+      warning(Code.DATA_DAMAGED, "has damaged data: " + disk.damage())
+          .remedy(
+              "Check the disk, and replace the node if it is faulty. POST /raft/scrub looks for"
+                  + " more damage.");
+    }
+  }
+
+  private void tls(NodeFacts.Tls tls) {
+    boolean expired = tls.validMillis().filter(left -> left <= 0).isPresent();
+    for (String problem : tls.problems()) {
+      Findings.Draft draft =
+          found(
+              expired ? Severity.CRITICAL : Severity.WARNING,
+              Code.CERTIFICATE,
+              "has a problem with TLS: " + problem);
+      tls.validMillis().ifPresent(left -> draft.figure("validMillis", left));
+      draft.remedy("Put valid files in place. The node takes them without a restart.");
+    }
+    for (String refusal : tls.refusals()) {
+      warning(Code.CONNECTION_REFUSED, "saw a connection refused " + refusal)
+          .remedy(
+              "If the peer is a node of this cluster, give the refused side a valid certificate for"
+                  + " its id. Otherwise find out who connects.");
+    }
+    if (!tls.plainText().isEmpty()) {
+      warning(Code.PLAIN_TEXT, "listens beyond loopback without TLS: " + Words.all(tls.plainText()))
+          .remedy("Switch TLS on, or declare plain text in raft-actors.security.");
+    }
+  }
+
+  /** A clock is suspect unless most clocks agree with it: of two that differ, both are. */
+  private void clock(long ahead) {
+    List<Long> offsets =
+        survey.answers().values().stream()
+            .filter(answer -> answer.kind() == NodeAnswer.Kind.TOLD)
+            .map(answer -> ahead - answer.clockAheadMillis())
+            .sorted()
+            .toList();
+    List<Long> far =
+        offsets.stream().filter(offset -> Math.abs(offset) >= CLOCK_LIMIT_MILLIS).toList();
+    if (2 * far.size() >= offsets.size()) {
+      long offset = far.get(far.size() / 2);
+      warning(
+              Code.CLOCK_OFFSET,
+              "has a clock that is about %s %s other nodes"
+                  .formatted(Words.time(Math.abs(offset)), offset > 0 ? "ahead of" : "behind"))
+          .figure("aheadMillis", offset)
+          .remedy(
+              "Check its time service. Safety does not depend on clocks, but timestamps and"
+                  + " certificates do.");
+    }
+  }
+}

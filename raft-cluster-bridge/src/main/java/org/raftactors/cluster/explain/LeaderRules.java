@@ -1,0 +1,191 @@
+package org.raftactors.cluster.explain;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.cluster.Finding.Severity;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.Group.Member;
+
+/** Finds out why a partition has no leader, and whether it is about to lose the one it has. */
+record LeaderRules(Survey survey, Group group, Findings findings) {
+
+  /** Several rounds of an election with the default timeouts. */
+  private static final long LONG_ELECTION_MILLIS = 10_000;
+
+  /** More than a restart of all nodes, one by one, shows to any of them. */
+  private static final int MANY_TERMS = 5;
+
+  void apply() {
+    if (group.leader().isPresent()) {
+      noSpareVoter();
+    } else if (!group.isMajority(group::takesPart)) {
+      noMajority();
+    } else if (group.voters().stream().noneMatch(this::reachesMajority)) {
+      cutOff();
+    } else if (!group.obstacles().isEmpty()
+        && !group.isMajority(each -> group.takesPart(each) && !isCautious(each))) {
+      group.voters().stream().filter(LeaderRules::isCautious).forEach(this::doubtfulEnd);
+    } else {
+      electing();
+    }
+    unstable();
+  }
+
+  private Findings.Draft noLeader(Severity severity, Code code, String cause) {
+    // Voters that this node does not reach may well have a leader among themselves.
+    boolean unseen = group.isMajority(each -> !survey.answer(each.node()).wasReached());
+    String text =
+        "%s has no leader%s: %s.%s"
+            .formatted(
+                group.id(),
+                unseen ? " that " + survey.self() + " can reach" : "",
+                cause,
+                group.isSystem()
+                    ? " It is the system partition: until it has one, no node joins or leaves and"
+                        + " no replica moves."
+                    : "");
+    return findings
+        .of(severity, code, text)
+        .in(group.id())
+        .cause(List.of(cause, group.isSystem()))
+        .figure("leaderlessMillis", leaderlessMillis());
+  }
+
+  private long leaderlessMillis() {
+    return group.voters().stream()
+        .flatMap(each -> each.inner().stream())
+        .mapToLong(ReplicaFacts.Inner::leaderlessMillis)
+        .filter(millis -> millis > 0)
+        .min()
+        .orElse(0);
+  }
+
+  private void noMajority() {
+    int voters = group.voters().size();
+    int able = voters - group.obstacles().size();
+    boolean upgrading =
+        group.isSystem() && group.isMajority(each -> group.takesPart(each) || isOlder(each));
+    noLeader(
+            upgrading ? Severity.INFO : group.outage(),
+            Code.NO_MAJORITY,
+            "%d of its %s can vote, which is no majority (%s)"
+                .formatted(
+                    able, Words.count(voters, "voter"), String.join("; ", group.obstacles())))
+        .figure("voters", voters)
+        .figure("votersAble", able)
+        .remedy(
+            upgrading
+                ? "Finish the upgrade."
+                : "Bring these voters back, and delete no data. Only if a majority is lost for"
+                    + " good, use the command `recover` or restore a backup.");
+  }
+
+  private boolean isOlder(Member member) {
+    return survey.answer(member.node()).kind() == NodeAnswer.Kind.OLDER_RELEASE;
+  }
+
+  private boolean reachesMajority(Member candidate) {
+    return group.takesPart(candidate)
+        && group.isMajority(
+            each -> group.takesPart(each) && !survey.areCut(candidate.node(), each.node()));
+  }
+
+  private void cutOff() {
+    List<NodeId> nodes =
+        group.voters().stream().filter(group::takesPart).map(Member::node).toList();
+    noLeader(
+            group.outage(),
+            Code.VOTERS_CUT_OFF,
+            "its voters on %s run, but none exchanges messages with a majority"
+                .formatted(Words.all(nodes)))
+        .remedy("Repair the network between these nodes, in both directions.");
+  }
+
+  private static boolean isCautious(Member member) {
+    return member.inner().filter(ReplicaFacts.Inner::cautious).isPresent();
+  }
+
+  private void doubtfulEnd(Member member) {
+    NodeId node = member.node();
+    List<NodeId> missing =
+        group.voters().stream().filter(each -> !group.takesPart(each)).map(Member::node).toList();
+    noLeader(
+            group.outage(),
+            Code.DOUBTFUL_LOG_END,
+            "%s may have lost its last acknowledged write in a power cut, so it votes only once it has seen the logs of all other voters, but %s"
+                .formatted(node, Words.all(group.obstacles())))
+        .at(node)
+        .remedy(
+            "Bring back %s. If that is impossible, stop %s, delete the file named here and start it again; that write may be lost then. %s"
+                .formatted(
+                    Words.all(missing),
+                    node,
+                    survey.facts(node).disk().map(NodeFacts.Disk::doubtfulEnd).orElse(""))
+                .strip());
+  }
+
+  private void electing() {
+    List<String> delays = new ArrayList<>();
+    for (Member voter : group.voters()) {
+      group
+          .delay(voter)
+          .or(
+              () ->
+                  voter
+                      .status()
+                      .filter(status -> !status.detail().isEmpty())
+                      .map(status -> "the state machine on " + voter.node() + " does not serve"))
+          .ifPresent(delays::add);
+    }
+    noLeader(
+            leaderlessMillis() < LONG_ELECTION_MILLIS ? Severity.WARNING : group.outage(),
+            Code.ELECTING,
+            "a majority can vote, and an election is under way"
+                + (delays.isEmpty() ? "" : " (" + String.join("; ", delays) + ")"))
+        .remedy(
+            "Ask again in a few seconds. If it lasts, look for slow disks, pauses and round trips"
+                + " near raft-actors.partition.election-timeout-min.");
+  }
+
+  private void noSpareVoter() {
+    List<String> obstacles = group.obstacles();
+    boolean hasSpare =
+        group.voters().stream()
+            .allMatch(
+                next ->
+                    group.isMajority(
+                        each -> group.takesPart(each) && !each.id().equals(next.id())));
+    boolean upgrading = group.isSystem() && group.voters().stream().anyMatch(this::isOlder);
+    if (!obstacles.isEmpty() && !hasSpare && !upgrading) {
+      findings
+          .warning(
+              Code.NO_SPARE_VOTER,
+              "%s stops if one more voter fails, since %s"
+                  .formatted(group.id(), Words.all(obstacles)))
+          .in(group.id())
+          .cause(obstacles)
+          .remedy("Stop no other node until that is repaired.");
+    }
+  }
+
+  private void unstable() {
+    long terms =
+        group.members().stream()
+            .flatMap(each -> each.inner().stream())
+            .mapToLong(ReplicaFacts.Inner::recentTerms)
+            .max()
+            .orElse(0);
+    if (terms >= MANY_TERMS) {
+      findings
+          .warning(
+              Code.UNSTABLE_LEADER,
+              "%s keeps electing: it has had at least %d terms in the last %s"
+                  .formatted(group.id(), terms, Words.time(ReplicaFacts.RECENTLY.toMillis())))
+          .in(group.id())
+          .figure("terms", terms)
+          .remedy(
+              "Read the partition's events, which say why each leader stepped down. Unless nodes"
+                  + " were restarted, look for pauses, slow disks and lost packets.");
+    }
+  }
+}

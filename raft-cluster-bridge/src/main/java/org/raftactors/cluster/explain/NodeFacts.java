@@ -1,0 +1,128 @@
+package org.raftactors.cluster.explain;
+
+import java.util.List;
+import java.util.Optional;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+
+/**
+ * Facts that a node tells about itself. They travel between releases as CBOR, so these records grow
+ * by primitives and {@code Optional} only.
+ *
+ * @param node the node that tells them
+ * @param life progress of its start
+ * @param peers its view of the other nodes
+ * @param disk empty before it has tried to open its store
+ * @param tls state of its certificates and connections
+ * @param replicas those that said how they are
+ * @param events the last ones, the oldest first
+ */
+public record NodeFacts(
+    NodeId node,
+    Life life,
+    List<Peer> peers,
+    Optional<Disk> disk,
+    Tls tls,
+    List<ReplicaFacts> replicas,
+    List<Event> events) {
+
+  /**
+   * The node as a whole.
+   *
+   * @param started true once its replicas were started
+   * @param stopped true if it has stopped, or was refused
+   * @param reason cause of its waiting or refusal; may be empty
+   * @param stoodStill true while its replicas take no part, since the process was suspended
+   * @param mapVersion of the map that it goes by
+   * @param overloaded requests that it has rejected as overloaded in the last half minute
+   * @param stateDifferences as in {@link org.raftactors.Alarms}
+   */
+  public record Life(
+      boolean started,
+      boolean stopped,
+      String reason,
+      boolean stoodStill,
+      long mapVersion,
+      long overloaded,
+      long stateDifferences) {}
+
+  /**
+   * Another node, as this one hears it.
+   *
+   * @param heard true if a hello of it has come since this one started
+   * @param absent true if several hellos in a row have not come
+   * @param silenceMillis time since the last one, or since the start
+   * @param objection a recent reason not to listen to it; may be empty
+   */
+  public record Peer(
+      NodeId node, boolean heard, boolean absent, long silenceMillis, String objection) {}
+
+  /**
+   * The store and its disk. A text is empty if there is no such trouble.
+   *
+   * @param low true if leaders there take no writes for lack of room
+   * @param full true if followers take none either
+   * @param meanSyncMicros of the recent writes, 0 if there were none
+   * @param maxSyncMicros of the same
+   * @param currentSyncMicros age of the write under way
+   * @param failure reason why the store is not open
+   * @param damage the first known damage
+   * @param doubtfulEnd the unreadable end of its log, with the file that keeps it
+   */
+  public record Disk(
+      String directory,
+      Optional<Long> freeBytes,
+      boolean low,
+      boolean full,
+      long meanSyncMicros,
+      long maxSyncMicros,
+      long currentSyncMicros,
+      String failure,
+      String damage,
+      String doubtfulEnd) {
+
+    /** Ten times what a spinning disk needs. */
+    private static final long SLOW_MICROS = 100_000;
+
+    private static final long STUCK_MICROS = 1_000_000;
+
+    boolean slow() {
+      return meanSyncMicros >= SLOW_MICROS || stuck();
+    }
+
+    boolean stuck() {
+      return currentSyncMicros >= STUCK_MICROS;
+    }
+  }
+
+  /**
+   * Security of the node's connections.
+   *
+   * @param validMillis time until its certificate expires, negative afterwards; empty without TLS
+   * @param problems of its own certificate and files
+   * @param plainText listeners beyond loopback that are neither encrypted nor declared as plain
+   * @param refusals recent ones between it and other nodes, the newest first
+   */
+  public record Tls(
+      Optional<Long> validMillis,
+      List<String> problems,
+      List<String> plainText,
+      List<String> refusals) {
+
+    /** Without TLS and without trouble. */
+    public static final Tls NONE = new Tls(Optional.empty(), List.of(), List.of(), List.of());
+  }
+
+  /** A change on the node. */
+  public record Event(long timeMillis, Optional<PartitionId> partition, String kind, String text) {}
+
+  /** Stands for a node that has told nothing itself; its replicas may have. */
+  public static NodeFacts untold(NodeId node, List<ReplicaFacts> replicas) {
+    Life life = new Life(false, false, "", false, -1, 0, 0);
+    return new NodeFacts(node, life, List.of(), Optional.empty(), Tls.NONE, replicas, List.of());
+  }
+
+  Optional<Peer> peer(NodeId other) {
+    return peers.stream().filter(peer -> peer.node().equals(other)).findFirst();
+  }
+}

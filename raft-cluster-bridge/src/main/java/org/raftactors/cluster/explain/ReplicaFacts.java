@@ -1,0 +1,69 @@
+package org.raftactors.cluster.explain;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.raftactors.PartitionStatus;
+import org.raftactors.core.MachineCondition;
+
+/**
+ * A replica at two moments. A backlog alone says nothing, since a busy replica always has one. Work
+ * that was there at the first look and is not done at the second has waited for {@link #WINDOW}.
+ *
+ * @param status at the second look
+ * @param earlier at the first; empty if there was only one, or the term has changed
+ * @param inner empty for a replica of a release that does not tell
+ */
+public record ReplicaFacts(
+    PartitionStatus status, Optional<Earlier> earlier, Optional<Inner> inner) {
+
+  /** Least time between the two looks. */
+  public static final Duration WINDOW = Duration.ofMillis(500);
+
+  /** Time over which terms are counted. */
+  public static final Duration RECENTLY = Duration.ofMinutes(5);
+
+  /** Indexes at the first look. */
+  public record Earlier(long lastIndex, long durableIndex, long commitIndex, long appliedIndex) {}
+
+  /**
+   * State that the status leaves out.
+   *
+   * @param machine name of its {@link MachineCondition}
+   * @param cautious true if it may lack the end of its log, and votes accordingly
+   * @param hearsLeader true if it has heard a leader within its election timeout
+   * @param leaderlessMillis time for which it has known no leader
+   * @param commitWaitMillis age of the oldest write that it has not committed as the leader
+   * @param recentTerms number of terms that it has seen within {@link #RECENTLY}
+   */
+  public record Inner(
+      String machine,
+      boolean cautious,
+      boolean hearsLeader,
+      long leaderlessMillis,
+      long commitWaitMillis,
+      long recentTerms) {}
+
+  /** Of a single look. */
+  public static ReplicaFacts of(PartitionStatus status) {
+    return new ReplicaFacts(status, Optional.empty(), Optional.empty());
+  }
+
+  /** Adds the second look. */
+  public ReplicaFacts then(PartitionStatus later) {
+    Earlier first =
+        new Earlier(
+            status.lastIndex(), status.durableIndex(), status.commitIndex(), status.appliedIndex());
+    return new ReplicaFacts(
+        later, later.term() == status.term() ? Optional.of(first) : Optional.empty(), inner);
+  }
+
+  /** Tells whether it has work under way, so that a second look says more. */
+  public boolean hasBacklog() {
+    return status.appliedIndex() < status.lastIndex()
+        || status.peers().stream().anyMatch(peer -> peer.matchIndex() < status.lastIndex());
+  }
+
+  boolean machineIs(MachineCondition condition) {
+    return inner.filter(told -> told.machine().equals(condition.name())).isPresent();
+  }
+}

@@ -1,0 +1,122 @@
+package org.raftactors.cluster.explain;
+
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.Finding.Severity;
+import org.raftactors.cluster.explain.Group.Member;
+import org.raftactors.core.MachineCondition;
+
+/** Finds out what is wrong with one replica and its state machine. */
+record ReplicaRules(Survey survey, Group group, Member member, Findings findings) {
+
+  void apply() {
+    ReplicaFacts facts = member.facts().orElse(null);
+    if (facts == null) {
+      silent();
+      return;
+    }
+    PartitionStatus status = facts.status();
+    if (status.state() == PartitionStatus.State.FAILED) {
+      // Causes of one kind differ in the indexes and ids that they name.
+      found(severity(), Code.REPLICA_FAILED, "has stopped for good: " + status.detail())
+          .cause(status.detail().replaceAll("[0-9]+", ""))
+          .remedy(
+              "Keep its files. If the state machine failed, deploy one that can apply the command."
+                  + " While a majority works, the replica is replaced after"
+                  + " raft-actors.node.repair-after.");
+    } else if (status.state() == PartitionStatus.State.RESTARTING) {
+      found(
+              Severity.WARNING,
+              Code.REPLICA_RESTARTING,
+              "has crashed and starts again: " + status.detail())
+          .remedy("If this repeats, check the node's disk and read its log.");
+    } else {
+      machine(facts);
+    }
+  }
+
+  private Findings.Draft found(Severity severity, Code code, String predicate) {
+    return findings
+        .of(
+            severity,
+            code,
+            "The replica of %s on %s %s".formatted(group.id(), member.node(), predicate))
+        .in(group.id())
+        .at(member.node());
+  }
+
+  /** Clients notice nothing while another replica leads. */
+  private Severity severity() {
+    return group.leader().isEmpty() || group.leads(member) ? group.outage() : Severity.WARNING;
+  }
+
+  private void silent() {
+    NodeAnswer answer = survey.answer(member.node());
+    boolean expected =
+        group.mapped().move().isPresent()
+            || (group.isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE);
+    if (answer.runs() && !expected) {
+      found(Severity.WARNING, Code.REPLICA_SILENT, "does not answer, although its node does")
+          .remedy(
+              "If this lasts, check the node's processor load, read its log and take a thread"
+                  + " dump.");
+    }
+  }
+
+  private void machine(ReplicaFacts facts) {
+    PartitionStatus status = facts.status();
+    String unable = "does not serve: " + status.detail();
+    if (facts.machineIs(MachineCondition.STALLED)) {
+      found(severity(), Code.STATE_MACHINE_HUNG, unable)
+          .figure("appliedIndex", status.appliedIndex())
+          .remedy(
+              "Take a thread dump, which shows where the application hangs; then restart the"
+                  + " node.");
+    } else if (facts.machineIs(MachineCondition.BLOCKED)) {
+      found(severity(), Code.STATE_MACHINE_BLOCKED, unable)
+          .remedy("Upgrade the application on this node.");
+    } else if (facts.machineIs(MachineCondition.MISSING)) {
+      found(severity(), Code.STATE_MISSING, unable)
+          .remedy(
+              "Wait for the leader's snapshot. If no node has one, stop this node and put its"
+                  + " directory of snapshots back.");
+    } else if (!status.detail().isEmpty()) {
+      found(
+              group.leads(member) ? Severity.WARNING : Severity.INFO,
+              Code.REPLICA_STARTING,
+              "does not serve yet: " + status.detail())
+          .remedy("Wait. If the node's log shows no progress, take a thread dump.");
+    } else {
+      facts
+          .earlier()
+          .filter(
+              earlier ->
+                  status.appliedIndex() < Math.min(earlier.commitIndex(), earlier.durableIndex()))
+          .ifPresent(earlier -> slow(status, status.appliedIndex() - earlier.appliedIndex()));
+    }
+  }
+
+  private void slow(PartitionStatus status, long applied) {
+    long backlog = status.commitIndex() - status.appliedIndex();
+    String figures =
+        "%s to apply, %d applied in the last %s"
+            .formatted(Words.entries(backlog), applied, Words.time(ReplicaFacts.WINDOW.toMillis()));
+    if (status.caughtUp()) {
+      found(
+              Severity.WARNING,
+              Code.STATE_MACHINE_SLOW,
+              (group.leads(member)
+                      ? "leads, and clients wait for its state machine: "
+                      : "has a state machine that does not keep up: ")
+                  + figures)
+          .cause(group.leads(member))
+          .figure("unappliedEntries", backlog)
+          .remedy(
+              "Profile the state machine's apply, query and snapshot, which must not block, and"
+                  + " check the node's processor load.");
+    } else {
+      found(Severity.INFO, Code.REPLICA_STARTING, "applies its log after a start: " + figures)
+          .figure("unappliedEntries", backlog)
+          .remedy("Wait. More frequent snapshots shorten a start.");
+    }
+  }
+}

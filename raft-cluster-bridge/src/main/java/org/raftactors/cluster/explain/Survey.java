@@ -1,0 +1,58 @@
+package org.raftactors.cluster.explain;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+
+/**
+ * Everything that one node has learned by asking all.
+ *
+ * @param self the node that asked
+ * @param time by its clock
+ * @param map that it goes by
+ * @param nodes those that were asked, by id
+ * @param answers by node, its own among them
+ */
+public record Survey(
+    NodeId self,
+    Instant time,
+    ClusterMap map,
+    List<MappedNode> nodes,
+    Map<NodeId, NodeAnswer> answers) {
+
+  NodeAnswer answer(NodeId node) {
+    NodeAnswer answer = answers.get(node);
+    return answer == null ? NodeAnswer.without(NodeAnswer.Kind.SILENT, "", node) : answer;
+  }
+
+  NodeFacts facts(NodeId node) {
+    return answer(node).facts();
+  }
+
+  /** Tells whether a node that runs is not heard by another one. */
+  boolean isLost(NodeId from, NodeId to) {
+    return answer(from).runs() && facts(to).peer(from).filter(NodeFacts.Peer::absent).isPresent();
+  }
+
+  /** Tells whether messages between two nodes are lost in either direction. */
+  boolean areCut(NodeId one, NodeId other) {
+    return isLost(one, other) || isLost(other, one);
+  }
+
+  /** The trouble with a node's disk that delays its replicas, as a clause about the node. */
+  Optional<String> diskTrouble(NodeId node) {
+    NodeFacts.Disk disk = facts(node).disk().orElse(null);
+    if (disk == null) {
+      return Optional.empty();
+    } else if (disk.full()) {
+      return Optional.of(node + " has a full disk");
+    } else if (!disk.failure().isEmpty()) {
+      return Optional.of(node + " has a failing disk");
+    }
+    return disk.slow() ? Optional.of(node + " has a slow disk") : Optional.empty();
+  }
+}

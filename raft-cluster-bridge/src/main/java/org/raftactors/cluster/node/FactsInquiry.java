@@ -1,0 +1,160 @@
+package org.raftactors.cluster.node;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.pattern.Patterns;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.explain.FactsFormat;
+import org.raftactors.cluster.explain.NodeAnswer;
+import org.raftactors.cluster.explain.NodeAnswer.Kind;
+import org.raftactors.cluster.explain.NodeFacts;
+import org.raftactors.cluster.node.FactsMessage.Part;
+import org.raftactors.cluster.node.FactsMessage.Request;
+import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+
+/**
+ * Asks one node for its facts. It first asks Pekko there whether a {@link FactsActor} exists: so a
+ * node of an older release is told from a silent one, and gets no message that it cannot read.
+ *
+ * @param only the partition to ask about; empty for all
+ */
+record FactsInquiry(
+    ActorSystem<?> system,
+    NodeState state,
+    Addresses addresses,
+    MappedNode node,
+    Optional<PartitionId> only) {
+
+  /** Wait for the first sign of life. By default, a node says hello at least once in this time. */
+  private static final Duration REACH = Duration.ofSeconds(2);
+
+  /** Wait for everything after that. */
+  private static final Duration PATIENCE = Duration.ofSeconds(4);
+
+  /** Never fails, and ends within the sum of both waits. */
+  CompletableFuture<NodeAnswer> ask() {
+    Presence presence = state.presence();
+    long hellos = presence.isPresent(node.id()) ? presence.hellos(node.id()) : 0;
+    return identify(FactsActor.NAME)
+        .thenCompose(
+            actor ->
+                actor
+                    .map(this::fetch)
+                    .orElseGet(this::withoutFacts)
+                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(late -> without(Kind.BUSY)))
+        .exceptionally(
+            silent ->
+                without(
+                    node.id().equals(presence.self())
+                        ? Kind.BUSY
+                        : hellos > 0 && presence.hellos(node.id()) > hellos
+                            ? Kind.ONLY_HEARD
+                            : Kind.SILENT));
+  }
+
+  private CompletableFuture<Optional<ActorRef<Request>>> identify(String name) {
+    String root =
+        node.id().equals(state.presence().self())
+            ? ""
+            : addresses.of(addresses.locate(node)).toString();
+    return Patterns.ask(
+            system.classicSystem().actorSelection(root + "/system/" + name),
+            new Identify(name),
+            REACH)
+        .toCompletableFuture()
+        .thenApply(answer -> ((ActorIdentity) answer).getActorRef().map(Adapter::toTyped));
+  }
+
+  private CompletableFuture<NodeAnswer> fetch(ActorRef<Request> actor) {
+    long sent = System.currentTimeMillis();
+    return part(actor, 0, 0)
+        .thenCompose(
+            first -> {
+              // A clock that agrees with this one was read between the question and the answer.
+              long ahead =
+                  first.clockMillis()
+                      - Math.max(sent, Math.min(first.clockMillis(), System.currentTimeMillis()));
+              return rest(actor, first, new ArrayList<>(List.of(first.bytes())))
+                  .thenApplyAsync(FactsFormat::read, system.executionContext())
+                  .thenApply(
+                      facts ->
+                          facts.node().equals(node.id())
+                              ? new NodeAnswer(Kind.TOLD, address(), facts, ahead)
+                              : without(Kind.OTHER_NODE));
+            });
+  }
+
+  private CompletableFuture<List<byte[]>> rest(
+      ActorRef<Request> actor, Part first, List<byte[]> parts) {
+    if (parts.size() >= Math.min(first.parts(), FactsFormat.MOST_PARTS)) {
+      return CompletableFuture.completedFuture(parts);
+    }
+    return part(actor, first.look(), parts.size())
+        .thenCompose(
+            next -> {
+              parts.add(next.bytes());
+              return rest(actor, first, parts);
+            });
+  }
+
+  private CompletableFuture<Part> part(ActorRef<Request> actor, long look, int part) {
+    return AskPattern.<Request, Part>ask(
+            actor, replyTo -> new Request(only, look, part, replyTo), PATIENCE, system.scheduler())
+        .toCompletableFuture();
+  }
+
+  private CompletableFuture<NodeAnswer> withoutFacts() {
+    return identify(Addresses.NODE)
+        .thenCompose(
+            actor ->
+                actor.isEmpty()
+                    ? CompletableFuture.completedStage(without(Kind.NOT_STARTED))
+                    : new ReplicaLooks(system, replicas())
+                        .look()
+                        .thenApply(
+                            replicas ->
+                                new NodeAnswer(
+                                    Kind.OLDER_RELEASE,
+                                    address(),
+                                    NodeFacts.untold(node.id(), replicas),
+                                    0)));
+  }
+
+  /** The replicas of a node of the first release, which has none of the system partition. */
+  private Map<PartitionId, ActorRef<RaftPartition.Command>> replicas() {
+    Map<PartitionId, ActorRef<RaftPartition.Command>> actors = new HashMap<>();
+    for (MappedPartition partition : state.map().partitions().all()) {
+      MappedReplica replica = partition.replicaOn(node.id());
+      if (replica != null && only.map(partition.id()::equals).orElse(true)) {
+        actors.put(partition.id(), addresses.replica(node, partition, replica.id()));
+      }
+    }
+    return actors;
+  }
+
+  private NodeAnswer without(Kind kind) {
+    return NodeAnswer.without(kind, address(), node.id());
+  }
+
+  private String address() {
+    RosterNode place = addresses.locate(node);
+    return place.host() + ":" + place.port();
+  }
+}

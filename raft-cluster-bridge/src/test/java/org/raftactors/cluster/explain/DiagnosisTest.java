@@ -1,0 +1,267 @@
+package org.raftactors.cluster.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.Explanation;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.NodeAnswer.Kind;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.Role;
+
+/** Findings for states that are hard to hold still in a real cluster, and their absence. */
+class DiagnosisTest {
+
+  private final Scene scene = new Scene(1);
+  private final Scene.Node n1 = scene.node(1);
+  private final Scene.Node n2 = scene.node(2);
+  private final Scene.Node n3 = scene.node(3);
+
+  private Explanation explain() {
+    return scene.explain(Optional.of(new PartitionId(1)));
+  }
+
+  private List<String> found() {
+    return explain().findings().stream()
+        .map(
+            each ->
+                each.severity()
+                    + " "
+                    + each.code()
+                    + each.node().map(node -> " " + node).orElse(""))
+        .toList();
+  }
+
+  private String text() {
+    return explain().findings().get(0).text();
+  }
+
+  @Test
+  void backlog_isNoFinding_unlessItWasThereAtTheFirstLook() {
+    n1.last = 900_000;
+    n1.commit = 500_000;
+    n2.last = 500_000;
+    n1.earlier = Optional.of(new ReplicaFacts.Earlier(500_000, 500_000, 100, 0));
+    assertThat(found()).isEmpty();
+
+    n1.earlier = Optional.of(new ReplicaFacts.Earlier(500_001, 500_001, 101, 0));
+    assertThat(found())
+        .containsExactly(
+            "WARNING state-machine-slow n1", "WARNING writes-wait", "WARNING replica-behind n3");
+  }
+
+  @Test
+  void thousandPartitions_makeOneFindingForOneCause() {
+    Scene large = new Scene(1_000);
+    large.withoutLeader();
+    large.node(2).kind = Kind.SILENT;
+    large.node(3).kind = Kind.SILENT;
+
+    List<Finding> findings = large.explain(Optional.empty()).findings();
+
+    assertThat(findings)
+        .map(Finding::code)
+        .containsExactly("no-majority", "node-unreachable", "node-unreachable", "no-majority");
+    assertThat(findings.get(0).partitions()).hasSize(1_000);
+    assertThat(findings.get(0).text())
+        .startsWith("p1 has no leader that n1 can reach")
+        .endsWith("p7 and 993 more.");
+    assertThat(findings.get(1).text()).contains("or n1 is cut off itself");
+    assertThat(findings.get(3).partitions()).containsExactly(ClusterMap.SYSTEM);
+  }
+
+  @Test
+  void factsOfManyReplicas_travelInSmallParts() {
+    NodeFacts facts = new Scene(10_000).answer(1).facts();
+
+    List<byte[]> parts = FactsFormat.write(facts);
+
+    assertThat(parts).hasSizeGreaterThan(1).allMatch(part -> part.length <= FactsFormat.PART_BYTES);
+    assertThat(FactsFormat.read(parts)).isEqualTo(facts);
+    assertThatThrownBy(() -> FactsFormat.read(parts.subList(0, 1)))
+        .hasMessageContaining("not the facts of a node");
+  }
+
+  @Test
+  void nodeThatJustDied_isNotTakenForCutOff() {
+    n3.kind = Kind.SILENT;
+    n1.silenceMillis.put(3, 3_500L);
+    n2.silenceMillis.put(3, 3_000L);
+    assertThat(found()).containsExactly("WARNING node-unreachable n3", "WARNING no-spare-voter");
+
+    n2.silenceMillis.put(3, 500L);
+    assertThat(found()).startsWith("WARNING network-cut n3");
+  }
+
+  @Test
+  void oneWayCut_isSeenByAThirdNode() {
+    n3.silenceMillis.put(2, 9_000L);
+    n2.silenceMillis.put(3, 0L);
+
+    assertThat(found()).containsExactly("WARNING one-way-cut n3");
+    assertThat(text()).startsWith("Messages from n2 to n3 have been lost for 9 s");
+  }
+
+  @Test
+  void silentLeader_counts_whileAFollowerHearsIt() {
+    scene.withoutLeader();
+    n3.kind = Kind.SILENT;
+    n2.role = Role.FOLLOWER;
+    n2.leader = 3;
+    assertThat(explain().summary()).isEqualTo("p1 is led by n3. n1 reaches 2 of 3 nodes.");
+
+    n2.hearsLeader = false;
+    assertThat(found()).contains("WARNING electing");
+    n1.leaderlessMillis = 20_000;
+    assertThat(found()).contains("CRITICAL electing");
+  }
+
+  @Test
+  void leaderOfTheHighestTerm_counts() {
+    n3.role = Role.LEADER;
+    n3.term = 3;
+
+    assertThat(explain().partitions().get(0).leader()).contains(new NodeId("n3"));
+  }
+
+  @Test
+  void oldVoters_areNeeded_whileTheyAreReplaced() {
+    scene.withoutLeader();
+    n3.kind = Kind.SILENT;
+    scene.nodes.forEach(node -> node.outgoing = List.of(2, 3));
+
+    assertThat(found()).startsWith("CRITICAL no-majority");
+  }
+
+  @Test
+  void votersThatDoNotHearEachOther_electNobody() {
+    scene.withoutLeader();
+    scene.nodes.forEach(node -> node.voters = List.of(2, 3));
+    n2.silenceMillis.put(3, 9_000L);
+
+    assertThat(found()).startsWith("CRITICAL voters-cut-off");
+  }
+
+  @Test
+  void systemPartition_needsNoLeader_duringAnUpgrade() {
+    scene.withoutLeader();
+    n2.kind = Kind.OLDER_RELEASE;
+    n3.kind = Kind.OLDER_RELEASE;
+
+    assertThat(scene.explain(Optional.of(ClusterMap.SYSTEM)).findings())
+        .map(Finding::severity)
+        .containsOnly(Finding.Severity.INFO);
+  }
+
+  @Test
+  void snapshotUnderWay_showsItsProgress() {
+    n1.earlier = Optional.of(new ReplicaFacts.Earlier(100, 100, 100, 100));
+    n3.last = n3.commit = n3.applied = 10;
+    n3.snapshots = new PartitionStatus.Snapshots(0, 0, false, 3 << 20, 2L << 30);
+
+    assertThat(text())
+        .endsWith("on n3 is 90 entries behind: it has received 3.0 MiB of a snapshot of 2.0 GiB.");
+    assertThat(explain().partitions().get(0).replicas())
+        .map(each -> each.lag().orElseThrow())
+        .containsExactly(0L, 0L, 90L);
+  }
+
+  @Test
+  void wrongClock_isThatOfTheMinority() {
+    n2.clockAheadMillis = 90_000;
+    n3.clockAheadMillis = 90_200;
+
+    assertThat(found()).containsExactly("WARNING clock-offset n1");
+    assertThat(text()).contains("90 s behind");
+  }
+
+  @Test
+  void troubledDisks_areNamed() {
+    n1.disk =
+        Optional.of(
+            new NodeFacts.Disk("/d", Optional.of(1L), true, false, 900, 900_000, 0, "", "", ""));
+    n2.disk =
+        Optional.of(
+            new NodeFacts.Disk(
+                "/d",
+                Optional.empty(),
+                false,
+                false,
+                250_000,
+                900_000,
+                0,
+                "I/O error",
+                "checksum",
+                ""));
+
+    assertThat(found())
+        .containsExactly(
+            "CRITICAL writes-rejected n1",
+            "WARNING disk-full n1",
+            "WARNING disk-failing n2",
+            "WARNING disk-slow n2",
+            "WARNING data-damaged n2");
+  }
+
+  @Test
+  void stateMachine_isCriticalAtTheLeaderOnly() {
+    n1.machine = MachineCondition.BLOCKED;
+    n2.machine = MachineCondition.MISSING;
+
+    assertThat(found())
+        .containsExactly("CRITICAL state-machine-blocked n1", "WARNING state-missing n2");
+  }
+
+  @Test
+  void alarmsOfANode_areNamed() {
+    n2.life = new NodeFacts.Life(true, false, "", true, 5, 0, 1);
+
+    assertThat(found())
+        .containsExactly(
+            "CRITICAL states-differ n2",
+            "WARNING node-suspended n2",
+            "WARNING no-spare-voter",
+            "INFO stale-map n1");
+  }
+
+  @Test
+  void certificate_isCritical_onceItHasExpired() {
+    n1.tls =
+        new NodeFacts.Tls(
+            Optional.of(1_000L), List.of("expires soon"), List.of(), List.of("(expired): n2"));
+    n2.tls = new NodeFacts.Tls(Optional.of(-1L), List.of("expired"), List.of("HTTP"), List.of());
+
+    assertThat(found())
+        .containsExactly(
+            "CRITICAL certificate n2",
+            "WARNING certificate n1",
+            "WARNING connection-refused n1",
+            "WARNING plain-text n2");
+  }
+
+  @Test
+  void manual_listsExactlyTheCodes() throws IOException {
+    String table =
+        Files.readString(Path.of("../src-docs/explain.md"))
+            .replaceFirst("(?s).*\n## Findings(.*?)\n## .*", "$1");
+
+    assertThat(
+            Pattern.compile("(?m)^\\| `([a-z-]+)`")
+                .matcher(table)
+                .results()
+                .map(row -> row.group(1)))
+        .containsExactlyElementsOf(Stream.of(Code.values()).map(Code::word).toList());
+  }
+}
