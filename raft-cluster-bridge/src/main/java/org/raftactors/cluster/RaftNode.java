@@ -293,7 +293,7 @@ public final class RaftNode implements Extension {
    * @return the node; empty if there is no such partition or replica
    */
   public Optional<NodeId> nodeOf(PartitionId partition, ReplicaId replica) {
-    MappedPartition found = map().partitions().get(partition);
+    MappedPartition found = map().partition(partition);
     return Optional.ofNullable(found == null ? null : found.replica(replica))
         .map(MappedReplica::node);
   }
