@@ -11,24 +11,17 @@ final class BootstrapErrors {
   static String version(NodeIdentity own, RecordEvent event) {
     return "the record of node %s in %s has format version %d, but this program reads versions %d to %d: use the program that wrote it or a later one"
         .formatted(
-            own.node(), own.place(), event.version(), RecordEvent.VERSION, RecordEvent.WITH_JOINED);
+            own.node(), own.place(), event.version(), RecordEvent.VERSION, RecordEvent.NEWEST);
   }
 
   /** The fault of the record in the own store, or an empty text. */
-  static String recordProblem(NodeIdentity own, RecordEvent.Prepared prepared) {
-    NodeRecord record = prepared.record();
-    if (!prepared.node().equals(own.node())) {
+  static String recordProblem(NodeIdentity own, String node, NodeRecord record) {
+    if (!node.equals(own.node())) {
       return "raft-actors.node.node-id is %s, but the data in %s (store %s) is that of node %s of cluster %s: start node %s with its own data directory"
-          .formatted(
-              own.node(),
-              own.place(),
-              own.store(),
-              prepared.node(),
-              record.clusterId(),
-              own.node());
+          .formatted(own.node(), own.place(), own.store(), node, record.clusterId(), own.node());
     }
     String expected = own.expected().id();
-    if (!expected.isEmpty() && !expected.equals(record.clusterId())) {
+    if (!expected.isEmpty() && !record.lineage().contains(expected)) {
       return "raft-actors.node.cluster-id is %s, but the data in %s is that of node %s of cluster %s: the directory is not the right one, or the setting is wrong"
           .formatted(expected, own.place(), own.node(), record.clusterId());
     }
@@ -68,12 +61,11 @@ final class BootstrapErrors {
   /** The fault of the record of a node that has joined its cluster, or an empty text. */
   static String joinedProblem(NodeIdentity own, RecordEvent.Joined joined) {
     String cluster = joined.record().clusterId();
-    if (joined.version() > RecordEvent.WITH_JOINED) {
-      return version(own, joined);
-    } else if (!joined.node().equals(own.node())) {
+    if (!joined.node().equals(own.node())) {
       return "raft-actors.node.node-id is %s, but the data in %s (store %s) is that of node %s of cluster %s: start node %s with its own data directory"
           .formatted(own.node(), own.place(), own.store(), joined.node(), cluster, own.node());
-    } else if (!own.expected().id().isEmpty() && !own.expected().id().equals(cluster)) {
+    } else if (!own.expected().id().isEmpty()
+        && !joined.record().lineage().contains(own.expected().id())) {
       return "raft-actors.node.cluster-id is %s, but the data in %s is that of node %s of cluster %s: the directory is not the right one, or the setting is wrong"
           .formatted(own.expected().id(), own.place(), own.node(), cluster);
     }
@@ -96,6 +88,20 @@ final class BootstrapErrors {
   static String left(NodeIdentity own, String cluster) {
     return "node %s has left cluster %s for good, and others hold what it held. The data in %s is not needed any more: remove it. To come back, the node joins with an empty data directory and under a new id"
         .formatted(own.node(), cluster, own.place());
+  }
+
+  static String fenced(NodeIdentity own, NodeRecord successor) {
+    return own.store().equals(successor.stores().get(own.node()))
+        ? "node %s is a survivor in recovery plan %s, which has not been applied to %s, or not to the end: run `recover apply` with that plan here, then start the node"
+            .formatted(own.node(), successor.clusterId(), own.place())
+        : "node %s was declared lost: its cluster was recovered from nodes %s, and goes on as %s. The node never takes part again with the data in %s, which may hold writes that the recovered cluster lacks: keep it until you have looked. To come back, the node joins with an empty data directory and under a new id"
+            .formatted(own.node(), successor.stores().keySet(), successor.clusterId(), own.place());
+  }
+
+  static String emptyAfterRecovery(NodeIdentity own, Greeting greeting, NodeRecord shown) {
+    return "node %s has an empty store in %s, but node %s belongs to cluster %s, which was recovered from nodes %s. Give the node its data if it is one of these; else start it under a new id and with raft-actors.node.join = on"
+        .formatted(
+            own.node(), own.place(), greeting.from(), shown.clusterId(), shown.stores().keySet());
   }
 
   static String partlyRestored(NodeIdentity own, Greeting greeting) {

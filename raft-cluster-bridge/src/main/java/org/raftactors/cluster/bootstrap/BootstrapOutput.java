@@ -1,5 +1,6 @@
 package org.raftactors.cluster.bootstrap;
 
+import java.util.List;
 import java.util.Map;
 
 /** Requests of the bootstrap to the actor around it. */
@@ -30,8 +31,16 @@ public sealed interface BootstrapOutput {
    * @param record the cluster
    * @param positions start position of each partition, by partition id; empty if all begin without
    *     a state
+   * @param founders as of {@link RecordEvent.Recovered}; empty unless the node survived a recovery
    */
-  record Start(NodeRecord record, Map<Long, RestoredAt> positions) implements BootstrapOutput {}
+  record Start(NodeRecord record, Map<Long, RestoredAt> positions, List<String> founders)
+      implements BootstrapOutput {
+
+    /** Starts a node to which no recovery plan was applied. */
+    public Start(NodeRecord record, Map<Long, RestoredAt> positions) {
+      this(record, positions, List.of());
+    }
+  }
 
   /**
    * This node has just begun in a new cluster.

@@ -248,10 +248,10 @@ public final class BootstrapProtocol implements ClusterEntry {
   }
 
   private void recover(RecordEvent event) {
-    if (event.version() < RecordEvent.VERSION || event.version() > RecordEvent.WITH_JOINED) {
+    if (event.version() < RecordEvent.VERSION || event.version() > RecordEvent.NEWEST) {
       refuse(BootstrapErrors.version(own, event));
     } else if (event instanceof RecordEvent.Prepared prepared) {
-      String problem = BootstrapErrors.recordProblem(own, prepared);
+      String problem = BootstrapErrors.recordProblem(own, prepared.node(), prepared.record());
       if (problem.isEmpty()) {
         record = prepared.record();
         state = State.PREPARED;
@@ -324,7 +324,9 @@ public final class BootstrapProtocol implements ClusterEntry {
    */
   private void adopt(Greeting greeting, NodeRecord shown) {
     String known = shown.stores().get(own.node());
-    if (!shown.stores().keySet().equals(Set.copyOf(own.nodes()))
+    if (shown.wasRecovered()) {
+      refuse(BootstrapErrors.emptyAfterRecovery(own, greeting, shown));
+    } else if (!shown.stores().keySet().equals(Set.copyOf(own.nodes()))
         || shown.partitions() != own.partitions()) {
       refuse(BootstrapErrors.otherRecordSetup(own, greeting, shown));
     } else if (!own.store().equals(known)) {

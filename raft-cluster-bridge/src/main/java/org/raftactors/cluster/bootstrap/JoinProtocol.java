@@ -20,12 +20,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A crash leaves one of these states. A node that was taken in and has not written that down
  * asks again, and gets the same answer.
+ *
+ * <p>A survivor of a recovery is a member by its plan. It writes down its first start before any
+ * replica runs: until then, a new plan may go by the old logs.
  */
 public final class JoinProtocol implements ClusterEntry {
 
   private final NodeIdentity own;
   private @Nullable NodeRecord record;
   private @Nullable RecordEvent writing;
+  private List<String> founders = List.of();
   private boolean refused;
 
   /** For one run of a node. */
@@ -38,26 +42,44 @@ public final class JoinProtocol implements ClusterEntry {
     if (durable.isEmpty() && !(own.origin().isEmpty() && own.originProblem().isEmpty())) {
       return refuse(BootstrapErrors.backupOfJoining(own));
     }
+    boolean isFirstStart = false;
     for (RecordEvent event : durable) {
-      String problem =
-          event instanceof RecordEvent.Joined joined
-              ? BootstrapErrors.joinedProblem(own, joined)
-              : event instanceof RecordEvent.Left left
-                  ? BootstrapErrors.left(own, left.clusterId())
-                  : BootstrapErrors.version(own, event);
+      String problem = problem(event);
       if (!problem.isEmpty()) {
         return refuse(problem);
       }
-      record = ((RecordEvent.Joined) event).record();
+      if (event instanceof RecordEvent.Recovered recovered) {
+        founders = recovered.founders();
+      }
+      isFirstStart = event instanceof RecordEvent.Recovered;
     }
-    return begin();
+    record = RecordEvent.latestRecord(durable).orElse(null);
+    return isFirstStart && record != null
+        ? persist(new RecordEvent.Activated(RecordEvent.WITH_RECOVERY, record.clusterId()))
+        : begin();
+  }
+
+  private String problem(RecordEvent event) {
+    if (event.version() > RecordEvent.NEWEST) {
+      return BootstrapErrors.version(own, event);
+    } else if (event instanceof RecordEvent.Joined joined) {
+      return BootstrapErrors.joinedProblem(own, joined);
+    } else if (event instanceof RecordEvent.Recovered recovered) {
+      return BootstrapErrors.recordProblem(own, recovered.node(), recovered.record());
+    } else if (event instanceof RecordEvent.Left left) {
+      return BootstrapErrors.left(own, left.clusterId());
+    }
+    return event instanceof RecordEvent.Activated && !founders.isEmpty()
+        ? ""
+        : BootstrapErrors.version(own, event);
   }
 
   private List<BootstrapOutput> begin() {
     NodeRecord mine = record;
     return mine == null
         ? List.of()
-        : List.of(new BootstrapOutput.Start(mine, Map.of()), new BootstrapOutput.Announce());
+        : List.of(
+            new BootstrapOutput.Start(mine, Map.of(), founders), new BootstrapOutput.Announce());
   }
 
   @Override
@@ -66,8 +88,13 @@ public final class JoinProtocol implements ClusterEntry {
       return List.of();
     }
     String expected = own.expected().id();
-    return expected.isEmpty() || expected.equals(cluster.clusterId())
-        ? persist(new RecordEvent.Joined(RecordEvent.WITH_JOINED, own.node(), own.store(), cluster))
+    return expected.isEmpty() || cluster.lineage().contains(expected)
+        ? persist(
+            new RecordEvent.Joined(
+                cluster.wasRecovered() ? RecordEvent.WITH_RECOVERY : RecordEvent.WITH_JOINED,
+                own.node(),
+                own.store(),
+                cluster))
         : refuse(BootstrapErrors.joinsOther(own, cluster));
   }
 
@@ -128,7 +155,7 @@ public final class JoinProtocol implements ClusterEntry {
         mine == null ? own.partitions() : mine.partitions(),
         Optional.ofNullable(mine),
         mine != null,
-        false,
+        mine != null && mine.wasRecovered(), // a release without the fence gives way to that
         "");
   }
 

@@ -1,8 +1,12 @@
 package org.raftactors.cluster.bootstrap;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The bond that makes the initial nodes one cluster. Minted once, the same on every node, never
@@ -12,12 +16,47 @@ import java.util.TreeMap;
  * @param partitions number of partitions that the keys are spread over
  * @param stores the id of each initial node's store, by node id
  * @param origin the id of the backup that the cluster begins with, empty if it begins with nothing
+ * @param recoveredFrom ids of the clusters whose place this one has taken by recoveries, the oldest
+ *     first; empty if it was created in the ordinary way
  */
 public record NodeRecord(
-    String clusterId, int partitions, Map<String, String> stores, String origin) {
+    String clusterId,
+    int partitions,
+    Map<String, String> stores,
+    String origin,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> recoveredFrom) {
 
   /** Copies the stores, in the order of node ids. */
   public NodeRecord {
     stores = Collections.unmodifiableMap(new TreeMap<>(stores));
+    recoveredFrom = recoveredFrom.map(List::copyOf);
+  }
+
+  /** Makes the record of a cluster that no recovery has made. */
+  public NodeRecord(String clusterId, int partitions, Map<String, String> stores, String origin) {
+    this(clusterId, partitions, stores, origin, Optional.empty());
+  }
+
+  /** Tells whether a recovery has made this cluster. */
+  public boolean wasRecovered() {
+    return recoveredFrom.isPresent();
+  }
+
+  /** Returns the ids of the clusters before this one and its own, the oldest first. */
+  public List<String> lineage() {
+    return Stream.concat(recoveredFrom.orElse(List.of()).stream(), Stream.of(clusterId)).toList();
+  }
+
+  /** Tells whether this cluster has taken the place of another one. */
+  public boolean supersedes(String cluster) {
+    return recoveredFrom.orElse(List.of()).contains(cluster);
+  }
+
+  /**
+   * Returns the end of the names of this cluster's replicas. Requests of clients name no cluster,
+   * so those of an earlier one must find no actor.
+   */
+  public String nameSuffix() {
+    return wasRecovered() ? "-" + clusterId : "";
   }
 }

@@ -65,7 +65,7 @@ final class NodeCheck {
 
   private void checkRecord() throws IOException {
     Path directory = node.directory();
-    List<RecordEvent> events = node.events();
+    List<RecordEvent> events = RecordEvent.sinceRecovery(node.events());
     if (events.isEmpty()) {
       add(
           written.isEmpty()
@@ -76,6 +76,14 @@ final class NodeCheck {
     if (events.stream().anyMatch(RecordEvent.Left.class::isInstance)) {
       add(Finding.remark(directory, "the node has left its cluster, and never starts again"));
     }
+    if (events.stream().anyMatch(RecordEvent.Fenced.class::isInstance)) {
+      add(
+          Finding.remark(
+              directory,
+              "its cluster was recovered: the node starts only if a recovery plan is applied to"
+                  + " it"));
+      return; // its notes may be those of the plan already
+    }
     NodeNotes notes = node.notes();
     if (!notes.forgotten().isEmpty()) {
       add(Finding.damage(directory, notes.forgotten()));
@@ -84,7 +92,7 @@ final class NodeCheck {
     for (StoredReplica lost :
         LostJournals.of(
             node.node(),
-            List.copyOf(cluster.stores().keySet()),
+            cluster.wasRecovered() ? List.of() : List.copyOf(cluster.stores().keySet()),
             cluster.partitions(),
             notes,
             written)) {

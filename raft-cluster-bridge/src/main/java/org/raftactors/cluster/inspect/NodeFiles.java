@@ -40,7 +40,7 @@ import org.raftactors.snapshot.ReadOnlySnapshots;
 public final class NodeFiles implements AutoCloseable {
 
   private static final Pattern CLUSTER_ID =
-      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|recovered-[0-9a-f]{16}");
 
   private final NodeDirectory directory;
   private final Optional<Path> snapshotDirectory;
@@ -109,11 +109,13 @@ public final class NodeFiles implements AutoCloseable {
   }
 
   private Membership readMembership() throws IOException {
-    for (RecordEvent event : events()) {
+    for (RecordEvent event : RecordEvent.sinceRecovery(events())) {
       if (event instanceof RecordEvent.Prepared prepared) {
         return new Membership(prepared.node(), prepared.record());
       } else if (event instanceof RecordEvent.Joined joined) {
         return new Membership(joined.node(), joined.record());
+      } else if (event instanceof RecordEvent.Recovered recovered) {
+        return new Membership(recovered.node(), recovered.record());
       }
     }
     throw new UnreadableDataException(

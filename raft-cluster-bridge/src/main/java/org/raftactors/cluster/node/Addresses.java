@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +33,7 @@ public final class Addresses {
 
   private final ActorSystem<?> system;
   private final Roster configured;
+  private volatile String suffix = "";
 
   /**
    * Resolves for a system.
@@ -87,6 +89,18 @@ public final class Addresses {
     }
   }
 
+  /**
+   * Has remoting connect to the address of an actor. After a member of the Pekko cluster was
+   * removed, it drops all other messages to that address until a new process there speaks first;
+   * and a recovered node never does to a lost one.
+   */
+  void reconnect(ActorRef<?> actor) {
+    system
+        .classicSystem()
+        .actorSelection(actor.path())
+        .tell(new Identify(NODE), system.classicSystem().deadLetters());
+  }
+
   /** This node at the address of its actor system. */
   public RosterNode self(NodeId id) {
     Address address = system.address();
@@ -98,11 +112,17 @@ public final class Addresses {
     return system.address().toString();
   }
 
+  /** Sets the end of all replicas' names, before the first one is looked for. */
+  void nameReplicasWith(String clusterSuffix) {
+    suffix = clusterSuffix;
+  }
+
   /** A replica on another node. */
   ActorRef<RaftPartition.Command> replica(
       MappedNode node, MappedPartition partition, ReplicaId replica) {
     return ActorRefResolver.get(system)
-        .resolveActorRef(of(locate(node)) + "/system/" + NODE + "/" + name(partition, replica));
+        .resolveActorRef(
+            of(locate(node)) + "/system/" + NODE + "/" + name(partition, replica) + suffix);
   }
 
   /**

@@ -61,6 +61,8 @@ final class Admissions {
   void asked(JoinRequest request, Optional<NodeRecord> cluster) {
     if (cluster.isEmpty()) {
       answer(request, null, false, "it has no cluster itself yet");
+    } else if (!request.cluster().map(cluster.get().clusterId()::equals).orElse(true)) {
+      answer(request, null, false, "it belongs to another cluster, " + cluster.get().clusterId());
     } else if (!reply(request, cluster.get())) {
       admit(request, cluster.get());
     }
@@ -117,7 +119,7 @@ final class Admissions {
     if (known == null || !known.store().equals(request.store())) {
       return false;
     } else if (known.standing() == NodeStanding.GONE) {
-      setup.addresses().actor(sender(request)).tell(left(setup.settings().self(), known));
+      setup.addresses().actor(sender(request)).tell(left(known, Optional.of(cluster)));
       return true;
     } else if (known.standing() == NodeStanding.JOINING
         && map.system().replicaOn(known.id()) == null) {
@@ -186,26 +188,27 @@ final class Admissions {
    * copy of its disk.
    *
    * @param address that its hello came from
+   * @param cluster that this node belongs to
    */
-  boolean dismisses(NodeCommand.Hello hello, String address) {
+  boolean dismisses(NodeCommand.Hello hello, String address, Optional<NodeRecord> cluster) {
     MappedNode known = setup.state().map().named(hello.greeting().from());
     if (known == null
         || known.standing() != NodeStanding.GONE
         || !known.store().equals(hello.greeting().store())) {
       return false;
     }
-    JoinAnswer farewell = left(setup.settings().self(), known);
+    JoinAnswer farewell = left(known, cluster);
     setup.addresses().actorAt(address).ifPresent(actor -> actor.tell(farewell));
     return true;
   }
 
-  private static JoinAnswer left(NodeId from, MappedNode node) {
+  private JoinAnswer left(MappedNode node, Optional<NodeRecord> cluster) {
     return new JoinAnswer(
         NodeCommand.VERSION,
-        from.value(),
+        setup.settings().self().value(),
         node.id().value(),
         node.store(),
-        Optional.empty(),
+        cluster,
         Optional.empty(),
         true,
         false,

@@ -16,6 +16,7 @@ import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
+import org.raftactors.cluster.bootstrap.RecoveryFence;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.storage.PassingFailure;
@@ -23,6 +24,9 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 
 /**
  * Entry of this node into its cluster, as part of the node's actor: keeps the record, takes over a
@@ -32,11 +36,14 @@ import org.raftactors.cluster.system.Whereabouts;
 final class Entering {
 
   private final ActorContext<NodeCommand> context;
+  private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(Entering.class));
   private final NodeSetup setup;
   private final NodeSettings settings;
   private final NodeIdentity identity;
   private final ActorRef<RecordActor.Save> record;
+  private final RecoveryFence fence;
   private ClusterEntry entry;
+  private int unwritten;
   private int asked;
   private String lastAnswer = "";
 
@@ -58,6 +65,7 @@ final class Entering {
             setup.restoration().origin(),
             setup.restoration().problem(),
             settings.expected());
+    this.fence = new RecoveryFence(identity);
     this.entry = new BootstrapProtocol(identity, presence, () -> UUID.randomUUID().toString());
     ActorRef<NodeCommand> self = context.getSelf();
     this.record =
@@ -86,18 +94,40 @@ final class Entering {
   }
 
   /** The record was read: it says which way the node takes, and the settings if there is none. */
-  List<BootstrapOutput> start(List<RecordEvent> events) {
+  List<BootstrapOutput> start(List<RecordEvent> all) {
+    List<RecordEvent> events = RecordEvent.sinceRecovery(all);
+    List<BootstrapOutput> refusal = fence.start(events);
+    if (!refusal.isEmpty()) {
+      return refusal;
+    }
     boolean joins =
-        events.isEmpty() ? settings.join().wanted() : events.get(0) instanceof RecordEvent.Joined;
+        events.isEmpty()
+            ? settings.join().wanted()
+            : events.get(0) instanceof RecordEvent.Joined
+                || events.get(0) instanceof RecordEvent.Recovered;
     if (joins) {
       entry = new JoinProtocol(identity);
     }
     return entry.start(events);
   }
 
+  RecoveryFence fence() {
+    return fence;
+  }
+
+  /** An event of the record is durable. That of the fence may have had to wait for another one. */
+  List<BootstrapOutput> persisted(long now) {
+    unwritten--;
+    if (fence.isOpen()) {
+      return entry.persisted(now);
+    }
+    return unwritten == 0 ? fence.refusal() : List.of();
+  }
+
   /** Carries out what concerns record and backup. */
   void carryOut(BootstrapOutput output) {
     if (output instanceof BootstrapOutput.Persist persist) {
+      unwritten++;
       record.tell(new RecordActor.Save(persist.event()));
     } else if (output instanceof BootstrapOutput.TakeOver takeOver) {
       takeOver(takeOver.record());
@@ -133,9 +163,16 @@ final class Entering {
                 : new NodeCommand.TookOver(Map.of(), Restoration.reason(failure)));
   }
 
-  /** Tells whether an answer is for this node and its store. */
+  /**
+   * Tells whether an answer is for this node and its store. A survivor has both from the cluster
+   * before the recovery, which must not dismiss it.
+   */
   boolean isMeant(NodeCommand.JoinAnswer answer) {
-    return answer.version() == NodeCommand.VERSION
+    Optional<NodeRecord> recovered = entry.greeting().record().filter(NodeRecord::wasRecovered);
+    boolean isForeign =
+        answer.left() && recovered.isPresent() && !recovered.equals(answer.cluster());
+    return !isForeign
+        && answer.version() == NodeCommand.VERSION
         && answer.to().equals(identity.node())
         && answer.store().equals(identity.store());
   }
@@ -181,7 +218,8 @@ final class Entering {
             own.host(),
             own.port(),
             ClusterMap.NEWEST_LEVEL,
-            entry.isSeeking() ? settings.join().replaces() : ""));
+            entry.isSeeking() ? settings.join().replaces() : "",
+            entry.greeting().record().map(NodeRecord::clusterId)));
   }
 
   /** The cluster has taken the node in. */
@@ -217,9 +255,9 @@ final class Entering {
   /** Notes why the node was not taken in yet. */
   void waitFor(NodeCommand.JoinAnswer answer) {
     String said = "node " + answer.from() + " says: " + answer.text();
-    if (!said.equals(lastAnswer)) {
-      context.getLog().info("node {} is to join a cluster; {}", settings.self(), said);
-    }
+    repeated
+        .about(said)
+        .info("node {} is to join a cluster; {}", settings.self(), LogText.escape(said));
     lastAnswer = said;
   }
 

@@ -10,13 +10,18 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.ClusterEntry;
 import org.raftactors.cluster.bootstrap.Greeting;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.bootstrap.RecoveryFence;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.node.NodeCommand.Hello;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 
 /**
@@ -28,6 +33,9 @@ final class Hellos {
 
   /** Most damaged replicas that a hello names: the others follow when these are replaced. */
   private static final int MOST = 100;
+
+  /** Rounds of hellos between two attempts to connect to a silent node anew. */
+  private static final int RECONNECT_EVERY = 4;
 
   private record Other(String place, ActorRef<NodeCommand> actor) {}
 
@@ -47,6 +55,7 @@ final class Hellos {
   private final Map<String, String> warned = new HashMap<>();
   private final long run;
   private long number;
+  private long rounds;
 
   /** Says what to tell a node, at an address, of stores, and which question that answers, or 0. */
   @FunctionalInterface
@@ -90,6 +99,18 @@ final class Hellos {
   }
 
   void sendAll(Greeting greeting, ClusterView view) {
+    if (map.get().version() < 0 && greeting.record().filter(NodeRecord::wasRecovered).isPresent()) {
+      return; // the settings still name the lost nodes, which only get answers
+    }
+    if (++rounds % RECONNECT_EVERY == 0) {
+      others()
+          .forEach(
+              (to, other) -> {
+                if (!presence.isPresent(new NodeId(to))) {
+                  addresses.reconnect(other.actor());
+                }
+              });
+    }
     others().forEach((to, other) -> send(to, other.place(), other.actor(), greeting, view, null));
   }
 
@@ -106,6 +127,51 @@ final class Hellos {
     } else {
       send(to, other.place(), other.actor(), greeting, view, hello);
     }
+  }
+
+  /**
+   * Shows the record of this recovered cluster to a node outside of it, which stops a node of the
+   * cluster before. Tells nothing else: neither a Pekko cluster to join, nor anything that lets its
+   * replicas start.
+   */
+  void turnAway(Hello hello, Greeting greeting) {
+    String to = hello.greeting().from();
+    warn(to, RecoveryFence.objection(greeting, hello.greeting()));
+    if (hello.answer()) {
+      return;
+    }
+    MappedNode known = map.get().named(to);
+    String lastKnown = known == null ? place(to) : addresses.of(addresses.locate(known)).toString();
+    String place = hello.stores().map(StoreNews::address).orElse(lastKnown);
+    ClusterView none = new ClusterView(ClusterView.Standing.LEFT, "", List.of(), 0);
+    addresses
+        .actorAt(place)
+        .ifPresent(
+            actor ->
+                actor.tell(
+                    new Hello(
+                        NodeCommand.VERSION,
+                        to,
+                        run,
+                        ++number,
+                        true,
+                        greeting,
+                        none,
+                        Optional.of(stores.news(to, place, 0)))));
+  }
+
+  /** Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. */
+  boolean needsAnswer(Hello hello, ClusterEntry entry, ClusterView view) {
+    boolean differs =
+        hello.greeting().activated() != entry.isActive()
+            || !hello.greeting().record().equals(entry.greeting().record());
+    boolean seeks =
+        hello.sight().standing() == ClusterView.Standing.NONE
+            && view.standing() == ClusterView.Standing.MEMBER;
+    return differs
+        || seeks
+        || hello.stores().map(StoreNews::asks).orElse(false)
+        || isElsewhere(hello);
   }
 
   /** Tells whether the sender is not where this node looks for it. */
@@ -224,7 +290,7 @@ final class Hellos {
   void warn(String node, String text) {
     presence.objected(node, text);
     if (!text.equals(warned.put(node, text))) {
-      log.error("{}", text);
+      log.error("{}", LogText.escape(text));
     }
     if (warned.size() > 100) {
       warned.clear(); // strangers with ever new names must not fill the memory

@@ -197,7 +197,7 @@ final class Hosting {
     ActorRef<RaftPartition.Command> actor =
         context.spawn(
             replica(partition.spec(of.clusterId(), id, beginning(of, partition, id))),
-            Addresses.name(partition, id),
+            Addresses.name(partition, id) + of.nameSuffix(),
             DispatcherSelector.fromConfig(NodeSettings.DISPATCHER));
     context.watchWith(actor, new NodeCommand.PartitionGone(partition.id()));
     return new Hosted(id, actor, false);

@@ -9,8 +9,10 @@ import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.Whereabouts;
-import org.slf4j.Logger;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 
 /**
  * Start of this node's replicas, as part of the node's actor. Once the node belongs to its cluster,
@@ -19,6 +21,7 @@ import org.slf4j.Logger;
  */
 final class Launch {
 
+  private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(Launch.class));
   private final NodeSetup setup;
   private final NodeSettings settings;
   private final RollbackGuard rollbackGuard;
@@ -45,13 +48,13 @@ final class Launch {
    */
   Optional<String> prepare(BootstrapOutput.Start start) {
     wanted = start;
-    return isLost() ? Optional.empty() : look(start.record());
+    return isLost() ? Optional.empty() : look(start);
   }
 
   /** Others have said where the nodes of the cluster are. */
   Optional<String> goOn() {
     BootstrapOutput.Start start = wanted;
-    return start == null ? Optional.empty() : look(start.record());
+    return start == null ? Optional.empty() : look(start);
   }
 
   /** Tells whether a node that has joined does not know where the others are: it has to ask. */
@@ -71,7 +74,8 @@ final class Launch {
     return cluster.stores().containsKey(settings.self().value());
   }
 
-  private Optional<String> look(NodeRecord cluster) {
+  private Optional<String> look(BootstrapOutput.Start start) {
+    NodeRecord cluster = start.record();
     ClusterMap initial;
     try {
       initial =
@@ -79,10 +83,14 @@ final class Launch {
     } catch (IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
+    if (cluster.wasRecovered()) {
+      initial = RecoveredMap.initial(initial, cluster, start.founders());
+    }
+    setup.addresses().nameReplicasWith(cluster.nameSuffix());
     setup.state().belongsTo(cluster.clusterId());
     setup.state().follow(initial);
     MappedReplica first = initial.partitions().at(0).replicaOn(settings.self());
-    if (isInitial(cluster) && first != null) {
+    if (isInitial(cluster) && first != null && !cluster.wasRecovered()) {
       rollbackGuard.holdings().founded(cluster.partitions(), first.id().value());
     }
     rollbackGuard.lookForJournals(cluster);
@@ -103,8 +111,8 @@ final class Launch {
   }
 
   /** No replica starts before the store has told: it is asked again. */
-  void journalsUnknown(Logger log, NodeCommand.JournalsUnknown unknown) {
-    log.warn(
+  void journalsUnknown(NodeCommand.JournalsUnknown unknown) {
+    repeated.warn(
         "the store of node {} in {} does not tell which replicas have a journal, and is asked"
             + " again{}: {}",
         settings.self(),

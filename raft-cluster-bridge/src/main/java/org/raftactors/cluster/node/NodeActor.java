@@ -24,15 +24,16 @@ import org.raftactors.cluster.bootstrap.ClusterEntry;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
-import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.bootstrap.RecoveryFence;
 import org.raftactors.cluster.rollback.MemoryOutput;
 import org.raftactors.cluster.rollback.NodeNotes;
-import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 
 /**
  * The node as an actor, at a fixed path: says hello to the others, runs the bootstrap, and is
@@ -59,6 +60,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   /** Time that a stop waits for the last notes. */
   private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
+  private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(NodeActor.class));
   private final NodeSetup setup;
   private final NodeSettings settings;
   private final Entering entering;
@@ -126,13 +128,12 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(NodeCommand.Hello.class, this::onHello)
         .onMessage(NodeCommand.Tick.class, tick -> onTick())
         .onMessage(NodeCommand.RecordLoaded.class, this::onRecordLoaded)
-        .onMessage(NodeCommand.RecordWritten.class, written -> onRecordWritten())
+        .onMessage(NodeCommand.RecordWritten.class, written -> execute(entering.persisted(now())))
         .onMessage(NodeCommand.NotesLoaded.class, this::onNotesLoaded)
         .onMessage(NodeCommand.NotesWritten.class, written -> onNotesWritten())
         .onMessage(NodeCommand.JournalsSeen.class, this::onJournalsSeen)
         .onMessage(
-            NodeCommand.JournalsUnknown.class,
-            step(unknown -> launch.journalsUnknown(getContext().getLog(), unknown)))
+            NodeCommand.JournalsUnknown.class, step(unknown -> launch.journalsUnknown(unknown)))
         .onMessage(NodeCommand.LookAgain.class, again -> onLookAgain())
         .onMessage(NodeCommand.ReadNotesAgain.class, step(again -> rollbackGuard.readNotes()))
         .onMessage(NodeCommand.TookOver.class, this::onTookOver)
@@ -261,13 +262,9 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private void begin() {
-    if (!stopping && launch.begin()) {
+    if (!stopping && entering.fence().isOpen() && launch.begin()) {
       hellos.sendAll(entry().greeting(), joiner.view());
     }
-  }
-
-  private Behavior<NodeCommand> onRecordWritten() {
-    return execute(entry().persisted(now()));
   }
 
   private Behavior<NodeCommand> onTookOver(NodeCommand.TookOver message) {
@@ -278,10 +275,18 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> onHello(NodeCommand.Hello hello) {
+    if (!loaded || !entering.fence().isOpen()) {
+      return this;
+    } else if (RecoveryFence.isSuperseded(entry().greeting(), hello.greeting())) {
+      hosting.stop();
+      return execute(entering.fence().close(hello.greeting()));
+    } else if (RecoveryFence.isOutsider(entry().greeting(), hello.greeting())) {
+      hellos.turnAway(hello, entry().greeting());
+      return this;
+    }
     String from = hello.greeting().from();
     boolean newRun = hellos.isNewRun(hello);
-    if (!loaded
-        || admissions.dismisses(hello, hellos.addressOf(hello))
+    if (admissions.dismisses(hello, hellos.addressOf(hello), entry().greeting().record())
         || !hellos.accepts(hello, entry().isInitial(from))) {
       return this;
     }
@@ -292,21 +297,14 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       setup.addresses().actorAt(hellos.addressOf(hello)).ifPresent(entering::ask);
     }
     upkeep.heard(hello, hellos.addressOf(hello));
-    boolean differs =
-        hello.greeting().activated() != entry().isActive()
-            || !hello.greeting().record().equals(entry().greeting().record());
-    boolean seeks =
-        hello.sight().standing() == ClusterView.Standing.NONE
-            && joiner.view().standing() == ClusterView.Standing.MEMBER;
+    boolean needed = newRun || hellos.needsAnswer(hello, entry(), joiner.view());
     Behavior<NodeCommand> next = execute(entry().heard(hello.greeting(), now()));
     if (next == this && isOwnStoreOf(hello.greeting())) {
       next = recall(rollbackGuard.heard(hello, now()));
     }
-    boolean asks = hello.stores().map(StoreNews::asks).orElse(false);
-    boolean objects = asks || rollbackGuard.objectsTo(from, hellos.addressOf(hello), now());
     if (!hello.answer()
         && !entry().isSeeking() // without the cluster's record, the others take it for a stranger
-        && (newRun || differs || seeks || objects || hellos.isElsewhere(hello))) {
+        && (needed || rollbackGuard.objectsTo(from, hellos.addressOf(hello), now()))) {
       hellos.answer(hello, entry().greeting(), joiner.view());
     }
     return next;
@@ -380,8 +378,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     String waitsFor = launch.isUnderWay() ? rollbackGuard.waitsFor() : entering.waitsFor(now());
     setup.state().waitFor(waitsFor);
     if ((ticks == REMIND_FIRST || ticks % REMIND_EVERY == 0) && !waitsFor.isEmpty()) {
-      getContext()
-          .getLog()
+      repeated
+          .about(waitsFor)
           .info(
               "node {} of actor system {}: {}",
               settings.self(),
@@ -438,13 +436,11 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return onStopNow();
     }
     if (loaded && rollbackGuard.keeps(terminated.getRef())) {
-      getContext()
-          .getLog()
-          .warn(
-              "the notes of node {} in {} could not be written, and are written again: the log says"
-                  + " why",
-              settings.self(),
-              setup.storePlace());
+      repeated.warn(
+          "the notes of node {} in {} could not be written, and are written again: the log says"
+              + " why",
+          settings.self(),
+          setup.storePlace());
       rollbackGuard.repeat(new NodeCommand.ReadNotesAgain());
       return this;
     }
@@ -481,7 +477,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> refuse(String reason) {
-    getContext().getLog().error("node {} does not take part: {}", settings.self(), reason);
     setup.state().refused().complete(reason);
     return Behaviors.stopped();
   }

@@ -103,10 +103,26 @@ public sealed interface NodeCommand {
    * @param port the port of its remoting
    * @param level the newest durable formats that it knows
    * @param replaces the node whose place it is to take, empty if none
+   * @param cluster id of the cluster that it belongs to already, if it only asks where the others
+   *     are
    */
   record JoinRequest(
-      int version, String node, String store, String host, int port, int level, String replaces)
-      implements NodeCommand, NodeMessage {}
+      int version,
+      String node,
+      String store,
+      String host,
+      int port,
+      int level,
+      String replaces,
+      Optional<String> cluster)
+      implements NodeCommand, NodeMessage {
+
+    /** Makes the request of a node that belongs to no cluster. */
+    public JoinRequest(
+        int version, String node, String store, String host, int port, int level, String replaces) {
+      this(version, node, store, host, port, level, replaces, Optional.empty());
+    }
+  }
 
   /**
    * The cluster has decided about a node that wants to join, or nobody has answered.
@@ -130,7 +146,7 @@ public sealed interface NodeCommand {
    * @param from the node that answers
    * @param to the node that is meant
    * @param store the id of its store
-   * @param cluster the cluster, if it has taken the node in
+   * @param cluster the cluster, if it has taken the node in or let it go
    * @param whereabouts places of its nodes, if so
    * @param left true if the node has left the cluster for good
    * @param refused true if it will never be taken in as it is

@@ -29,7 +29,8 @@ public final class SystemMachine implements StateMachine<SystemCommand, SystemQu
           CborCodec.evolving(SystemQuery.class),
           CborCodec.evolving(SystemAnswer.class));
 
-  private static final CborCodec<ClusterMap> STATE = CborCodec.evolving(ClusterMap.class);
+  /** Format of the map in a snapshot. */
+  public static final CborCodec<ClusterMap> STATE = CborCodec.evolving(ClusterMap.class);
 
   /** Most partitions that a cluster can be created with, as the settings of a node say. */
   private static final int MOST_INITIAL_PARTITIONS = 100_000;

@@ -75,6 +75,7 @@ public final class AdminTool {
           new ExplainCommand(),
           new DrainCommand(),
           new ReadyCommand(),
+          new RecoverCommand(),
           new ArchiveCommand(),
           new StandbyCommand(),
           new VerifyCommand(),

@@ -1,0 +1,115 @@
+package org.raftactors.recovery;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+
+/**
+ * Entries in a temporary file, on their way from a store that is open for reading to the same store
+ * when it is open for writing. All are added first, then read in the same order. The file goes when
+ * it is closed, or with the process.
+ */
+public final class EntrySpool implements Closeable {
+
+  private final FileChannel file;
+  private final DataOutputStream out;
+  private @Nullable DataInputStream in;
+
+  private EntrySpool(Path directory) throws IOException {
+    file =
+        FileChannel.open(
+            Files.createTempFile(directory, "recovery", ".tmp"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+    out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
+  }
+
+  /**
+   * Takes the entries of some logs. Configurations become empty entries, since they name replicas
+   * of the old cluster.
+   *
+   * @param directory with room for the entries
+   * @param logs of a store that is still open
+   * @return the entries, to be closed
+   * @throws IOException if they cannot be read or written
+   */
+  public static EntrySpool of(Path directory, List<UsableLog> logs) throws IOException {
+    EntrySpool spool = new EntrySpool(directory);
+    try {
+      for (UsableLog log : logs) {
+        spool.add(log);
+      }
+    } catch (IOException | RuntimeException e) {
+      spool.close();
+      throw e;
+    }
+    return spool;
+  }
+
+  private void add(UsableLog log) throws IOException {
+    if (log.last().index() > log.start().index()) {
+      try {
+        log.replica().entries(log.start().index() + 1, log.last().index(), this::add);
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      }
+    }
+  }
+
+  private void add(LogEntry entry) {
+    boolean isCommand =
+        switch (entry.kind()) {
+          case COMMAND -> true;
+          case NO_OP, CONFIGURATION -> false;
+        };
+    Payload payload = isCommand ? entry.payload() : Payload.EMPTY;
+    try {
+      out.writeLong(entry.index());
+      out.writeLong(entry.term());
+      out.writeLong(entry.timestampMillis());
+      out.writeBoolean(isCommand);
+      out.writeInt(payload.length());
+      out.write(payload.bytes(), payload.offset(), payload.length());
+      out.writeInt(payload.crc32c());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Reads the next entry, which must have the given index. */
+  LogEntry next(long expected) throws IOException {
+    if (in == null) {
+      out.flush();
+      in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
+    }
+    long index = in.readLong();
+    long term = in.readLong();
+    long millis = in.readLong();
+    EntryKind kind = in.readBoolean() ? EntryKind.COMMAND : EntryKind.NO_OP;
+    Payload payload = Payload.of(in.readNBytes(in.readInt()));
+    if (index != expected || payload.crc32c() != in.readInt()) {
+      throw new IOException("entry " + expected + " was damaged in a temporary file");
+    }
+    return new LogEntry(index, term, millis, kind, payload);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,157 @@
+package org.raftactors.recovery;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionSettings;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotView;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.write.HardState;
+import org.raftactors.core.write.Written;
+import org.raftactors.snapshot.AppliedDigest;
+import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.snapshot.Snapshots;
+
+/**
+ * Writes the journal and the snapshot of a replica that has never run: the log that it would have
+ * if it had always had its first members, and an empty entry of a new term behind it. Blocks. A
+ * crash leaves a part, which must not be started. The journal comes first, so that such a part can
+ * be found.
+ */
+public final class ReplicaWriter {
+
+  private static final int EVENT_BYTES = 1 << 20;
+
+  private final ActorSystem<?> system;
+  private final PartitionSettings settings;
+  private final ReplicaSpec spec;
+  private final long term;
+
+  /**
+   * Prepares the writing.
+   *
+   * @param system actor system of the journal
+   * @param settings of the partition
+   * @param spec the new replica
+   * @param term that it is in, not below that of any of its entries
+   */
+  public ReplicaWriter(
+      ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec, long term) {
+    this.system = system;
+    this.settings = settings;
+    this.spec = spec;
+    this.term = term;
+  }
+
+  /**
+   * Writes a copy of another replica, with the same indexes, terms and times.
+   *
+   * @param source the other replica, which stays as it is
+   * @param log its usable part
+   * @param entries stands at the first entry of that
+   * @throws IOException if something cannot be read or written
+   */
+  public void copy(ReplicaSpec source, UsableLog log, EntrySpool entries) throws IOException {
+    SnapshotBase base = baseAt(log.start());
+    try (JournalAppender journal = newJournal()) {
+      LogPosition previous = log.start();
+      while (previous.index() < log.last().index()) {
+        List<LogEntry> batch = new ArrayList<>();
+        long bytes = 0;
+        for (long index = previous.index() + 1;
+            index <= log.last().index() && bytes < EVENT_BYTES;
+            index++) {
+          LogEntry entry = entries.next(index);
+          batch.add(entry);
+          bytes += entry.sizeBytes();
+        }
+        journal.append(event(base, previous, batch));
+        previous = batch.get(batch.size() - 1).position();
+      }
+      journal.append(end(base, previous, log.lastMillis()));
+    }
+    if (log.snapshot().isPresent()) {
+      String name = log.snapshot().get().name();
+      try (SnapshotStore.Content content = Snapshots.openOne(system, settings, source, name)) {
+        ForeignSnapshot old = ForeignSnapshot.open(name, content);
+        writeSnapshot(
+            base,
+            old.header().timestampMillis(),
+            old.header().digest(),
+            out -> old.state().transferTo(out));
+      }
+    }
+  }
+
+  /**
+   * Writes a replica without a state.
+   *
+   * @throws IOException if it cannot be written
+   */
+  public void empty() throws IOException {
+    try (JournalAppender journal = newJournal()) {
+      journal.append(end(baseAt(LogPosition.ZERO), LogPosition.ZERO, 0));
+    }
+  }
+
+  /**
+   * Writes a replica with a given state. Several replicas of a partition may be given the same.
+   *
+   * @param state as its state machine writes it into a snapshot
+   * @throws IOException if it cannot be written
+   */
+  public void withState(byte[] state) throws IOException {
+    SnapshotBase base = baseAt(new LogPosition(1, term));
+    try (JournalAppender journal = newJournal()) {
+      journal.append(end(base, base.position(), 0));
+    }
+    writeSnapshot(base, 0, AppliedDigest.empty().value(), out -> out.write(state));
+  }
+
+  private JournalAppender newJournal() throws IOException {
+    JournalAppender journal = new JournalAppender(system, settings, spec.persistenceId());
+    if (journal.foundEvents() > 0) {
+      journal.close();
+      throw new IOException("journal " + spec.persistenceId() + " exists already");
+    }
+    return journal;
+  }
+
+  private SnapshotBase baseAt(LogPosition position) {
+    return new SnapshotBase(
+        position, new Configuration(spec.initialVoters(), spec.initialLearners()));
+  }
+
+  private Written end(SnapshotBase base, LogPosition last, long millis) {
+    return event(
+        base,
+        last,
+        List.of(new LogEntry(last.index() + 1, term, millis, EntryKind.NO_OP, Payload.EMPTY)));
+  }
+
+  private Written event(SnapshotBase base, LogPosition previous, List<LogEntry> entries) {
+    return new Written(
+        new HardState(term, null), base, previous, entries, previous.index() + entries.size());
+  }
+
+  private void writeSnapshot(
+      SnapshotBase base, long millis, OptionalLong digest, SnapshotView state) throws IOException {
+    try (Snapshots snapshots = Snapshots.open(system, settings, spec)) {
+      snapshots.verify(
+          snapshots.write(
+              new SnapshotHeader(spec.clusterId(), spec.partition(), base, millis, digest),
+              state,
+              () -> false));
+    }
+  }
+}

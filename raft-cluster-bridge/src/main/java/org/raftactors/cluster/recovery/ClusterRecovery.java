@@ -1,0 +1,235 @@
+package org.raftactors.cluster.recovery;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeStartException;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.recovery.EntrySpool;
+import org.raftactors.snapshot.LocalSnapshotStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the stopped survivors of a lost majority a cluster again. <b>Acknowledged writes may be
+ * lost</b>; the plan says which.
+ *
+ * <ol>
+ *   <li>{@link #collect} describes a survivor, on its machine.
+ *   <li>{@link #plan} chooses the most up-to-date log of each partition, anywhere.
+ *   <li>{@link #apply} gives that plan to a survivor. Then all start with their settings as before.
+ * </ol>
+ *
+ * <p>The recovered cluster has a new id, and each partition begins as a copy of its chosen log,
+ * with one voter. So nothing that a node of the old cluster sends reaches a replica, and such a
+ * node stops for good when it hears a recovered one. An old majority that reaches none goes on as a
+ * second cluster: only the operator can rule that out.
+ *
+ * <p>All methods block. Those on a node's data throw if the node runs.
+ */
+public final class ClusterRecovery {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterRecovery.class);
+
+  private static final Config WITHOUT_NETWORK =
+      ConfigFactory.parseString(
+          """
+          pekko.actor.provider = local
+          pekko.loglevel = WARNING
+          pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off
+          """);
+
+  private final Path directory;
+  private final Config config;
+  private final Optional<Path> snapshots;
+  private final Optional<Path> mark;
+
+  private ClusterRecovery(Path directory, Config settings) {
+    this.directory = directory.toAbsolutePath().normalize();
+    Config given =
+        WITHOUT_NETWORK
+            .withFallback(ConfigFactory.load(settings).withOnlyPath("raft-actors"))
+            .withFallback(RaftNode.defaults())
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve();
+    String store = StorageSettings.storePath(given);
+    this.config =
+        ConfigFactory.parseMap(
+                Map.of(store + ".directory", this.directory.toString(), store + ".sync", true))
+            .withFallback(given);
+    this.snapshots = path(config, "raft-actors.partition.snapshot-directory");
+    this.mark =
+        path(
+            config
+                .getConfig(store)
+                .withFallback(config.getConfig(RocksDbStores.DEFAULT_STORE_PATH)),
+            "mark-directory");
+    String kind = StorageSettings.partitionSettings(config).snapshots().store();
+    if (!kind.equals(LocalSnapshotStore.Factory.class.getName())) {
+      throw new IllegalArgumentException(
+          "raft-actors.partition.snapshot-store = "
+              + kind
+              + ": a recovery reads snapshots in local files only");
+    }
+  }
+
+  private static Optional<Path> path(Config config, String key) {
+    return Optional.of(config.getString(key)).filter(text -> !text.isBlank()).map(Path::of);
+  }
+
+  /**
+   * Names a stopped node that has all of its data in one directory.
+   *
+   * @param directory of its store
+   * @return the steps for that node
+   */
+  public static ClusterRecovery of(Path directory) {
+    return of(directory, ConfigFactory.empty());
+  }
+
+  /**
+   * Names a stopped node with settings of its own, such as another place for snapshots.
+   *
+   * @param directory of its store
+   * @param settings its configuration, of which the section {@code raft-actors} counts
+   * @return the steps for that node
+   * @throws IllegalArgumentException naming a setting that is wrong
+   */
+  public static ClusterRecovery of(Path directory, Config settings) {
+    return new ClusterRecovery(directory, settings);
+  }
+
+  /**
+   * Reads and checks the node's logs and newest snapshots. Changes nothing.
+   *
+   * @return the report, which holds until the node runs again
+   * @throws IOException if the node runs, or its store is missing or damaged as a whole
+   */
+  public SurvivorReport collect() throws IOException {
+    try (NodeFiles files = open()) {
+      return new SurvivorReport(new Survey(files).survivor());
+    }
+  }
+
+  /**
+   * Makes a plan, with a new id each time. Changes nothing.
+   *
+   * @param survivors a report of each node that goes on; all other members are declared lost
+   * @param acceptedLosses partitions that may go on although they lose data for certain
+   * @return the plan, to be read before it is applied
+   * @throws RecoveryRefusedException if the reports are not of different nodes of one cluster
+   */
+  public static RecoveryPlan plan(List<SurvivorReport> survivors, Set<PartitionId> acceptedLosses)
+      throws RecoveryRefusedException {
+    RecoveryPlanner planner =
+        new RecoveryPlanner(survivors.stream().map(SurvivorReport::contents).toList());
+    String id = Plan.PREFIX + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    return new RecoveryPlan(planner.plan(id, acceptedLosses));
+  }
+
+  /**
+   * Makes the checks of {@link #apply}, and changes nothing.
+   *
+   * @param plan the plan
+   * @return false if it was applied here before
+   * @throws IOException if it would be refused
+   */
+  public boolean check(RecoveryPlan plan) throws IOException {
+    try (NodeFiles files = open()) {
+      return PlanApplication.prepare(plan, files).isPresent();
+    }
+  }
+
+  /**
+   * Makes the node one of the recovered cluster. Deletes none of its logs, and needs room for a
+   * copy of those that were chosen here. May be repeated at any time.
+   *
+   * @param plan the same for all survivors
+   * @return false if it was applied here before
+   * @throws RecoveryRefusedException if the plan is not for this store as it is now, or a loss was
+   *     not accepted
+   * @throws IOException if the node runs, or something cannot be read or written
+   */
+  public boolean apply(RecoveryPlan plan) throws IOException {
+    return apply(
+        plan, step -> LOG.debug("{} in {}: the {} is durable", plan.id(), directory, step));
+  }
+
+  boolean apply(RecoveryPlan plan, Consumer<String> done) throws IOException {
+    PlanApplication application;
+    EntrySpool entries;
+    try (NodeFiles files = open()) {
+      application = PlanApplication.prepare(plan, files).orElse(null);
+      if (application == null) {
+        return false;
+      }
+      entries = EntrySpool.of(directory, application.logs());
+    }
+    try (entries) {
+      application.write(config, entries, done);
+    } catch (RocksDbStoreException | NodeStartException | CompletionException e) {
+      throw unwritten(e);
+    }
+    return true;
+  }
+
+  /**
+   * Makes the checks of {@link #clean}, and changes nothing.
+   *
+   * @return the number of logs that would be deleted
+   * @throws IOException if it would be refused
+   */
+  public int checkClean() throws IOException {
+    return oldLogs().count();
+  }
+
+  /**
+   * Deletes the logs and snapshots that the node still has from before the recovery.
+   *
+   * @return the number of logs
+   * @throws RecoveryRefusedException while a partition that is to have several replicas has only
+   *     one
+   * @throws IOException if the node runs, or something cannot be read or deleted
+   */
+  public int clean() throws IOException {
+    OldLogs old = oldLogs();
+    try {
+      old.delete(config);
+    } catch (RocksDbStoreException | NodeStartException | CompletionException e) {
+      throw unwritten(e);
+    }
+    return old.count();
+  }
+
+  private OldLogs oldLogs() throws IOException {
+    try (NodeFiles files = open()) {
+      return new OldLogs(files);
+    }
+  }
+
+  private NodeFiles open() throws IOException {
+    return NodeFiles.open(directory, snapshots, mark);
+  }
+
+  private IOException unwritten(RuntimeException cause) {
+    return new IOException(
+        directory
+            + " cannot be written; repeat this step once the cause is gone: "
+            + cause.getMessage(),
+        cause);
+  }
+}

@@ -1,0 +1,142 @@
+package org.raftactors.cluster.recovery;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.recovery.PlannedPartition.Loss;
+
+/** Chooses the log that one partition goes on with, and says what may be lost. No I/O. */
+final class LogChoice {
+
+  /** A log, and the node that has it. */
+  record Candidate(Survivor survivor, SurvivingLog log) {}
+
+  private final long partition;
+  private final List<String> lineage;
+  private final List<Candidate> candidates;
+  private final @Nullable Candidate best;
+
+  /**
+   * Chooses the most up-to-date log that has an entry.
+   *
+   * @param lineage of the newest cluster among the survivors
+   */
+  LogChoice(long partition, List<String> lineage, List<Candidate> candidates) {
+    this.partition = partition;
+    this.lineage = lineage;
+    this.candidates = candidates;
+    this.best =
+        candidates.stream()
+            .filter(each -> each.log().last().index() > 0)
+            .max(Comparator.comparing(Candidate::log, SurvivingLog.order(lineage)))
+            .orElse(null);
+  }
+
+  /** Returns the node with the best log; empty if none has an entry. */
+  Optional<Survivor> holder() {
+    return Optional.ofNullable(best).map(Candidate::survivor);
+  }
+
+  /**
+   * Returns the decision.
+   *
+   * @param fallback the node for a partition that begins empty
+   * @param accepted true if the operator accepts a loss that is certain
+   */
+  PlannedPartition planned(String fallback, boolean accepted) {
+    long term = 1 + candidates.stream().mapToLong(each -> each.log().term()).max().orElse(0);
+    if (best == null) {
+      String text =
+          partition == 0
+              ? "p0 (the map): no survivor has it. It begins with the known nodes and partitions,"
+                  + " and default settings."
+              : "p%d: ALL OF ITS DATA IS LOST, as no survivor has a log of it that can be used. It begins empty on %s."
+                  .formatted(partition, fallback);
+      return new PlannedPartition(
+          partition, fallback, "", 0, 0, 0, term, Loss.TOTAL, accepted, text + damages());
+    }
+    SurvivingLog log = best.log();
+    boolean isCut = !log.damage().isEmpty() || !isOfNewestCluster(log);
+    Loss loss = isCut ? Loss.PARTIAL : isComplete(log) ? Loss.NONE : Loss.POSSIBLE;
+    return new PlannedPartition(
+        partition,
+        best.survivor().node(),
+        log.cluster(),
+        log.replica(),
+        log.last().index(),
+        log.commitIndex(),
+        term,
+        loss,
+        accepted || loss != Loss.PARTIAL,
+        kept(best) + lost(log, loss) + damages());
+  }
+
+  /** Tells whether no majority can have committed anything without a survivor. */
+  private boolean isComplete(SurvivingLog log) {
+    return log.voters().stream().allMatch(voters -> 2 * sound(log, voters) >= voters.size());
+  }
+
+  /** Tells whether the survivors could elect a leader without a recovery. */
+  boolean hasMajority() {
+    Candidate chosen = best;
+    return chosen != null
+        && isOfNewestCluster(chosen.log())
+        && chosen.log().voters().stream()
+            .allMatch(voters -> 2 * sound(chosen.log(), voters) > voters.size());
+  }
+
+  /** Counts the voters that have survived with all that they acknowledged. */
+  private long sound(SurvivingLog chosen, List<Long> voters) {
+    return candidates.stream()
+        .filter(each -> each.survivor().doubts().isEmpty())
+        .map(Candidate::log)
+        .filter(
+            log ->
+                log.cluster().equals(chosen.cluster())
+                    && log.damage().isEmpty()
+                    && voters.contains(log.replica()))
+        .count();
+  }
+
+  private boolean isOfNewestCluster(SurvivingLog log) {
+    return log.cluster().equals(lineage.get(lineage.size() - 1));
+  }
+
+  private String kept(Candidate chosen) {
+    SurvivingLog log = chosen.log();
+    long open = log.last().index() - log.commitIndex();
+    return "p%d%s: keeps the log of %s up to index %d, of %s%s. "
+        .formatted(
+            partition,
+            partition == 0 ? " (the map)" : "",
+            chosen.survivor().node(),
+            log.last().index(),
+            Instant.ofEpochMilli(log.lastMillis()),
+            open == 0 ? "" : " (the last " + open + " not known to be committed)");
+  }
+
+  private String lost(SurvivingLog log, Loss loss) {
+    if (loss == Loss.NONE) {
+      return "Nothing acknowledged is lost.";
+    } else if (!isOfNewestCluster(log)) {
+      return "That log is from before an earlier recovery: ALL WRITES SINCE THEN ARE LOST.";
+    } else if (loss == Loss.PARTIAL) {
+      return "LATER WRITES ARE LOST.";
+    }
+    return log.isVoter()
+        ? "Later writes may be lost."
+        : "Later writes may be lost, perhaps many: that replica was no voter.";
+  }
+
+  private String damages() {
+    return candidates.stream()
+        .filter(each -> !each.log().damage().isEmpty())
+        .map(
+            each ->
+                " The replica on " + each.survivor().node() + " is damaged: " + each.log().damage())
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,112 @@
+package org.raftactors.cluster.recovery;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionSettings;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.persistence.rocksdb.RocksDbCleanup;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.recovery.JournalAppender;
+import org.raftactors.recovery.ReplicaWriter;
+import org.raftactors.snapshot.Snapshots;
+
+/**
+ * The store and the snapshots of a stopped node, open for writing in an actor system without a
+ * network. No node can start on it until it is closed. Blocks.
+ */
+final class OfflineStore implements AutoCloseable {
+
+  private final ActorSystem<Void> system;
+  private final RocksDbStore store;
+  private final RocksDbCleanup cleanup;
+  private final PartitionSettings settings;
+
+  /**
+   * Opens them as a start of the node does.
+   *
+   * @param firstReplica the id of the replicas that the node began with, 0 if it has joined
+   */
+  OfflineStore(Config config, long firstReplica) {
+    String path = StorageSettings.storePath(config);
+    system = ActorSystem.create(Behaviors.empty(), "recovery", config);
+    try {
+      store = RocksDbStores.get(system).open(path);
+      cleanup = new RocksDbCleanup(system, path);
+      settings = StorageSettings.settled(config, store.directory(), firstReplica);
+    } catch (RuntimeException e) {
+      terminate(system);
+      throw e;
+    }
+  }
+
+  /** Returns the id by which the snapshots of the first release are found. */
+  static long firstReplica(NodeFiles files) throws IOException {
+    return List.copyOf(files.record().stores().keySet()).indexOf(files.node()) + 1L;
+  }
+
+  /** Names a replica as far as its journal and its snapshots are found by that. */
+  static ReplicaSpec spec(String cluster, long partition, long replica) {
+    return new ReplicaSpec(cluster, new PartitionId(partition), new ReplicaId(replica), List.of());
+  }
+
+  ReplicaWriter writer(ReplicaSpec spec, long term) {
+    return new ReplicaWriter(system, settings, spec, term);
+  }
+
+  /** Refuses a journal that somebody has written to between its reading and the opening of this. */
+  void requireUnchanged(String persistenceId, long events) throws IOException {
+    try (JournalAppender journal = new JournalAppender(system, settings, persistenceId)) {
+      if (journal.foundEvents() != events) {
+        throw new RecoveryRefusedException(
+            "the store in "
+                + store.directory()
+                + " has changed a moment ago: keep its node stopped, and try again");
+      }
+    }
+  }
+
+  /** Appends an event durably, and so that its loss would be noticed. */
+  void append(String persistenceId, Object event) throws IOException {
+    try (JournalAppender journal = new JournalAppender(system, settings, persistenceId)) {
+      journal.append(event);
+    }
+    store.syncMark().toCompletableFuture().join();
+  }
+
+  /**
+   * Deletes the replicas of some clusters. Each journal goes after its snapshots, which are found
+   * by it.
+   */
+  void delete(Predicate<String> clusters) throws IOException {
+    for (String id : store.journals("")) {
+      String cluster = id.substring(0, Math.max(0, id.indexOf('|')));
+      Optional<StoredReplica> replica = StoredReplica.of(cluster, id);
+      if (replica.isPresent() && clusters.test(cluster)) {
+        Snapshots.deleteAll(
+            system, settings, spec(cluster, replica.get().partition(), replica.get().replica()));
+        cleanup.forget(id).toCompletableFuture().join();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    terminate(system);
+  }
+
+  private static void terminate(ActorSystem<?> system) {
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
+  }
+}

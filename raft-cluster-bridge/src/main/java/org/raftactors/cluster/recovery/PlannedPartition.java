@@ -1,0 +1,43 @@
+package org.raftactors.cluster.recovery;
+
+/**
+ * The log that a partition goes on with, and what that costs.
+ *
+ * @param partition its id; 0 is the system partition, which holds the cluster's map
+ * @param node the survivor that holds the log
+ * @param cluster id of the cluster in which the log was written; empty if there is no log
+ * @param replica id of the replica that wrote it; 0 if there is no log
+ * @param lastIndex the last entry that is kept
+ * @param commitIndex the last one that is known to be committed; those behind it are kept, too
+ * @param term a term above all that survivors have seen, in which the partition goes on
+ * @param loss extent of the loss
+ * @param accepted false if the loss has to be accepted first: then the plan cannot be applied
+ * @param text all this in words
+ */
+public record PlannedPartition(
+    long partition,
+    String node,
+    String cluster,
+    long replica,
+    long lastIndex,
+    long commitIndex,
+    long term,
+    Loss loss,
+    boolean accepted,
+    String text) {
+
+  /** Loss of acknowledged writes. */
+  public enum Loss {
+    /** None: each majority of the voters includes a survivor. */
+    NONE,
+    /** Those behind the last index, if the lost nodes have acknowledged any by themselves. */
+    POSSIBLE,
+    /**
+     * Those behind the last index: the best log is damaged there, or is from before an earlier
+     * recovery.
+     */
+    PARTIAL,
+    /** All: no survivor has anything of the partition. */
+    TOTAL
+  }
+}

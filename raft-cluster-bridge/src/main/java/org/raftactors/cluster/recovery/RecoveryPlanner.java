@@ -1,0 +1,169 @@
+package org.raftactors.cluster.recovery;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.recovery.LogChoice.Candidate;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.RecoveredMap;
+
+/** Makes a plan from the reports of the survivors. No I/O, clock or randomness. */
+final class RecoveryPlanner {
+
+  private final List<Survivor> survivors;
+  private final Survivor newest;
+  private final Map<Long, List<Candidate>> logs = new HashMap<>();
+
+  /** Takes the reports, if they are of different nodes of one cluster. */
+  RecoveryPlanner(List<Survivor> reports) throws RecoveryRefusedException {
+    survivors = reports.stream().sorted(Comparator.comparing(Survivor::node)).toList();
+    newest =
+        survivors.stream()
+            .max(Comparator.comparingInt(each -> each.lineage().size()))
+            .orElseThrow(
+                () ->
+                    new RecoveryRefusedException(
+                        "a plan needs the report of one survivor at least"));
+    Set<String> nodes = new HashSet<>();
+    for (Survivor each : survivors) {
+      if (!newest.lineage().contains(each.cluster())) {
+        throw new RecoveryRefusedException(
+            "node %s belongs to cluster %s, node %s to cluster %s: their logs cannot be compared. Leave one of them out"
+                .formatted(each.node(), each.cluster(), newest.node(), newest.cluster()));
+      } else if (!nodes.add(each.node())) {
+        throw new RecoveryRefusedException(
+            "there are two reports of node "
+                + each.node()
+                + ": give that of its newest directory only");
+      } else if (!each.restore().equals(newest.restore())) {
+        throw new RecoveryRefusedException(
+            "node %s last took part in raft-actors.node.disks-restored = '%s', node %s in '%s': their logs cannot be compared. Leave one of them out"
+                .formatted(each.node(), each.restore(), newest.node(), newest.restore()));
+      }
+      for (SurvivingLog log : each.logs()) {
+        logs.computeIfAbsent(log.partition(), any -> new ArrayList<>())
+            .add(new Candidate(each, log));
+      }
+    }
+  }
+
+  /**
+   * Makes the plan.
+   *
+   * @param id that no other plan has
+   * @param accepted partitions whose certain loss the operator accepts
+   */
+  Plan plan(String id, Set<PartitionId> accepted) throws RecoveryRefusedException {
+    LogChoice system = choice(ClusterMap.SYSTEM);
+    ClusterMap old = RecoveryFiles.decode(system.holder().orElse(newest).map());
+    List<PlannedPartition> partitions = new ArrayList<>();
+    boolean hadMap = survivors.stream().anyMatch(Survivor::hadMap);
+    if (hadMap) {
+      partitions.add(system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM)));
+    }
+    boolean isNeeded = hadMap && !system.hasMajority();
+    SortedMap<PartitionId, NodeId> founders = new TreeMap<>();
+    for (PartitionId partition : partitionIds(old)) {
+      LogChoice choice = choice(partition);
+      PlannedPartition planned = choice.planned(newest.node(), accepted.contains(partition));
+      partitions.add(planned);
+      founders.put(partition, new NodeId(planned.node()));
+      isNeeded |= !choice.hasMajority();
+    }
+    List<MappedNode> before = nodes(old);
+    List<MappedNode> after =
+        before.stream().map(node -> RecoveredMap.after(node, survives(node))).toList();
+    return new Plan(
+        id,
+        superseded(),
+        survivors.stream()
+            .map(
+                each ->
+                    new Plan.Member(each.node(), each.store(), each.fingerprint(), each.fencedBy()))
+            .toList(),
+        before.stream()
+            .filter(node -> node.standing() != NodeStanding.GONE && !survives(node))
+            .map(node -> node.id().value())
+            .toList(),
+        warnings(isNeeded),
+        partitions,
+        RecoveryFiles.encode(RecoveredMap.of(old, after, founders)));
+  }
+
+  private LogChoice choice(PartitionId partition) {
+    return new LogChoice(
+        partition.value(), newest.lineage(), logs.getOrDefault(partition.value(), List.of()));
+  }
+
+  /** Lists the partitions of a map, and those that were created after it. */
+  private Set<PartitionId> partitionIds(ClusterMap map) {
+    Set<PartitionId> ids = new TreeSet<>();
+    map.partitions().all().forEach(each -> ids.add(each.id()));
+    logs.keySet().stream()
+        .filter(id -> id > map.lastPartition())
+        .map(PartitionId::new)
+        .forEach(ids::add);
+    return ids;
+  }
+
+  /** Lists the nodes of a map, and those that have joined after it. */
+  private List<MappedNode> nodes(ClusterMap map) throws RecoveryRefusedException {
+    Map<NodeId, MappedNode> nodes = new TreeMap<>();
+    map.nodes().forEach(node -> nodes.put(node.id(), node));
+    for (Survivor each : survivors) {
+      RecoveryFiles.decode(each.map()).nodes().forEach(node -> nodes.putIfAbsent(node.id(), node));
+      MappedNode known =
+          nodes.computeIfAbsent(
+              new NodeId(each.node()),
+              any -> RecoveredMap.withoutAddress(each.node(), each.store()));
+      if (!known.store().equals(each.store())) {
+        throw new RecoveryRefusedException(
+            "node %s has store %s, but its cluster knows it by store %s: leave it out"
+                .formatted(each.node(), each.store(), known.store()));
+      }
+    }
+    return List.copyOf(nodes.values());
+  }
+
+  private boolean survives(MappedNode node) {
+    return survivors.stream().anyMatch(each -> each.node().equals(node.id().value()));
+  }
+
+  /** Lists the clusters to be fenced: also those of plans that are given up for this one. */
+  private List<String> superseded() {
+    return Stream.concat(
+            newest.lineage().stream(), survivors.stream().flatMap(each -> each.applied().stream()))
+        .distinct()
+        .toList();
+  }
+
+  private List<String> warnings(boolean isNeeded) {
+    List<String> warnings = new ArrayList<>();
+    if (!isNeeded) {
+      warnings.add(
+          "the survivors are a majority in every partition, and need no recovery: start them, and"
+              + " replace the other nodes");
+    }
+    for (Survivor each : survivors) {
+      each.doubts().forEach(doubt -> warnings.add("node " + each.node() + " " + doubt));
+      if (!each.cluster().equals(newest.cluster())) {
+        warnings.add(
+            "node %s has not run in cluster %s: its logs count only where that cluster has left none"
+                .formatted(each.node(), newest.cluster()));
+      }
+    }
+    return warnings;
+  }
+}

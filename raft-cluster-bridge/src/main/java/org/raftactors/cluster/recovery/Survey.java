@@ -1,0 +1,167 @@
+package org.raftactors.cluster.recovery;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.rollback.NodeNotes;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.inspect.Finding;
+import org.raftactors.inspect.ReplicaData;
+import org.raftactors.recovery.UsableLog;
+
+/**
+ * Reads all logs of a stopped node, and its map. Changes nothing. What it has found stays known
+ * after the node's files are closed.
+ */
+final class Survey {
+
+  private final String node;
+  private final NodeHistory history;
+  private final NodeNotes notes;
+  private final Map<SurvivingLog, UsableLog> logs = new LinkedHashMap<>();
+  private final Survivor survivor;
+
+  Survey(NodeFiles files) throws IOException {
+    for (Finding problem : files.problems()) {
+      if (problem.isDamage()) {
+        throw new RecoveryRefusedException(
+            "the store in "
+                + files.directory()
+                + " is damaged as a whole, so its node cannot be a survivor: "
+                + problem);
+      }
+    }
+    node = files.node();
+    history = NodeHistory.of(files.events());
+    notes = files.notes();
+    for (NodeRecord cluster : history.ranIn()) {
+      for (ReplicaData replica : files.replicas(cluster.clusterId())) {
+        if (!replica.isRemoved()) {
+          UsableLog log = UsableLog.of(replica, replica.partition().equals(ClusterMap.SYSTEM));
+          logs.put(describe(cluster, log), log);
+        }
+      }
+    }
+    ClusterMap map = map();
+    survivor =
+        new Survivor(
+            node,
+            files.store().storeId().toString(),
+            history.cluster().lineage(),
+            history.applied(),
+            history.fencedBy().map(NodeRecord::clusterId).orElse(""),
+            notes.restores().isEmpty() ? "" : notes.restores().get(notes.restores().size() - 1),
+            doubts(files),
+            hadMap(map),
+            List.copyOf(logs.keySet()),
+            RecoveryFiles.encode(whereabouts().map(map::with).orElse(map)));
+  }
+
+  Survivor survivor() {
+    return survivor;
+  }
+
+  NodeNotes notes() {
+    return notes;
+  }
+
+  /** Returns the log that a plan has chosen on this node. */
+  UsableLog log(PlannedPartition chosen) {
+    return logs.entrySet().stream()
+        .filter(
+            each ->
+                each.getKey().partition() == chosen.partition()
+                    && each.getKey().replica() == chosen.replica()
+                    && each.getKey().cluster().equals(chosen.cluster()))
+        .findFirst()
+        .orElseThrow()
+        .getValue();
+  }
+
+  private static SurvivingLog describe(NodeRecord cluster, UsableLog log) {
+    ReplicaData replica = log.replica();
+    return new SurvivingLog(
+        cluster.clusterId(),
+        replica.partition().value(),
+        replica.id().value(),
+        Math.max(replica.term(), log.last().term()),
+        log.last(),
+        log.lastMillis(),
+        log.commitIndex(),
+        log.voters().stream().map(set -> set.stream().map(ReplicaId::value).toList()).toList(),
+        log.damage());
+  }
+
+  /** Applies all that the best log of the system partition holds. The first release had none. */
+  private ClusterMap map() throws IOException {
+    AtomicReference<ClusterMap> map =
+        new AtomicReference<>(RecoveredMap.assumed(history.cluster()));
+    Optional<UsableLog> best =
+        logs.keySet().stream()
+            .filter(log -> log.partition() == 0 && log.last().index() > 0)
+            .max(SurvivingLog.order(history.cluster().lineage()))
+            .map(logs::get);
+    if (best.isPresent()) {
+      best.get()
+          .replica()
+          .asOfUncommitted(
+              best.get().last().index(),
+              SystemMachine.CODECS.command(),
+              partition -> new SystemMachine(map::set))
+          .close();
+    }
+    return Objects.requireNonNull(map.get());
+  }
+
+  private boolean hadMap(ClusterMap map) {
+    return map.version() > 0
+        || whereabouts().isPresent()
+        || logs.keySet().stream().anyMatch(log -> log.partition() == 0 && !log.damage().isEmpty());
+  }
+
+  private Optional<Whereabouts> whereabouts() {
+    return mayHaveNewNotes() ? Optional.empty() : notes.whereabouts();
+  }
+
+  /** Tells whether a plan may have replaced the notes of the cluster that the logs are of. */
+  private boolean mayHaveNewNotes() {
+    return history.awaitsFirstStart()
+        || history.fencedBy().filter(by -> by.stores().containsKey(node)).isPresent();
+  }
+
+  private List<String> doubts(NodeFiles files) {
+    List<String> doubts = new ArrayList<>();
+    if (files.store().mayLackItsEnd()) {
+      doubts.add("may lack the last write that it acknowledged before a power cut");
+    }
+    if (!notes.forgotten().isEmpty()) {
+      doubts.add("has an older copy of its data");
+    }
+    if (history.hasLeft()) {
+      doubts.add("has left its cluster, which may still run");
+    }
+    if (history.awaitsFirstStart()) {
+      doubts.add(
+          "was never started with the plan that was applied to it: this plan replaces that one");
+    }
+    history
+        .fencedBy()
+        .ifPresent(
+            by ->
+                doubts.add(
+                    "was stopped for cluster %s of nodes %s: if that still runs, there may be two clusters"
+                        .formatted(by.clusterId(), by.stores().keySet())));
+    return doubts;
+  }
+}
