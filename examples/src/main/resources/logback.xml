@@ -11,6 +11,11 @@
   <!-- Remoting warns here of each attempt to reach a node that is down; the node itself says once that
        another has become unreachable, and when it is back. -->
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
+  <!-- The same for each connection that breaks, or is refused for its certificate. -->
+  <logger name="org.apache.pekko.remote.artery.Association" level="ERROR"/>
+  <!-- Pekko reports here each failure of a replica's journal. The replica logs the same cause, and
+       leaves out repetitions. -->
+  <logger name="org.raftactors.actor.DurableLog" level="OFF"/>
   <!-- It warns on machines without a network, of ids that nobody reads. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="${KV_LOG_LEVEL:-INFO}">

@@ -1,0 +1,226 @@
+# Each case is healthy for 20 minutes and broken from then on: no alert before, and just its own after.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'raft_state{state="leader"}', values: 1x20 0x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftNoLeader"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'up', values: 1x20 0x40}
+      - {series: 'raft_leaders', values: 1x20}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftNodeNotScraped"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_silence_seconds', values: 1x20 90x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftNodeSilent"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_replicas{state="failed"}', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftReplicaFailed"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_replica_crashes_total', values: 0x20 0+1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftReplicasCrashing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_sample_age_seconds', values: 2x20 60x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftReplicaUnresponsive"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_state_machines{condition="blocked"}', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftStateMachineStuck"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_state_differences_total', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftStatesDiffer"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_leader_changes_total', values: 0x20 0+1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftFrequentElections"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_client_requests_total{outcome="rejected"}', values: 0x20 0+60x40}
+      - {series: 'raft_client_requests_total{outcome="ok"}', values: 0+600x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftRequestsFailing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_commit_latency_seconds_bucket{le="0.01"}', values: 0+60x20 1200x40}
+      - {series: 'raft_commit_latency_seconds_bucket{le="5.0"}', values: 0+60x60}
+      - {series: 'raft_commit_latency_seconds_bucket{le="+Inf"}', values: 0+60x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftSlowCommits"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_replication_lag_entries', values: 100x20 20000x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftFollowerBehind"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_apply_lag_entries', values: 100x20 20000x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftApplyBehind"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_wal_sync_latency_seconds_bucket{le="0.01"}', values: 0+60x20 1200x40}
+      - {series: 'raft_wal_sync_latency_seconds_bucket{le="5.0"}', values: 0+60x60}
+      - {series: 'raft_wal_sync_latency_seconds_bucket{le="+Inf"}', values: 0+60x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftSlowDisk"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_wal_sync_in_flight_seconds', values: 0x20 30x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftDiskHangs"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_disk_free_bytes', values: 200x20 200-4x40}
+      - {series: 'raft_disk_size_bytes', values: 1000x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftDiskFillsUp"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_disk_pressure', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftDiskFull"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_store_open', values: 1x20 0x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftStoreClosed"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_store_damaged', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftStoreDamaged"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_snapshots_total{outcome="failed"}', values: 0x20 0+6x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftSnapshotsFailing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_moving_partitions', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftMovesLast"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_clock_differences_total', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftClocksDiffer"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_certificate_remaining_seconds', values: 5000000x20 86400x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftCertificateExpires"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_security_refusals_total{reason="expired"}', values: 0x20 0+6x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftPeersRefused"}', value: 1}]

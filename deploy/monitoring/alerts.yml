@@ -1,0 +1,212 @@
+# Alerts for Raft Actors. Each cluster is one Prometheus job.
+# After a change: promtool test rules alerts-test.yml
+groups:
+  - name: raft-actors
+    rules:
+      - alert: RaftNoLeader
+        expr: max by (job, partition) (raft_state{state="leader"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Partition {{ $labels.partition }} has no leader and takes no writes, and `kv-admin explain {{
+            $labels.partition }}` tells why.
+
+      - alert: RaftNodeNotScraped
+        expr: up == 0 and on (job, instance) last_over_time(raft_leaders[1h])
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The node at {{ $labels.instance }} does not answer scrapes, so see whether its process runs.
+
+      - alert: RaftNodeSilent
+        expr: max by (job, peer) (raft_peer_silence_seconds) > 30
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Node {{ $labels.peer }} is not heard by another node, so start it, repair the network or replace it
+            before a second one fails.
+
+      - alert: RaftReplicaFailed
+        expr: raft_replicas{state="failed"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A replica on {{ $labels.node }} has stopped for good, and the log line with "has FAILED" names the
+            cause.
+
+      - alert: RaftReplicasCrashing
+        expr: increase(raft_replica_crashes_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Replicas on {{ $labels.node }} keep crashing, most likely because its disk fails or hangs.
+
+      - alert: RaftReplicaUnresponsive
+        expr: raft_sample_age_seconds > 30
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A replica on {{ $labels.node }} handles no messages and its figures are stale, so take a thread dump and
+            restart the node.
+
+      - alert: RaftStateMachineStuck
+        expr: raft_state_machines{condition=~"stalled|blocked|missing"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A state machine on {{ $labels.node }} is {{ $labels.condition }} and applies nothing, and /health/ready
+            there names the partition.
+
+      - alert: RaftStatesDiffer
+        expr: raft_state_differences_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A replica on {{ $labels.node }} has found that replicas applied different entries, so keep the files and
+            logs of all nodes.
+
+      - alert: RaftFrequentElections
+        expr: max by (job, partition) (increase(raft_leader_changes_total[15m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Partition {{ $labels.partition }} keeps changing its leader, and the log lines with "stepped down" give
+            the reasons.
+
+      - alert: RaftRequestsFailing
+        expr: >-
+          sum by (job, node) (rate(raft_client_requests_total{outcome!="ok"}[5m]))
+          / sum by (job, node) (rate(raft_client_requests_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            More than 5% of the requests at {{ $labels.node }} are rejected or end unknown, and the label reason of
+            raft_client_requests_total tells why.
+
+      - alert: RaftSlowCommits
+        expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raft_commit_latency_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            One commit in a hundred at {{ $labels.node }} takes more than 500 ms, so look at the sync latency of all
+            nodes and at the network.
+
+      - alert: RaftFollowerBehind
+        expr: max by (job, follower) (raft_replication_lag_entries) > 10000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Node {{ $labels.follower }} stays more than 10,000 entries behind a leader, so look at its disk and its
+            network.
+
+      - alert: RaftApplyBehind
+        expr: max by (job, node) (raft_apply_lag_entries) > 10000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A state machine on {{ $labels.node }} stays more than 10,000 entries behind its log, so make it faster
+            or lower the load.
+
+      - alert: RaftSlowDisk
+        expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raft_wal_sync_latency_seconds_bucket[5m]))) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            One sync in a hundred on {{ $labels.node }} takes more than 250 ms, so drain the node and see what else
+            uses its disk.
+
+      - alert: RaftDiskHangs
+        expr: raft_wal_sync_in_flight_seconds > 10
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A sync on {{ $labels.node }} has not returned for 10 s, so check the device and the kernel log.
+
+      - alert: RaftDiskFillsUp
+        expr: >-
+          predict_linear(raft_disk_free_bytes[1h], 4 * 3600) < 0
+          and raft_disk_free_bytes / raft_disk_size_bytes < 0.25
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.node }} will be full within four hours at this rate, so make room now.
+
+      - alert: RaftDiskFull
+        expr: raft_disk_pressure > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.node }} is below min-free-disk, and its leaders reject writes until you make
+            room.
+
+      - alert: RaftStoreClosed
+        expr: raft_store_open == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The store of {{ $labels.node }} cannot be opened, and its log has the error.
+
+      - alert: RaftStoreDamaged
+        expr: raft_store_damaged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Data on {{ $labels.node }} is damaged where /raft/storage says, so check the disk and replace the node
+            if it is failing.
+
+      - alert: RaftSnapshotsFailing
+        expr: increase(raft_snapshots_total{outcome="failed"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Snapshots on {{ $labels.node }} keep failing and the Raft log cannot shrink, so look for "could not take
+            a snapshot" in its log.
+
+      - alert: RaftMovesLast
+        expr: min by (job) (raft_moving_partitions) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Replicas have been moving for half an hour, so check with `kv-admin nodes` that they get on.
+
+      - alert: RaftClocksDiffer
+        expr: increase(raft_clock_differences_total[90m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A leader on {{ $labels.node }} has found a wall clock far from the others, and its log names the one to
+            correct.
+
+      - alert: RaftCertificateExpires
+        expr: raft_certificate_remaining_seconds < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The certificate of {{ $labels.node }} expires within two weeks, so replace its files, which needs no
+            restart.
+
+      - alert: RaftPeersRefused
+        expr: increase(raft_security_refusals_total{reason=~"expired|foreign|revoked|wrong-name"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Node {{ $labels.node }} keeps refusing a certificate as {{ $labels.reason }}, and its log names the
+            peer.
