@@ -22,4 +22,14 @@ public interface ReplicaLookup {
    * @return its {@link RaftPartition}, empty if that is not known now
    */
   Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica);
+
+  /**
+   * Tells whether the others should lead rather than this replica. It then lets three election
+   * time-outs pass before it campaigns. Asked as {@link #find} is.
+   *
+   * @return true during maintenance of its node
+   */
+  default boolean isDrained() {
+    return false;
+  }
 }

@@ -218,6 +218,7 @@ final class RunningReplica<C, Q, R> {
       core.applied(applied.index(), now);
     } else if (message instanceof ShellMessage.Tick) {
       timerAt = NEVER;
+      core.avoidLeading(incarnation.blueprint().environment().lookup().isDrained());
       core.tick(now, clock.wallClockMillis());
       peers.membersAre(core.members());
       AlarmCounters.get(context.getSystem()).ticked(incarnation.blueprint(), core, now);

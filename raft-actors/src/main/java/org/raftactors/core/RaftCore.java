@@ -406,6 +406,15 @@ public final class RaftCore extends CoreQueries {
     }
   }
 
+  /**
+   * Lets other voters campaign first. This replica still leads if none of them can.
+   *
+   * @param avoid false to end that
+   */
+  public void avoidLeading(boolean avoid) {
+    state.avoidLeading(avoid);
+  }
+
   /** {@return true if something gathered that {@link #drained} would send on its way} */
   public boolean wantsDrain() {
     boolean wantsBatch = state.isLeader() && replica.proposals.mayFormEarly();

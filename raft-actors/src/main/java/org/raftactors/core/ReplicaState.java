@@ -86,6 +86,8 @@ final class ReplicaState {
   /** Time-outs left to others since a leader was heard or somebody was voted for. */
   private int yieldedTimeouts;
 
+  private boolean avoidsLeading;
+
   /** The term in which this replica led and got nowhere, if that was the last. */
   private long asideFromTerm = -1;
 
@@ -224,6 +226,9 @@ final class ReplicaState {
    */
   boolean yieldsTimeout() {
     int yielded = isReadyToLead() ? 0 : YIELDED_TIMEOUTS;
+    if (avoidsLeading && !isOnlyVoter()) {
+      yielded += YIELDED_TIMEOUTS;
+    }
     if (asideFromTerm == term()) {
       yielded += YIELDED_TIMEOUTS;
     }
@@ -231,6 +236,10 @@ final class ReplicaState {
       yielded = YIELDED_WITHOUT_TIME;
     }
     return yielded > 0 && ++yieldedTimeouts <= yielded;
+  }
+
+  void avoidLeading(boolean avoid) {
+    avoidsLeading = avoid;
   }
 
   boolean isTimeLost() {

@@ -254,7 +254,8 @@ final class NodeLifecycle {
         !state
             .started()
             .completeExceptionally(
-                new NodeStartException("node " + settings.self() + " did not start: " + reason));
+                new NodeStartException(
+                    state.joinRefusal(), "node " + settings.self() + " did not start: " + reason));
     if (ran && !wanted) {
       if (state.isPassing()) {
         RefusedStart.shutDown(system, reason, true);
@@ -265,9 +266,9 @@ final class NodeLifecycle {
   }
 
   /** As if this node had been told that it was downed: its next run will be a new member. */
-  private void onQuarantined(NodeId by) {
+  private void onQuarantined(String reason) {
     if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-      LOG.error("node {} has quarantined this process: only a new one can be with it again", by);
+      LOG.error("{}", reason);
       shutDown(CoordinatedShutdown.clusterDowningReason());
     }
   }

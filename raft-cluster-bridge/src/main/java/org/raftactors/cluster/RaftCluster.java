@@ -1,5 +1,7 @@
 package org.raftactors.cluster;
 
+import static org.raftactors.cluster.ChangeOutcomes.refused;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,11 +11,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.node.ClusterReports;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeState;
@@ -22,7 +25,6 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 
 /**
@@ -31,21 +33,25 @@ import org.raftactors.cluster.system.SystemCommand;
  *
  * <p>A request is answered as soon as the cluster has decided on it, within half a minute. What
  * follows, such as the moving of replicas, goes on by itself, also if the node that took the
- * request stops; {@link #nodes} tells how far it is. Each request may be repeated: one that has
- * been granted changes nothing more.
+ * request stops; {@link #whenLeft} and {@link #whenDrained} follow it. Each request may be
+ * repeated: one that has been granted changes nothing more.
  */
 public final class RaftCluster {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(25);
 
   private final NodeState state;
   private final ClusterReports reports;
   private final Supplier<Optional<MapChanges>> changes;
+  private final Supplier<CompletionStage<Boolean>> ready;
 
-  RaftCluster(NodeState state, ClusterReports reports, Supplier<Optional<MapChanges>> changes) {
+  RaftCluster(
+      NodeState state,
+      ClusterReports reports,
+      Supplier<Optional<MapChanges>> changes,
+      Supplier<CompletionStage<Boolean>> ready) {
     this.state = state;
     this.reports = reports;
     this.changes = changes;
+    this.ready = ready;
   }
 
   /**
@@ -134,6 +140,45 @@ public final class RaftCluster {
    */
   public int level() {
     return state.map().level();
+  }
+
+  /** {@return the data that the application keeps in the system partition} */
+  public ClusterData data() {
+    return new ClusterData(changes);
+  }
+
+  /**
+   * Follows this node while it joins, or takes the place of another one.
+   *
+   * @param stages gets each change, in order; must not block
+   * @return completes when the node is {@linkplain RaftNode#ready ready}, with all that it was
+   *     given; fails if it is refused or stops. Cancelling it ends only the reports
+   */
+  public CompletionStage<Done> whenJoined(Consumer<NodeProgress> stages) {
+    return new ProgressWatch(state, state.presence().self(), stages).joined(ready);
+  }
+
+  /**
+   * Follows a node whose {@link #leave} this node has accepted.
+   *
+   * @param node the one that leaves
+   * @param stages gets each change, in order; must not block
+   * @return completes when the node is gone; fails if it stays, or this node stops before
+   */
+  public CompletionStage<Done> whenLeft(NodeId node, Consumer<NodeProgress> stages) {
+    return new ProgressWatch(state, node, stages).left();
+  }
+
+  /**
+   * Follows a node whose {@link #drain} this node has accepted.
+   *
+   * @param node the one that is drained
+   * @param stages gets each change, in order; must not block
+   * @return completes when others lead all of its partitions; fails if it is undrained, or this
+   *     node stops before
+   */
+  public CompletionStage<Done> whenDrained(NodeId node, Consumer<NodeProgress> stages) {
+    return new ProgressWatch(state, node, stages).drained(reports);
   }
 
   /**
@@ -329,20 +374,8 @@ public final class RaftCluster {
 
   private CompletionStage<ClusterChange> change(
       Function<ClusterMap, Optional<SystemCommand>> change) {
-    Optional<MapChanges> ready = changes.get();
-    if (ready.isEmpty()) {
-      return refused(ClusterChange.Reason.OTHER, "the node that was asked has not started");
-    }
-    return ready
-        .get()
-        .change(change, PATIENCE)
-        .handle(
-            (answer, failure) ->
-                answer instanceof SystemAnswer.Refused refused
-                    ? new ClusterChange.Refused(reason(refused.reason()), refused.text())
-                    : failure == null
-                        ? new ClusterChange.Accepted()
-                        : new ClusterChange.Unknown(Restoration.reason(failure)));
+    return ChangeOutcomes.of(
+        changes.get(), started -> started.change(change, ChangeOutcomes.PATIENCE));
   }
 
   private boolean isUnknown(NodeId node) {
@@ -370,20 +403,5 @@ public final class RaftCluster {
             ClusterChange.Reason.OLDER_RELEASE,
             "this needs level %d on all nodes, and node %s reads up to 0: upgrade it first. Nodes to upgrade: %s"
                 .formatted(ClusterMap.MEMBERS_LEVEL, older.get(0), older));
-  }
-
-  private static CompletionStage<ClusterChange> refused(ClusterChange.Reason reason, String text) {
-    return CompletableFuture.completedStage(new ClusterChange.Refused(reason, text));
-  }
-
-  private static ClusterChange.Reason reason(SystemAnswer.Reason reason) {
-    return switch (reason) {
-      case UNKNOWN -> ClusterChange.Reason.NO_SUCH_NODE;
-      case BUSY, NOT_FOUNDED -> ClusterChange.Reason.BUSY;
-      case IN_USE -> ClusterChange.Reason.NEEDED;
-      case LEVEL_TOO_LOW -> ClusterChange.Reason.OLDER_RELEASE;
-      case INVALID -> ClusterChange.Reason.INVALID;
-      default -> ClusterChange.Reason.OTHER;
-    };
   }
 }

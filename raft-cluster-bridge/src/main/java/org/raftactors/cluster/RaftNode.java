@@ -249,7 +249,8 @@ public final class RaftNode implements Extension {
    * @return works from the start of this node on
    */
   public RaftCluster cluster() {
-    return new RaftCluster(state, new ClusterReports(system, state, addresses), lifecycle::changes);
+    return new RaftCluster(
+        state, new ClusterReports(system, state, addresses), lifecycle::changes, this::ready);
   }
 
   /**

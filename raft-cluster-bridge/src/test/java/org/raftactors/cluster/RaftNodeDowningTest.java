@@ -10,11 +10,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ArteryTransport;
+import org.apache.pekko.remote.artery.Association;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -147,6 +152,74 @@ class RaftNodeDowningTest {
     cut.heal();
     awaitDowned();
     startAgain("2", Cut.ENABLED);
+  }
+
+  /** Each side drops all messages of the other, also those that would tell it so. */
+  @Test
+  void splitBrain_endsAsOneCluster_afterEachSideDownedTheOther() {
+    cutOffTheLeader(Cut.ENABLED);
+    Cluster minority = Cluster.get(cluster.get(cutOff).system());
+    await().atMost(LONG).until(() -> minority.state().getUnreachable().size() == 2);
+    Cluster.get(cluster.get(others.get(0)).system())
+        .manager()
+        .tell(new Down(cluster.get(cutOff).system().address()));
+    await().atMost(LONG).until(() -> others.stream().noneMatch(id -> seenBy(id).member()));
+    others.forEach(id -> minority.manager().tell(new Down(cluster.get(id).system().address())));
+    othersServe("2");
+    awaitDowned();
+    startAgain("2", Cut.ENABLED);
+  }
+
+  @Test
+  void crashedMember_isRemoved_onceItsNodeIsBackAtAnotherAddress() {
+    ALL.forEach(
+        id -> cluster.up(id, TestCluster.ABRUPT, "pekko.cluster.allow-weakly-up-members = 1s"));
+    cluster.awaitReady();
+    awaitOnePekkoCluster();
+    Address old = cluster.get("n3").system().address();
+    cluster.kill("n3");
+    String moved = Ports.roster("n3").get(0);
+    cluster.up(
+        "n3",
+        "raft-actors.node.initial-nodes = [\"%s\", \"%s\", \"%s\"]"
+            .formatted(cluster.roster.get(0), cluster.roster.get(1), moved),
+        "pekko.remote.artery.canonical.port = " + moved.substring(moved.lastIndexOf(':') + 1));
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(Cluster.get(cluster.get("n1").system()).state().getMembers())
+                    .hasSize(3)
+                    .allMatch(
+                        each ->
+                            each.status().equals(MemberStatus.up())
+                                && !each.address().equals(old)));
+  }
+
+  /** Remoting forgets a stopped node after an hour, and references from before stay dead. */
+  @Test
+  void stoppedNode_takesPartAgain_afterRemotingHasForgottenIt() {
+    ALL.forEach(
+        id ->
+            cluster.up(
+                id, "pekko.remote.artery.advanced.remove-quarantined-association-after = 2s"));
+    cluster.awaitReady();
+    cluster.awaitIntroduced();
+    cluster.put("n1", "a", "1");
+    cutOff = "n3";
+    others = List.of("n1", "n2");
+    List<Association> associations = others.stream().map(this::associationToTheCutOff).toList();
+    cluster.down(cutOff);
+    await()
+        .atMost(LONG)
+        .until(() -> associations.stream().allMatch(Association::isRemovedAfterQuarantined));
+    startAgain("1");
+  }
+
+  private Association associationToTheCutOff(String from) {
+    var provider = ((ExtendedActorSystem) cluster.get(from).system().classicSystem()).provider();
+    return ((ArteryTransport) ((RemoteActorRefProvider) provider).transport())
+        .association(cluster.get(cutOff).system().address());
   }
 
   private void awaitDowned() {

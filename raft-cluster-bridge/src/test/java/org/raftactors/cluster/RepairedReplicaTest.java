@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -12,12 +13,16 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
 
-/** A replica whose journal is damaged, in a cluster without a node to spare. */
+/**
+ * Replicas whose journals are damaged, that of the system partition among them, in a cluster
+ * without a node to spare.
+ */
 class RepairedReplicaTest {
 
-  private static final String SOON = "raft-actors.node.repair-after = 1s";
+  private static final String SOON = "raft-actors.node.repair-after = 3s";
 
   @TempDir private Path directory;
 
@@ -34,12 +39,25 @@ class RepairedReplicaTest {
               () ->
                   cluster.status("n3", partition).appliedIndex()
                       == cluster.status("n1", partition).commitIndex());
+      assertThat(done(cluster.get("n3").node().cluster().data().put("a", "in p0")))
+          .isEqualTo(new ClusterChange.Accepted());
+      cluster.awaitIntroduced();
       cluster.down("n3");
       try (StoppedStore store = new StoppedStore(directory.resolve("n3"))) {
         store.damage("key0=text0");
+        store.damage("in p0");
       }
 
-      cluster.up("n3", SOON);
+      done(cluster.up("n3", SOON).started());
+      done(cluster.get("n3").node().scrub());
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () -> {
+                MappedPartition system = cluster.get("n3").node().map().system();
+                assertThat(system.replica(new ReplicaId(3))).isNull();
+                assertThat(system.move()).isEmpty();
+              });
 
       await()
           .atMost(LONG)
@@ -56,6 +74,7 @@ class RepairedReplicaTest {
       cluster.down("n1"); // now the successor is needed
       cluster.put("n2", "key1", "text1");
       assertThat(cluster.read("n3", "key0", ReadLevel.LINEARIZABLE)).isEqualTo("text0");
+      assertThat(done(cluster.get("n3").node().cluster().data().get("a"))).contains("in p0");
     }
   }
 }

@@ -35,11 +35,7 @@ public final class PekkoCluster {
   public ClusterView view(long leads) {
     Member self = cluster.selfMember();
     String incarnation = text(self.uniqueAddress());
-    MemberStatus status = self.status();
-    boolean member =
-        status.equals(MemberStatus.joining())
-            || status.equals(MemberStatus.weaklyUp())
-            || status.equals(MemberStatus.up());
+    boolean member = stays(self);
     wasMember |= member;
     if (cluster.isTerminated() || (wasMember && !member)) {
       return new ClusterView(ClusterView.Standing.LEFT, incarnation, List.of(), leads);
@@ -57,9 +53,28 @@ public final class PekkoCluster {
     cluster.manager().tell(Join.create(address));
   }
 
-  /** Addresses of members that cannot be reached. */
-  public List<Address> unreachable() {
-    return cluster.state().getUnreachable().stream().map(Member::address).toList();
+  private static boolean stays(Member member) {
+    MemberStatus status = member.status();
+    return status.equals(MemberStatus.joining())
+        || status.equals(MemberStatus.weaklyUp())
+        || status.equals(MemberStatus.up());
+  }
+
+  /** Members that cannot be reached. */
+  public List<UniqueAddress> unreachable() {
+    return cluster.state().getUnreachable().stream().map(Member::uniqueAddress).toList();
+  }
+
+  /** Incarnations of the members that are neither unreachable nor on their way out. */
+  public Set<String> reachable() {
+    Set<String> reachable = new HashSet<>();
+    for (Member member : cluster.state().getMembers()) {
+      if (stays(member)) {
+        reachable.add(text(member.uniqueAddress()));
+      }
+    }
+    unreachable().forEach(member -> reachable.remove(text(member)));
+    return reachable;
   }
 
   /** Removes a member for good. Without that, Pekko waits for it, and lets nobody in or out. */
@@ -92,7 +107,8 @@ public final class PekkoCluster {
         .toList();
   }
 
-  private static String text(UniqueAddress address) {
+  /** An incarnation, as a {@link ClusterView} names it. */
+  public static String text(UniqueAddress address) {
     return address.address() + "#" + address.longUid();
   }
 }

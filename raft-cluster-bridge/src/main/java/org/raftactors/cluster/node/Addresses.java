@@ -84,7 +84,7 @@ public final class Addresses {
       return isNode
           ? Optional.of(ActorRefResolver.get(system).resolveActorRef(parsed + "/system/" + NODE))
           : Optional.empty();
-    } catch (RuntimeException noAddress) {
+    } catch (Exception noAddress) { // Scala throws a checked one without declaring it
       return Optional.empty();
     }
   }

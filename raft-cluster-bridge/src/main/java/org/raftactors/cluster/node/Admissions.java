@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -60,9 +61,9 @@ final class Admissions {
    */
   void asked(JoinRequest request, Optional<NodeRecord> cluster) {
     if (cluster.isEmpty()) {
-      answer(request, null, false, "it has no cluster itself yet");
+      answer(request, null, null, "it has no cluster itself yet");
     } else if (!request.cluster().map(cluster.get().clusterId()::equals).orElse(true)) {
-      answer(request, null, false, "it belongs to another cluster, " + cluster.get().clusterId());
+      answer(request, null, null, "it belongs to another cluster, " + cluster.get().clusterId());
     } else if (!reply(request, cluster.get())) {
       admit(request, cluster.get());
     }
@@ -71,7 +72,7 @@ final class Admissions {
   private void admit(JoinRequest request, NodeRecord cluster) {
     String present = isPresent(request);
     if (!present.isEmpty()) {
-      answer(request, null, false, present);
+      answer(request, null, null, present);
     } else if (underWay.add(request.node())) {
       context.pipeToSelf(
           setup.changes().change(map -> next(map, request), PATIENCE),
@@ -95,21 +96,36 @@ final class Admissions {
     JoinRequest request = decided.request();
     underWay.remove(request.node());
     if (decided.answer() instanceof SystemAnswer.Refused refused) {
-      boolean mayPass =
-          refused.reason() == Reason.BUSY
-              || refused.reason() == Reason.NOT_FOUNDED
-              || refused.reason() == Reason.LEVEL_TOO_LOW;
-      answer(request, null, !mayPass, refused.text());
+      answer(request, null, refusal(request, refused.reason()), refused.text());
     } else if (!reply(request, decided.cluster())) {
       Throwable failure = decided.failure();
       answer(
           request,
           null,
-          false,
+          null,
           failure == null
               ? "its system partition is taking the node in"
               : String.valueOf(Restoration.reason(failure)));
     }
+  }
+
+  /** The reason of a refusal for good; null for one that may pass by itself. */
+  private @Nullable JoinRefusal refusal(JoinRequest request, Reason reason) {
+    ClusterMap map = setup.state().map();
+    return switch (reason) {
+      case BUSY, NOT_FOUNDED -> null;
+      // A node that was just upgraded has yet to write its level into the map.
+      case LEVEL_TOO_LOW ->
+          request.level() < map.level()
+                  || setup.state().releases().toUpgrade(map).stream()
+                      .anyMatch(setup.state().presence()::isPresent)
+              ? JoinRefusal.OLDER_RELEASE
+              : null;
+      case NODE_ID_TAKEN -> JoinRefusal.NODE_ID_TAKEN;
+      case STORE_KNOWN -> JoinRefusal.STORE_KNOWN;
+      case UNKNOWN -> JoinRefusal.NO_SUCH_NODE;
+      default -> JoinRefusal.OTHER;
+    };
   }
 
   /** Answers if the map says all that there is to say. */
@@ -125,7 +141,7 @@ final class Admissions {
         && map.system().replicaOn(known.id()) == null) {
       return false;
     }
-    answer(request, cluster, false, "");
+    answer(request, cluster, null, "");
     return true;
   }
 
@@ -162,7 +178,10 @@ final class Admissions {
   }
 
   private void answer(
-      JoinRequest request, @Nullable NodeRecord cluster, boolean refused, String text) {
+      JoinRequest request,
+      @Nullable NodeRecord cluster,
+      @Nullable JoinRefusal refusal,
+      String text) {
     setup
         .addresses()
         .actor(sender(request))
@@ -175,8 +194,9 @@ final class Admissions {
                 Optional.ofNullable(cluster),
                 Optional.ofNullable(cluster).map(any -> Whereabouts.of(setup.state().map())),
                 false,
-                refused,
-                text));
+                refusal != null,
+                text,
+                Optional.ofNullable(refusal).map(JoinRefusal::name)));
   }
 
   private static RosterNode sender(JoinRequest request) {

@@ -2,14 +2,18 @@ package org.raftactors.cluster.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
@@ -18,6 +22,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.NodeStatus;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.formation.FormationPolicy;
+import org.raftactors.cluster.formation.Incarnations;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
@@ -38,6 +43,8 @@ final class ClusterJoiner {
   private final NodeState state;
   private final PekkoCluster cluster;
   private final FormationPolicy policy;
+  private final Incarnations incarnations = new Incarnations();
+  private final Consumer<String> restart;
   private long leads;
   private boolean isFirstSilent;
   private boolean ending;
@@ -47,10 +54,11 @@ final class ClusterJoiner {
     this.settings = setup.settings();
     this.addresses = setup.addresses();
     this.state = setup.state();
+    this.restart = setup.quarantined();
     this.cluster = new PekkoCluster(context.getSystem());
     this.policy =
         new FormationPolicy(
-            () -> state.holders() / 2 + 1,
+            () -> state.holders().size() / 2 + 1,
             presence,
             JOIN_PATIENCE,
             settings.splitGrace().toNanos());
@@ -61,14 +69,15 @@ final class ClusterJoiner {
                 context.messageAdapter(
                     ClusterEvent.ReachabilityEvent.class, NodeCommand.Reachability::new),
                 ClusterEvent.ReachabilityEvent.class));
+    subscribe(ThisActorSystemQuarantinedEvent.class, NodeCommand.Quarantined::new);
+    subscribe(QuarantinedEvent.class, NodeCommand.OtherQuarantined::new);
+  }
+
+  private <E> void subscribe(Class<E> type, Function<E, NodeCommand> message) {
     context
         .getSystem()
         .eventStream()
-        .tell(
-            new EventStream.Subscribe<>(
-                ThisActorSystemQuarantinedEvent.class,
-                context.messageAdapter(
-                    ThisActorSystemQuarantinedEvent.class, NodeCommand.Quarantined::new)));
+        .tell(new EventStream.Subscribe<>(type, context.messageAdapter(type, message)));
   }
 
   private List<RosterNode> nodes() {
@@ -86,6 +95,7 @@ final class ClusterJoiner {
 
   void heard(String from, ClusterView view, long now) {
     policy.heard(new NodeId(from), view, now);
+    incarnations.heard(new NodeId(from), view.incarnation());
   }
 
   void askFirstPartition(ActorRef<RaftPartition.Command> first) {
@@ -117,12 +127,29 @@ final class ClusterJoiner {
     leads = 0;
   }
 
+  /** Passes Pekko's verdicts on as advice, and ends a process that has shut out the majority. */
+  void tick(long now) {
+    incarnations.see(view().members(), cluster.reachable());
+    state.presence().suspect(incarnations.suspected());
+    List<NodeId> shutOut =
+        incarnations.quarantinedMajority(state.holders(), now - settings.splitGrace().toNanos());
+    if (!shutOut.isEmpty()) {
+      end(
+          "nodes %s were downed here, and the rest is no majority: only a new process can be with them again"
+              .formatted(shutOut));
+    }
+  }
+
   /** Does what is to be done; returns the node to give way to, if that is it. */
   Optional<NodeId> act(long now) {
     if (!settings.formCluster() || ending) {
       return Optional.empty();
     }
-    cluster.unreachable().stream().filter(this::isGone).forEach(cluster::remove);
+    cluster.unreachable().stream()
+        .filter(
+            member ->
+                isGone(member.address()) || incarnations.isSuperseded(PekkoCluster.text(member)))
+        .forEach(member -> cluster.remove(member.address()));
     FormationPolicy.Decision decision = policy.decide(view(), now);
     if (decision instanceof FormationPolicy.Decision.Form) {
       context.getLog().info("node {} forms the Pekko cluster", settings.self());
@@ -164,16 +191,28 @@ final class ClusterJoiner {
    * Another process takes nothing more from this one, for ever: it has removed it from the Pekko
    * cluster, for instance because an operator downed it while it was cut off. Not even of that does
    * this one learn by gossip. A split brain resolver would see to it, but there need not be one.
-   *
-   * @return the node to blame, once and if it is one of ours
    */
-  Optional<NodeId> quarantined(ThisActorSystemQuarantinedEvent event) {
-    if (ending) {
-      return Optional.empty();
+  void quarantined(NodeCommand.Quarantined message) {
+    nodeAt(message.event().remoteAddress().address())
+        .ifPresent(
+            by ->
+                end(
+                    "node %s has quarantined this process: only a new one can be with it again"
+                        .formatted(by)));
+  }
+
+  /** This process takes nothing more from another one. */
+  void otherQuarantined(NodeCommand.OtherQuarantined message, long now) {
+    var other = message.event().uniqueAddress();
+    incarnations.quarantined(
+        PekkoCluster.text(new UniqueAddress(other.address(), other.uid())), now);
+  }
+
+  private void end(String reason) {
+    if (!ending) {
+      ending = true;
+      restart.accept(reason);
     }
-    Optional<NodeId> by = nodeAt(event.remoteAddress().address());
-    ending = by.isPresent();
-    return by;
   }
 
   private Optional<NodeId> nodeAt(Address address) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,13 +61,33 @@ public final class ClusterReports {
         replicas.merge(replica.node(), 1, Integer::sum);
       }
     }
-    List<CompletableFuture<ClusterNode>> all = new ArrayList<>();
-    for (MappedNode node : map.nodes()) {
-      int held = replicas.getOrDefault(node.id(), 0);
-      all.add(report(node).thenApply(report -> describe(node, held, report)).toCompletableFuture());
-    }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+    Map<MappedNode, CompletableFuture<Optional<Report>>> asked = new LinkedHashMap<>();
+    map.nodes().forEach(node -> asked.put(node, report(node).toCompletableFuture()));
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        .thenApply(
+            done -> {
+              List<Report> all =
+                  asked.values().stream().flatMap(each -> each.join().stream()).toList();
+              List<ClusterNode> nodes = new ArrayList<>();
+              asked.forEach(
+                  (node, report) ->
+                      nodes.add(
+                          describe(
+                              node,
+                              replicas.getOrDefault(node.id(), 0),
+                              report.join().map(own -> complete(node.id(), own, all)))));
+              return nodes;
+            });
+  }
+
+  /** A follower counts only entries that it has: its leaders know how many it lacks. */
+  private static ClusterNode.Report complete(NodeId node, Report own, List<Report> all) {
+    long missing =
+        all.stream()
+            .mapToLong(each -> each.missing().orElse(Map.of()).getOrDefault(node.value(), 0L))
+            .sum();
+    return new ClusterNode.Report(
+        own.replicas(), own.leaders(), own.caughtUp(), own.entriesBehind() + missing);
   }
 
   /** The majorities of all partitions, not counting the replicas on some nodes. */
@@ -107,7 +128,7 @@ public final class ClusterReports {
     return nodes;
   }
 
-  private ClusterNode describe(MappedNode node, int replicas, Optional<Report> report) {
+  private ClusterNode describe(MappedNode node, int replicas, Optional<ClusterNode.Report> report) {
     RosterNode address = addresses.locate(node);
     Duration silence =
         state.presence().isPresent(node.id()) ? Duration.ZERO : state.presence().silence(node.id());
@@ -121,10 +142,7 @@ public final class ClusterReports {
         node.replaces(),
         replicas,
         silence,
-        report.map(
-            said ->
-                new ClusterNode.Report(
-                    said.replicas(), said.leaders(), said.caughtUp(), said.entriesBehind())));
+        report);
   }
 
   /** Does not wait for a node that has been silent, has left, or cannot read the question. */
@@ -164,8 +182,10 @@ public final class ClusterReports {
               int leaders = 0;
               int caughtUp = 0;
               long behind = 0;
+              Map<String, Long> missing = new HashMap<>();
               for (CompletableFuture<Optional<PartitionStatus>> each : asked) {
                 Optional<PartitionStatus> status = each.join();
+                status.ifPresent(one -> countMissing(one, missing));
                 leaders += status.filter(one -> one.role() == Role.LEADER).isPresent() ? 1 : 0;
                 caughtUp += status.filter(PartitionStatus::caughtUp).isPresent() ? 1 : 0;
                 behind +=
@@ -173,7 +193,23 @@ public final class ClusterReports {
                         .map(one -> Math.max(0, one.commitIndex() - one.appliedIndex()))
                         .orElse(0L);
               }
-              return new Report(NodeCommand.VERSION, asked.size(), leaders, caughtUp, behind);
+              return new Report(
+                  NodeCommand.VERSION,
+                  asked.size(),
+                  leaders,
+                  caughtUp,
+                  behind,
+                  Optional.of(missing));
             });
+  }
+
+  private void countMissing(PartitionStatus leader, Map<String, Long> byNode) {
+    MappedPartition partition = state.map().partition(leader.partition());
+    for (PartitionStatus.Peer peer : leader.peers()) {
+      MappedReplica replica = partition == null ? null : partition.replica(peer.replica());
+      if (replica != null && peer.matchIndex() < leader.commitIndex()) {
+        byNode.merge(replica.node().value(), leader.commitIndex() - peer.matchIndex(), Long::sum);
+      }
+    }
   }
 }

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.BootstrapOutput;
 import org.raftactors.cluster.bootstrap.BootstrapProtocol;
@@ -190,6 +192,7 @@ final class Entering {
     }
     Duration waited = settings.helloInterval().multipliedBy(asked);
     if (waited.compareTo(settings.join().timeout()) > 0) {
+      setup.state().refuseJoin(JoinRefusal.TIMED_OUT);
       return Optional.of(
           "no cluster has taken it in within raft-actors.node.join-timeout = %s; %s"
               .formatted(
@@ -250,6 +253,18 @@ final class Entering {
               && node.port() == contact.port();
     }
     return isMember && isTaken;
+  }
+
+  /** Notes why the node will never be taken in, and returns that in words. */
+  String refused(NodeCommand.JoinAnswer answer) {
+    setup
+        .state()
+        .refuseJoin(
+            Stream.of(JoinRefusal.values())
+                .filter(known -> known.name().equals(answer.reason().orElse("")))
+                .findFirst()
+                .orElse(JoinRefusal.OTHER));
+    return "node " + answer.from() + " does not let it join: " + answer.text();
   }
 
   /** Notes why the node was not taken in yet. */

@@ -37,7 +37,11 @@ final class Hellos {
   /** Rounds of hellos between two attempts to connect to a silent node anew. */
   private static final int RECONNECT_EVERY = 4;
 
-  private record Other(String place, ActorRef<NodeCommand> actor) {}
+  /**
+   * No reference is kept: remoting drops all that is sent by one whose node was stopped for an
+   * hour.
+   */
+  private record Other(String place, RosterNode node) {}
 
   private record Last(long run, long number) {}
 
@@ -91,7 +95,7 @@ final class Hellos {
       for (RosterNode node : addresses.nodes(present)) {
         if (!node.id().value().equals(self)) {
           String place = addresses.of(node).toString();
-          others.put(node.id().value(), new Other(place, addresses.actor(node)));
+          others.put(node.id().value(), new Other(place, node));
         }
       }
     }
@@ -107,11 +111,14 @@ final class Hellos {
           .forEach(
               (to, other) -> {
                 if (!presence.isPresent(new NodeId(to))) {
-                  addresses.reconnect(other.actor());
+                  addresses.reconnect(addresses.actor(other.node()));
                 }
               });
     }
-    others().forEach((to, other) -> send(to, other.place(), other.actor(), greeting, view, null));
+    others()
+        .forEach(
+            (to, other) ->
+                send(to, other.place(), addresses.actor(other.node()), greeting, view, null));
   }
 
   /** Answers where the hello came from, which need not be where the node should be. */
@@ -125,7 +132,7 @@ final class Hellos {
       String place = addressOf(hello);
       addresses.actorAt(place).ifPresent(actor -> send(to, place, actor, greeting, view, hello));
     } else {
-      send(to, other.place(), other.actor(), greeting, view, hello);
+      send(to, other.place(), addresses.actor(other.node()), greeting, view, hello);
     }
   }
 
@@ -261,6 +268,9 @@ final class Hellos {
     }
     if (knows(from)) {
       hello.stores().ifPresent(news -> replaced.heard(from, hello.run(), news));
+      if (isNewRun(hello)) {
+        presence.newRun();
+      }
       heard.put(from, new Last(hello.run(), hello.number()));
       if (hasItsStore) { // one that has lost its data is as good as silent
         presence.heard(new NodeId(from), hello.damaged().orElse(List.of()));

@@ -204,7 +204,7 @@ final class Hosting {
   }
 
   private Behavior<RaftPartition.Command> replica(ReplicaSpec spec) {
-    ReplicaLookup lookup = replica -> refs.find(spec.partition(), replica);
+    ReplicaLookup lookup = refs.lookup(spec.partition());
     return spec.partition().equals(ClusterMap.SYSTEM)
         ? systemSpawner.create(spec, lookup, state::follow)
         : spawner.create(spec, lookup);

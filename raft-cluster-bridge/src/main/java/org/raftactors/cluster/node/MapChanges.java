@@ -9,11 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectReason;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.cluster.system.SystemQuery;
 
 /**
  * Changes of the cluster's map, from any node. Each is a function of the present map, and asked
@@ -23,6 +27,11 @@ public final class MapChanges {
 
   /** Between two attempts, and between two looks at the map of this node. */
   private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private static final SystemAnswer TOO_LARGE =
+      new SystemAnswer.Refused(
+          SystemAnswer.Reason.INVALID,
+          "the change is larger than raft-actors.partition.max-entry-bytes");
 
   private final NodeState state;
   private final ClientEngine client;
@@ -51,51 +60,92 @@ public final class MapChanges {
    */
   public CompletionStage<SystemAnswer> change(
       Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
-    return attempt(change, System.nanoTime() + within.toNanos(), false);
+    return new Request(change, within, true).attempt();
   }
 
-  private CompletionStage<SystemAnswer> attempt(
-      Function<ClusterMap, Optional<SystemCommand>> change, long end, boolean mayBeDone) {
-    ClusterMap map = state.map();
-    Duration left = Duration.ofNanos(end - System.nanoTime());
-    if (left.isNegative() || left.isZero()) {
-      return CompletableFuture.failedStage(timedOut(mayBeDone));
-    } else if (map.version() < 1) {
-      return again(change, end, mayBeDone);
-    }
-    Optional<SystemCommand> command = change.apply(map);
-    if (command.isEmpty()) {
-      return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
-    }
-    byte[] bytes = SystemMachine.CODECS.command().encode(command.get());
-    return client
-        .propose(ClusterMap.SYSTEM, bytes, left)
-        .thenCompose(
-            result -> {
-              if (result instanceof ProposalResult.Committed<byte[]> committed) {
-                byte[] answer = committed.result();
-                return decided(
-                    SystemMachine.CODECS.result().decode(answer, 0, answer.length),
-                    change,
-                    end,
-                    mayBeDone);
-              }
-              boolean unknown = result instanceof ProposalResult.Unknown;
-              return again(change, end, mayBeDone || unknown);
-            });
+  /**
+   * The same for a command that must not take effect twice, as it would behind somebody else's: it
+   * is not proposed again once its outcome is unknown.
+   */
+  public CompletionStage<SystemAnswer> changeOnce(
+      Function<ClusterMap, SystemCommand> change, Duration within) {
+    return new Request(change.andThen(Optional::of), within, false).attempt();
   }
 
-  private CompletionStage<SystemAnswer> decided(
-      SystemAnswer answer,
-      Function<ClusterMap, Optional<SystemCommand>> change,
-      long end,
-      boolean mayBeDone) {
-    if (answer instanceof SystemAnswer.Done done) {
-      return known(done.version(), end).thenApply(known -> answer);
-    } else if (answer instanceof SystemAnswer.Stale stale) {
-      return known(stale.version(), end).thenCompose(known -> attempt(change, end, mayBeDone));
+  /** A map with all changes that were decided before this call. Fails as {@link #change} does. */
+  public CompletionStage<ClusterMap> latest(Duration within) {
+    return change(map -> Optional.empty(), within).thenApply(confirmed -> state.map());
+  }
+
+  /** One change, with one attempt at a time. */
+  private final class Request {
+    private final Function<ClusterMap, Optional<SystemCommand>> change;
+    private final long end;
+    private final boolean repeatable;
+    private boolean mayBeDone;
+
+    Request(
+        Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
+      this.change = change;
+      this.end = System.nanoTime() + within.toNanos();
+      this.repeatable = repeatable;
     }
-    return CompletableFuture.completedStage(answer);
+
+    CompletionStage<SystemAnswer> attempt() {
+      ClusterMap map = state.map();
+      Duration left = Duration.ofNanos(end - System.nanoTime());
+      if (left.isNegative() || left.isZero() || (mayBeDone && !repeatable)) {
+        return CompletableFuture.failedStage(timedOut(mayBeDone));
+      } else if (map.version() < 1) {
+        return again();
+      }
+      return change
+          .apply(map)
+          .map(command -> propose(command, left))
+          .orElseGet(() -> confirm(map, left));
+    }
+
+    private CompletionStage<SystemAnswer> propose(SystemCommand command, Duration left) {
+      return client
+          .propose(ClusterMap.SYSTEM, SystemMachine.CODECS.command().encode(command), left)
+          .thenCompose(
+              outcome -> {
+                if (outcome instanceof ProposalResult.Committed<byte[]> committed) {
+                  return decided(committed.result());
+                } else if (outcome instanceof ProposalResult.Rejected<byte[]> rejected
+                    && rejected.reason() == RejectReason.TOO_LARGE) {
+                  return CompletableFuture.completedStage(TOO_LARGE);
+                }
+                mayBeDone |= outcome instanceof ProposalResult.Unknown;
+                return again();
+              });
+    }
+
+    /** A map that needs no change may be an old one: this node may be cut off. */
+    private CompletionStage<SystemAnswer> confirm(ClusterMap map, Duration left) {
+      byte[] query = SystemMachine.CODECS.query().encode(new SystemQuery(map.version()));
+      return client
+          .read(map.system(), query, ReadLevel.LINEARIZABLE, left)
+          .thenCompose(
+              outcome ->
+                  outcome instanceof ReadResult.Answered<byte[]> answered
+                      ? decided(answered.result())
+                      : again());
+    }
+
+    private CompletionStage<SystemAnswer> decided(byte[] bytes) {
+      SystemAnswer answer = SystemMachine.CODECS.result().decode(bytes, 0, bytes.length);
+      if (answer instanceof SystemAnswer.Done done) {
+        return known(done.version(), end).thenApply(known -> answer);
+      } else if (answer instanceof SystemAnswer.Stale stale) {
+        return known(stale.version(), end).thenCompose(known -> attempt());
+      }
+      return CompletableFuture.completedStage(answer);
+    }
+
+    private CompletionStage<SystemAnswer> again() {
+      return CompletableFuture.completedFuture(this).thenComposeAsync(Request::attempt, later);
+    }
   }
 
   /** Completes when this node goes by a map of that version, or the time is over. */
@@ -105,12 +155,6 @@ public final class MapChanges {
         ? CompletableFuture.completedStage(known)
         : CompletableFuture.completedFuture(version)
             .thenComposeAsync(wanted -> known(wanted, end), later);
-  }
-
-  private CompletionStage<SystemAnswer> again(
-      Function<ClusterMap, Optional<SystemCommand>> change, long end, boolean mayBeDone) {
-    return CompletableFuture.completedFuture(end)
-        .thenComposeAsync(until -> attempt(change, until, mayBeDone), later);
   }
 
   private static TimeoutException timedOut(boolean mayBeDone) {

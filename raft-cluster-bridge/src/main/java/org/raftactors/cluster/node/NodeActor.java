@@ -145,7 +145,10 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             step(message -> joiner.firstPartitionIsSilent(message.failure())))
         .onMessage(
             NodeCommand.Reachability.class, step(message -> joiner.reachability(message.event())))
-        .onMessage(NodeCommand.Quarantined.class, this::onQuarantined)
+        .onMessage(NodeCommand.Quarantined.class, step(message -> joiner.quarantined(message)))
+        .onMessage(
+            NodeCommand.OtherQuarantined.class,
+            step(other -> joiner.otherQuarantined(other, now())))
         .onMessage(NodeCommand.PartitionGone.class, this::onPartitionGone)
         .onMessage(NodeCommand.MapChanged.class, changed -> onMapChanged())
         .onMessage(NodeCommand.ReplicaEnded.class, step(message -> hosting.deleted(message)))
@@ -328,7 +331,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return this;
     } else if (answer.refused() || answer.left()) {
       return entry().isSeeking()
-          ? refuse("node " + answer.from() + " does not let it join: " + answer.text())
+          ? refuse(entering.refused(answer))
           : answer.left() ? execute(entry().left()) : this;
     } else if (answer.cluster().isEmpty() || answer.whereabouts().isEmpty()) {
       entering.waitFor(answer);
@@ -363,6 +366,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     }
     if (hosting.isRunning()) {
       hosting.tick();
+      joiner.tick(now());
       upkeep.tick().ifPresent(entering::ask);
     }
     if (++ticks % HELLOS_AT_REST != 0
@@ -390,11 +394,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     if (hosting.isRunning()) {
       joiner.act(now()).ifPresent(setup.giveWay());
     }
-    return this;
-  }
-
-  private Behavior<NodeCommand> onQuarantined(NodeCommand.Quarantined message) {
-    joiner.quarantined(message.event()).ifPresent(setup.quarantined());
     return this;
   }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -151,6 +152,7 @@ public sealed interface NodeCommand {
    * @param left true if the node has left the cluster for good
    * @param refused true if it will never be taken in as it is
    * @param text reason why it is not taken in, and what to do; empty if it is
+   * @param reason name of a {@link org.raftactors.cluster.JoinRefusal}, if it is refused
    */
   record JoinAnswer(
       int version,
@@ -161,8 +163,24 @@ public sealed interface NodeCommand {
       Optional<Whereabouts> whereabouts,
       boolean left,
       boolean refused,
-      String text)
-      implements NodeCommand, NodeMessage {}
+      String text,
+      Optional<String> reason)
+      implements NodeCommand, NodeMessage {
+
+    /** Makes an answer that names no reason. */
+    public JoinAnswer(
+        int version,
+        String from,
+        String to,
+        String store,
+        Optional<NodeRecord> cluster,
+        Optional<Whereabouts> whereabouts,
+        boolean left,
+        boolean refused,
+        String text) {
+      this(version, from, to, store, cluster, whereabouts, left, refused, text, Optional.empty());
+    }
+  }
 
   /**
    * The record of this node was read.
@@ -211,8 +229,15 @@ public sealed interface NodeCommand {
    * @param leaders number of those that lead
    * @param caughtUp number of those that have caught up
    * @param entriesBehind entries that are known to be committed, and not applied
+   * @param missing committed entries of the partitions led here that each other node lacks
    */
-  record Report(int version, int replicas, int leaders, int caughtUp, long entriesBehind)
+  record Report(
+      int version,
+      int replicas,
+      int leaders,
+      int caughtUp,
+      long entriesBehind,
+      Optional<Map<String, Long>> missing)
       implements NodeMessage {}
 
   /** A replica on this node did not say how it is. */
@@ -259,6 +284,9 @@ public sealed interface NodeCommand {
 
   /** Somebody takes nothing more from this process. */
   record Quarantined(ThisActorSystemQuarantinedEvent event) implements NodeCommand {}
+
+  /** This process takes nothing more from another one. */
+  record OtherQuarantined(QuarantinedEvent event) implements NodeCommand {}
 
   /** Status of this node's replica of partition 1. */
   record FirstPartition(PartitionStatus status) implements NodeCommand {}

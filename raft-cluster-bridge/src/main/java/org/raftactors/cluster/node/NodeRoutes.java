@@ -1,5 +1,6 @@
 package org.raftactors.cluster.node;
 
+import java.util.Comparator;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
@@ -37,12 +38,12 @@ public final class NodeRoutes implements Routes {
     if (mine != null) {
       return mine.id();
     }
-    for (MappedReplica replica : partition.replicas()) {
-      if (replica.role() != ReplicaRole.LEAVING && state.presence().isPresent(replica.node())) {
-        return replica.id();
-      }
-    }
-    return partition.replicas().get(0).id();
+    Presence presence = state.presence();
+    return partition.replicas().stream()
+        .filter(each -> each.role() != ReplicaRole.LEAVING && presence.isPresent(each.node()))
+        .min(Comparator.comparing(each -> presence.isSuspected(each.node())))
+        .orElse(partition.replicas().get(0))
+        .id();
   }
 
   @Override

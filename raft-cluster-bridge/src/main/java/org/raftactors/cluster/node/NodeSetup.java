@@ -21,7 +21,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStore;
  * @param restoration the backup that was restored beside the store, if any
  * @param state the part of its state that other threads may read
  * @param giveWay called when the node should leave for the Pekko cluster of another one
- * @param quarantined called when another node takes nothing more from this process, for ever
+ * @param quarantined called with the reason when only a new process can be with the others again
  * @param epoch reading of the monotonic clock that counts as 0
  */
 public record NodeSetup(
@@ -37,7 +37,7 @@ public record NodeSetup(
     Restoration restoration,
     NodeState state,
     Consumer<NodeId> giveWay,
-    Consumer<NodeId> quarantined,
+    Consumer<String> quarantined,
     long epoch) {
 
   /** Directory of the store, for messages. */

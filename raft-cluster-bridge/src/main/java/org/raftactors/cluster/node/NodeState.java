@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.JoinRefusal;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -42,7 +44,8 @@ public final class NodeState {
   public record Replica(ReplicaId id, ActorRef<RaftPartition.Command> actor) {}
 
   /** A map, and what many ask of it. */
-  private record Known(ClusterMap map, KeySpace keys, List<PartitionId> keyed, int holders) {
+  private record Known(
+      ClusterMap map, KeySpace keys, List<PartitionId> keyed, List<NodeId> holders) {
 
     static Known of(ClusterMap map) {
       return new Known(
@@ -52,7 +55,7 @@ public final class NodeState {
               .filter(each -> each.range().isPresent())
               .map(MappedPartition::id)
               .toList(),
-          Whereabouts.holders(map).size());
+          Whereabouts.holders(map));
     }
   }
 
@@ -73,6 +76,7 @@ public final class NodeState {
   private final Standstill standstill = new Standstill(System::nanoTime, System::currentTimeMillis);
   private volatile String clusterId = "";
   private volatile boolean passing;
+  private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
   private final Map<String, String> lost = new ConcurrentHashMap<>();
   private volatile Map<PartitionId, ActorRef<RaftPartition.Command>> partitions = Map.of();
@@ -117,8 +121,8 @@ public final class NodeState {
     return now.map().partitions().at(now.keys().position(key));
   }
 
-  /** Number of nodes that hold replicas. */
-  int holders() {
+  /** The nodes that hold replicas. */
+  List<NodeId> holders() {
     return known.holders();
   }
 
@@ -158,6 +162,7 @@ public final class NodeState {
     if (map.version() > known.map().version()) {
       ClusterMap next = whereabouts.map(map::with).orElse(map);
       presence.expect(next.nodes().stream().map(MappedNode::id));
+      presence.mapChanged(known.map(), next);
       known = Known.of(next);
       listeners.changed(next);
       mapped.complete(null);
@@ -210,6 +215,16 @@ public final class NodeState {
   /** To be called before the reason is told. */
   void pass() {
     passing = true;
+  }
+
+  /** The reason why the node was not taken in, null unless that is so. */
+  public @Nullable JoinRefusal joinRefusal() {
+    return joinRefusal;
+  }
+
+  /** To be called before the reason is told in words. */
+  void refuseJoin(JoinRefusal reason) {
+    joinRefusal = reason;
   }
 
   /** The reason why the replicas have not started yet, empty if it is just a matter of time. */

@@ -4,14 +4,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Planner;
+import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Silence of the other nodes, as this one hears them: advice, which decides about no quorum. Time
@@ -22,6 +25,9 @@ public final class Presence {
 
   /** Intervals without a hello after which a node counts as absent; some are lost, or rare. */
   static final int MISSED_HELLOS = 6;
+
+  /** The same for a node that Pekko suspects: a single hello at rest is overdue. */
+  private static final int MISSED_IF_SUSPECTED = 4;
 
   /**
    * State of a node: interval of its last hello, their number, and since when its replicas are
@@ -39,6 +45,8 @@ public final class Presence {
   private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
   private final Map<NodeId, Objection> objections = new ConcurrentHashMap<>();
   private final AtomicLong intervals = new AtomicLong();
+  private final AtomicLong runs = new AtomicLong();
+  private volatile Set<NodeId> suspected = Set.of();
 
   Presence(NodeId self, Duration interval) {
     this.self = self;
@@ -66,7 +74,7 @@ public final class Presence {
    *
    * @param damaged partitions whose replicas there are damaged
    */
-  void heard(NodeId node, List<Long> damaged) {
+  synchronized void heard(NodeId node, List<Long> damaged) {
     Heard before = heard.get(node);
     Map<PartitionId, Long> since = new HashMap<>();
     for (long id : damaged) {
@@ -76,6 +84,45 @@ public final class Presence {
     }
     heard.put(node, new Heard(intervals.get(), hellos(node) + 1, Map.copyOf(since)));
     objections.remove(node);
+  }
+
+  /**
+   * The map has changed. Reports of damage name no replica, so those about one that was replaced
+   * must not count against its successor on the same node.
+   */
+  synchronized void mapChanged(ClusterMap old, ClusterMap map) {
+    heard.replaceAll(
+        (node, last) -> {
+          Map<PartitionId, Long> since = new HashMap<>(last.damagedSince());
+          since.keySet().removeIf(id -> !replica(old, id, node).equals(replica(map, id, node)));
+          return new Heard(last.at(), last.hellos(), Map.copyOf(since));
+        });
+  }
+
+  private static Optional<ReplicaId> replica(ClusterMap map, PartitionId id, NodeId node) {
+    return Optional.ofNullable(map.partition(id))
+        .map(partition -> partition.replicaOn(node))
+        .map(MappedReplica::id);
+  }
+
+  /** A process of another node is heard for the first time. */
+  void newRun() {
+    runs.incrementAndGet();
+  }
+
+  /** Number of processes of other nodes that were heard. */
+  long runs() {
+    return runs.get();
+  }
+
+  /** Pekko's cluster finds these nodes unreachable, or on their way out. */
+  void suspect(Set<NodeId> nodes) {
+    suspected = Set.copyOf(nodes);
+  }
+
+  /** Tells whether Pekko's cluster suspects a node, which may still be heard here. */
+  boolean isSuspected(NodeId node) {
+    return suspected.contains(node);
   }
 
   /** Number of hellos that have come from a node. */
@@ -102,7 +149,8 @@ public final class Presence {
 
   /** Tells whether a node was heard not long ago. */
   public boolean isPresent(NodeId node) {
-    return node.equals(self) || silentIntervals(node) <= MISSED_HELLOS;
+    return node.equals(self)
+        || silentIntervals(node) <= (isSuspected(node) ? MISSED_IF_SUSPECTED : MISSED_HELLOS);
   }
 
   /** Time since the last hello of a node; since this one knows it, if it was never heard. */
@@ -132,6 +180,11 @@ public final class Presence {
       @Override
       public boolean isPresent(NodeId node) {
         return Presence.this.isPresent(node);
+      }
+
+      @Override
+      public boolean isSuspected(NodeId node) {
+        return Presence.this.isSuspected(node);
       }
 
       @Override

@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.ReplicaLookup;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -17,19 +18,21 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * References to the replicas on other nodes. Each is made when its partition is first asked for,
- * and forgotten with the map that it was made by: so nobody sends to where a replica was. For any
- * thread.
+ * and forgotten with the map that it was made by: so nobody sends to where a replica was. They are
+ * also made anew for each new process of a node: remoting drops all that is sent by a reference
+ * whose node was stopped for an hour. For any thread.
  */
 public final class ReplicaRefs {
 
   private record Made(
       @Nullable ClusterMap map,
+      long runs,
       Map<PartitionId, Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>>> partitions) {}
 
   private final NodeId self;
   private final Addresses addresses;
   private final NodeState state;
-  private volatile Made made = new Made(null, Map.of());
+  private volatile Made made = new Made(null, 0, Map.of());
 
   /** References from one node, by the map that it goes by. */
   public ReplicaRefs(NodeId self, Addresses addresses, NodeState state) {
@@ -43,12 +46,29 @@ public final class ReplicaRefs {
     return others(partition).getOrDefault(replica, Optional.empty());
   }
 
+  /** The surroundings of this node's replica of a partition. */
+  ReplicaLookup lookup(PartitionId partition) {
+    return new ReplicaLookup() {
+      @Override
+      public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
+        return ReplicaRefs.this.find(partition, replica);
+      }
+
+      @Override
+      public boolean isDrained() {
+        MappedNode own = state.map().node(self);
+        return own != null && !own.mayLead();
+      }
+    };
+  }
+
   @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
   private Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> others(PartitionId partition) {
     ClusterMap map = state.map();
     Made present = made;
-    if (present.map() != map) {
-      present = new Made(map, new ConcurrentHashMap<>());
+    long runs = state.presence().runs();
+    if (present.map() != map || present.runs() != runs) {
+      present = new Made(map, runs, new ConcurrentHashMap<>());
       made = present;
     }
     Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> known =

@@ -54,6 +54,9 @@ public record ClusterMap(
   /** The setting that says how many voters a partition has unless it says otherwise. */
   public static final String REPLICATION_FACTOR = SettingRules.REPLICATION_FACTOR;
 
+  /** Beginning of the keys of all settings that are data of the application. */
+  public static final String APPLICATION = SettingRules.APPLICATION;
+
   /** The id of the system partition. */
   public static final PartitionId SYSTEM = new PartitionId(0);
 

@@ -30,6 +30,11 @@ public final class Planner {
 
     /** Tells whether a replica was out of order for so long that another is to take its place. */
     boolean isLost(PartitionId partition, MappedReplica replica);
+
+    /** Tells whether some nodes do not reach a node: it gets replicas only if no other one can. */
+    default boolean isSuspected(NodeId node) {
+      return false;
+    }
   }
 
   /** Most partitions that move at a time, so that clients notice little. */
@@ -43,7 +48,7 @@ public final class Planner {
   private final ClusterMap map;
   private final Sight sight;
 
-  /** Number of replicas on each node that can take more. */
+  /** Number of voters on each node that can take more. Learners stay where they were put. */
   private final Map<NodeId, Integer> loads = new HashMap<>();
 
   private final long moves;
@@ -60,7 +65,7 @@ public final class Planner {
     for (MappedPartition partition : map.partitions().all()) {
       open += partition.move().isPresent() ? 1 : 0;
       for (MappedReplica replica : partition.replicas()) {
-        if (replica.role() != ReplicaRole.LEAVING) {
+        if (replica.role() == ReplicaRole.VOTER) {
           loads.computeIfPresent(replica.node(), (node, count) -> count + 1);
         }
       }
@@ -132,6 +137,12 @@ public final class Planner {
                     ? Stream.empty()
                     : Stream.of(assign(system, null, replica));
               }
+              if (replica != null
+                  && replica.role() == ReplicaRole.LEARNER
+                  && present
+                  && sight.isLost(system.id(), replica)) {
+                return Stream.of(assign(system, add(node.id(), ReplicaRole.LEARNER), replica));
+              }
               return replica == null && (present || node.standing() == NodeStanding.JOINING)
                   ? Stream.of(assign(system, add(node.id(), ReplicaRole.LEARNER), null))
                   : Stream.empty();
@@ -167,7 +178,7 @@ public final class Planner {
         return next.isPresent() || voters.size() > wanted
             ? Stream.of(
                 assign(system, next.map(node -> add(node, ReplicaRole.VOTER)).orElse(null), voter))
-            : Stream.empty();
+            : renew(system, voter).stream();
       }
     }
     if (next.isPresent() && fit < wanted) {
@@ -220,6 +231,9 @@ public final class Planner {
   }
 
   private Optional<SystemCommand> replace(MappedPartition partition, MappedReplica old) {
+    if (old.role() == ReplicaRole.LEARNER && loads.containsKey(old.node())) {
+      return renew(partition, old); // it is wanted on that node
+    }
     Optional<NodeId> target = target(partition);
     if (target.isPresent()) {
       return Optional.of(assign(partition, add(target.get(), old.role()), old));
@@ -227,8 +241,14 @@ public final class Planner {
         || voters(partition).size() > map.factorOf(partition)) {
       return Optional.of(assign(partition, null, old));
     }
-    // Its node is well, so only the replica itself is damaged. It stops at once, and may be needed
-    // again after a repair if the others cannot go on alone.
+    return renew(partition, old);
+  }
+
+  /**
+   * Replaces a damaged replica on its own node, if that is well. It stops at once, and may be
+   * needed again after a repair if the others cannot go on alone.
+   */
+  private Optional<SystemCommand> renew(MappedPartition partition, MappedReplica old) {
     return loads.containsKey(old.node()) && canGoOnWithout(partition, old)
         ? Optional.of(assign(partition, add(old.node(), old.role()), old))
         : Optional.empty();
@@ -257,7 +277,9 @@ public final class Planner {
     return loads.entrySet().stream()
         .filter(entry -> partition.replicaOn(entry.getKey()) == null)
         .min(
-            Map.Entry.<NodeId, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
+            Map.Entry.<NodeId, Integer>comparingByKey(Comparator.comparing(sight::isSuspected))
+                .thenComparing(Map.Entry.comparingByValue())
+                .thenComparing(Map.Entry.comparingByKey()))
         .map(Map.Entry::getKey);
   }
 
@@ -266,7 +288,8 @@ public final class Planner {
     Comparator<Map.Entry<NodeId, Integer>> order =
         Map.Entry.<NodeId, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey());
     Optional<Map.Entry<NodeId, Integer>> most = loads.entrySet().stream().max(order);
-    Optional<Map.Entry<NodeId, Integer>> fewest = loads.entrySet().stream().min(order);
+    Optional<Map.Entry<NodeId, Integer>> fewest =
+        loads.entrySet().stream().filter(entry -> !sight.isSuspected(entry.getKey())).min(order);
     if (most.isEmpty() || fewest.isEmpty() || most.get().getValue() - fewest.get().getValue() < 2) {
       return Stream.empty();
     }
@@ -278,7 +301,7 @@ public final class Planner {
         .flatMap(
             partition -> {
               MappedReplica old = partition.replicaOn(from);
-              return old == null
+              return old == null || old.role() != ReplicaRole.VOTER
                   ? Stream.empty()
                   : Stream.of(assign(partition, add(to, old.role()), old));
             });

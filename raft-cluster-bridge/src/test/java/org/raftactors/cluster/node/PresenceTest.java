@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
@@ -31,6 +32,17 @@ class PresenceTest {
 
   private static MappedReplica on(NodeId node) {
     return new MappedReplica(new ReplicaId(2), node, ReplicaRole.VOTER);
+  }
+
+  @Test
+  void suspectedNode_isAbsentSooner_unlessItIsHeard() {
+    presence.heard(NEW, List.of());
+    pass(Presence.MISSED_HELLOS - 1);
+    assertThat(presence.isPresent(NEW)).isTrue();
+    presence.suspect(Set.of(NEW));
+    assertThat(presence.isPresent(NEW)).isFalse();
+    presence.heard(NEW, List.of());
+    assertThat(presence.isPresent(NEW)).isTrue();
   }
 
   @Test

@@ -18,6 +18,8 @@ class UnfitReplicasTest {
 
   private final Set<String> silent = new HashSet<>();
   private final Set<String> lost = new HashSet<>();
+  private final Set<String> lostSystem = new HashSet<>();
+  private final Set<String> suspected = new HashSet<>();
   private final TestMap map = new TestMap();
 
   private final Planner.Sight sight =
@@ -29,7 +31,13 @@ class UnfitReplicasTest {
 
         @Override
         public boolean isLost(PartitionId partition, MappedReplica replica) {
-          return lost.contains(replica.node().value());
+          return (partition.equals(ClusterMap.SYSTEM) ? lostSystem : lost)
+              .contains(replica.node().value());
+        }
+
+        @Override
+        public boolean isSuspected(NodeId node) {
+          return suspected.contains(node.value());
         }
       };
 
@@ -58,6 +66,49 @@ class UnfitReplicasTest {
   private String removed() {
     ReplicaId replica = next().flatMap(SystemCommand.Assign::remove).orElseThrow();
     return Objects.requireNonNull(map.partition(1).replica(replica)).node().value();
+  }
+
+  private String target() {
+    return next().flatMap(SystemCommand.Assign::add).orElseThrow().node().value();
+  }
+
+  /** Takes away the replicas of partition 1 on the last two of five nodes. */
+  private void threeReplicasOnFiveNodes() {
+    found(5);
+    factor(3);
+    List<ReplicaId> first = List.of(new ReplicaId(1), new ReplicaId(2), new ReplicaId(3));
+    map.apply(new SystemCommand.Settled(map.version(), new PartitionId(1), 9, first, List.of(), 5));
+  }
+
+  @Test
+  void suspectedNode_getsAReplica_ifNoOtherCan() {
+    threeReplicasOnFiveNodes();
+    lost.add("n1");
+    assertThat(target()).isEqualTo("n4");
+    suspected.add("n4");
+    assertThat(target()).isEqualTo("n5");
+    silent.add("n5");
+    assertThat(target()).isEqualTo("n4");
+  }
+
+  @Test
+  void damagedLearner_staysOnItsNode() {
+    found(5);
+    factor(3);
+    List<ReplicaId> first = List.of(new ReplicaId(1), new ReplicaId(2), new ReplicaId(3));
+    map.apply(
+        new SystemCommand.Settled(
+            map.version(), new PartitionId(1), 9, first, List.of(new ReplicaId(4)), 5));
+    lost.add("n4");
+    assertThat(target()).isEqualTo("n4");
+  }
+
+  @Test
+  void damagedSystemLearner_getsASuccessor() {
+    found(6);
+    lostSystem.add("n6");
+    assertThat(next().orElseThrow().partition()).isEqualTo(ClusterMap.SYSTEM);
+    assertThat(target()).isEqualTo("n6");
   }
 
   @Test

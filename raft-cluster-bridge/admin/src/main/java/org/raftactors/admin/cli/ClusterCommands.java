@@ -105,6 +105,9 @@ final class ClusterCommands {
         }
         output.complain(address + ": " + text(answer.status(), message));
         if (answer.status() == REFUSED) {
+          if (json) {
+            output.say(message);
+          }
           return false;
         }
       } catch (IOException e) {

@@ -1,0 +1,149 @@
+package org.raftactors.cluster;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NodeProgress.Stage;
+import org.raftactors.cluster.node.ClusterReports;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.NodeStanding;
+
+/**
+ * Follows one node through its stages by polling, one poll at a time, until it is done, this node
+ * stops or the result is cancelled. Changes nothing.
+ */
+final class ProgressWatch {
+
+  private static final NodeProgress DONE = new NodeProgress(Stage.DONE, 0);
+
+  /** Outlives the actor system, whose end has to be reported, too. */
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+
+  private final NodeState state;
+  private final NodeId node;
+  private final Consumer<NodeProgress> listener;
+  private final CompletableFuture<Done> result = new CompletableFuture<>();
+  private @Nullable NodeProgress last;
+
+  ProgressWatch(NodeState state, NodeId node, Consumer<NodeProgress> listener) {
+    this.state = state;
+    this.node = node;
+    this.listener = listener;
+  }
+
+  /** Follows this node until it is ready. */
+  CompletionStage<Done> joined(Supplier<CompletionStage<Boolean>> ready) {
+    return poll(
+        () -> {
+          if (state.started().isCompletedExceptionally()) {
+            return state.started().thenApply(never -> DONE);
+          }
+          requireRunning();
+          return ready.get().thenApply(this::joining);
+        });
+  }
+
+  private NodeProgress joining(boolean ready) {
+    MappedNode own = state.map().node(node);
+    if (ready) {
+      return DONE;
+    } else if (!state.isMapped() || own == null) {
+      return new NodeProgress(Stage.CONTACTING, 0);
+    }
+    return own.standing() == NodeStanding.JOINING
+        ? new NodeProgress(Stage.ADMITTED, 0)
+        : new NodeProgress(Stage.RECEIVING, held(partition -> partition.move().isPresent()));
+  }
+
+  /** Follows a node until it is gone. */
+  CompletionStage<Done> left() {
+    return poll(() -> CompletableFuture.completedStage(leaving()));
+  }
+
+  private NodeProgress leaving() {
+    NodeStanding standing = known().standing();
+    if (standing == NodeStanding.GONE) {
+      return DONE;
+    } else if (standing != NodeStanding.LEAVING) {
+      throw new IllegalStateException("node " + node + " is not leaving");
+    }
+    requireRunning();
+    return new NodeProgress(Stage.LEAVING, held(partition -> true));
+  }
+
+  /** Follows a node until other nodes lead all of its partitions. */
+  CompletionStage<Done> drained(ClusterReports reports) {
+    return poll(
+        () -> {
+          if (known().mayLead()) {
+            throw new IllegalStateException("node " + node + " is not being drained");
+          }
+          return reports.readiness(Set.of()).thenApply(this::draining);
+        });
+  }
+
+  private NodeProgress draining(ClusterReadiness found) {
+    Predicate<MappedPartition> waits =
+        partition -> node.equals(found.leaders().getOrDefault(partition.id(), node));
+    int left = held(waits) + (waits.test(state.map().system()) ? 1 : 0);
+    return left == 0 ? DONE : new NodeProgress(Stage.DRAINING, left);
+  }
+
+  private int held(Predicate<MappedPartition> counts) {
+    return (int)
+        state.map().partitions().all().stream()
+            .filter(partition -> partition.replicaOn(node) != null && counts.test(partition))
+            .count();
+  }
+
+  private MappedNode known() {
+    MappedNode known = state.map().node(node);
+    if (known == null) {
+      throw new IllegalArgumentException("there is no node " + node);
+    }
+    return known;
+  }
+
+  private void requireRunning() {
+    if (state.stopped().isDone()) {
+      throw new IllegalStateException(
+          "the node that was asked has stopped: " + state.refused().getNow("ask another one"));
+    }
+  }
+
+  private CompletionStage<Done> poll(Supplier<CompletionStage<NodeProgress>> look) {
+    var unused =
+        CompletableFuture.completedStage(look)
+            .thenCompose(Supplier::get)
+            .thenAccept(this::report)
+            .whenComplete(
+                (reported, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  } else if (!result.isDone()) {
+                    LATER.execute(() -> poll(look));
+                  }
+                });
+    return result;
+  }
+
+  private void report(NodeProgress progress) {
+    if (!progress.equals(last) && !result.isDone()) {
+      last = progress;
+      listener.accept(progress);
+    }
+    if (progress.stage() == Stage.DONE) {
+      result.complete(Done.getInstance());
+    }
+  }
+}

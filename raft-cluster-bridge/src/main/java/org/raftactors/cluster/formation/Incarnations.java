@@ -1,0 +1,93 @@
+package org.raftactors.cluster.formation;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.raftactors.cluster.NodeId;
+
+/**
+ * The processes of the other nodes, and Pekko's verdicts on them. Pekko judges processes, so a
+ * verdict ends when a node's next process is heard. Owned by the node's actor; nothing is durable.
+ */
+public final class Incarnations {
+
+  private final Map<NodeId, String> latest = new HashMap<>();
+
+  /** Members of the Pekko cluster, as far as they have said which node they are. */
+  private final Map<String, NodeId> members = new HashMap<>();
+
+  private final Set<NodeId> wereReachable = new HashSet<>();
+  private final Map<NodeId, Long> quarantinedAt = new HashMap<>();
+  private Set<String> reachable = Set.of();
+
+  /** A process has said hello for a node. */
+  public void heard(NodeId node, String incarnation) {
+    if (!incarnation.equals(latest.put(node, incarnation))) {
+      wereReachable.remove(node);
+      quarantinedAt.remove(node);
+    }
+  }
+
+  /**
+   * Takes in the state of the Pekko cluster.
+   *
+   * @param all its members
+   * @param reachableMembers those that are neither unreachable nor on their way out
+   */
+  public void see(Collection<String> all, Set<String> reachableMembers) {
+    reachable = reachableMembers;
+    latest.forEach(
+        (node, incarnation) -> {
+          members.put(incarnation, node);
+          if (reachable.contains(incarnation)) {
+            wereReachable.add(node);
+          }
+        });
+    members.keySet().retainAll(all);
+  }
+
+  /** Nodes whose process was a reachable member, and is none now. */
+  public Set<NodeId> suspected() {
+    Set<NodeId> suspected = new HashSet<>(wereReachable);
+    suspected.removeIf(node -> reachable.contains(latest.get(node)));
+    return suspected;
+  }
+
+  /**
+   * Tells whether a later process of a member's node has joined. Pekko sees that by itself only if
+   * both have the same address.
+   */
+  public boolean isSuperseded(String member) {
+    NodeId node = members.get(member);
+    return node != null && !member.equals(latest.get(node)) && reachable.contains(latest.get(node));
+  }
+
+  /** This process takes nothing more from another one, for ever. */
+  public void quarantined(String incarnation, long now) {
+    latest.forEach(
+        (node, known) -> {
+          if (known.equals(incarnation)) {
+            quarantinedAt.putIfAbsent(node, now);
+          }
+        });
+  }
+
+  /**
+   * Finds out whether this process is on the smaller side of a split brain. Sides that have downed
+   * each other drop every message of the other, so each has to decide alone.
+   *
+   * @param nodes all that hold replicas
+   * @param since latest time of a quarantine that counts
+   * @return the quarantined nodes, if the rest is no majority; otherwise none
+   */
+  public List<NodeId> quarantinedMajority(List<NodeId> nodes, long since) {
+    List<NodeId> quarantined =
+        nodes.stream()
+            .filter(node -> quarantinedAt.getOrDefault(node, Long.MAX_VALUE) <= since)
+            .toList();
+    return 2 * quarantined.size() >= nodes.size() ? quarantined : List.of();
+  }
+}

@@ -1,0 +1,126 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.NodeProgress.Stage;
+import org.raftactors.cluster.bootstrap.Greeting;
+import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.node.NodeCommand;
+
+/** Requests to the cluster as a program makes them: their stages, refusals and freshness. */
+class ClusterRequestsTest {
+
+  private static final List<String> FIRST = List.of("n1", "n2", "n3");
+  private static final NodeId N2 = new NodeId("n2");
+  private static final ClusterChange ACCEPTED = new ClusterChange.Accepted();
+
+  @TempDir private Path directory;
+  private TestCluster cluster;
+
+  @BeforeEach
+  void start() {
+    cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5");
+    FIRST.forEach(id -> cluster.founder(id, FIRST, Cut.ENABLED));
+    cluster.awaitReady();
+    cluster.awaitIntroduced();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RaftCluster at(String node) {
+    return cluster.get(node).node().cluster();
+  }
+
+  @Test
+  void joinDrainAndLeave_reportTheirStages() {
+    cluster.join("n5", "n9", "n1");
+    assertThatThrownBy(() -> done(at("n5").whenJoined(stage -> {})))
+        .cause()
+        .isInstanceOfSatisfying(
+            NodeStartException.class,
+            refused -> assertThat(refused.joinRefusal()).contains(JoinRefusal.NO_SUCH_NODE));
+    cluster.down("n5");
+
+    List<NodeProgress> seen = new CopyOnWriteArrayList<>();
+    cluster.join("n4", "", "n1");
+    done(at("n4").whenJoined(seen::add));
+    assertThat(seen.stream().map(NodeProgress::stage).toList())
+        .isSorted()
+        .endsWith(Stage.DONE)
+        .hasSizeGreaterThan(1);
+    assertThat(done(cluster.get("n4").node().partitions())).isNotEmpty();
+
+    assertThat(done(at("n1").drain(N2))).isEqualTo(ACCEPTED);
+    done(at("n1").whenDrained(N2, stage -> {}));
+    assertThat(done(at("n1").readiness(Set.of())).leaders()).doesNotContainValue(N2);
+
+    assertThatThrownBy(() -> done(at("n1").whenLeft(N2, stage -> {})))
+        .hasRootCauseMessage("node n2 is not leaving");
+    seen.clear();
+    assertThat(done(at("n1").leave(N2))).isEqualTo(ACCEPTED);
+    done(at("n1").whenLeft(N2, seen::add));
+    assertThat(seen).extracting(NodeProgress::stage).startsWith(Stage.LEAVING).endsWith(Stage.DONE);
+
+    helloOfTheFirstRelease("n2", "n1");
+    assertThat(done(at("n1").nodes()).get(0).report()).as("n1 has survived it").isPresent();
+  }
+
+  /** Such a hello names no address, and none is known of a node that has left. */
+  private void helloOfTheFirstRelease(String from, String to) {
+    TestCluster.Running receiver = cluster.get(to);
+    String store = Objects.requireNonNull(receiver.node().map().named(from)).store();
+    ActorRefResolver.get(receiver.system())
+        .resolveActorRef(receiver.system().address() + "/system/raft-node")
+        .tell(
+            new NodeCommand.Hello(
+                1,
+                to,
+                7,
+                1,
+                false,
+                new Greeting(from, store, FIRST, 2, Optional.empty(), true, false, ""),
+                new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0)));
+  }
+
+  @Test
+  void nodeWithAnOldMap_answersByTheNewOne() {
+    assertThat(done(at("n3").data().put("mode", "old"))).isEqualTo(ACCEPTED);
+    Cut cut = Cut.off(cluster.get("n3").system(), cluster.roster);
+    assertThat(done(at("n1").drain(N2))).isEqualTo(ACCEPTED);
+    assertThat(done(at("n1").data().put("mode", "new"))).isEqualTo(ACCEPTED);
+    CompletionStage<ClusterChange> undrained = at("n3").undrain(N2);
+    CompletionStage<Optional<String>> mode = at("n3").data().get("mode");
+    cut.heal();
+    assertThat(done(mode)).contains("new");
+    assertThat(done(undrained)).isEqualTo(ACCEPTED);
+    await().atMost(LONG).until(() -> done(at("n1").nodes()).get(1).mayLead());
+
+    for (int length : List.of(4_097, 1_000_000)) {
+      assertThat(done(at("n1").data().put("mode", "x".repeat(length))))
+          .isInstanceOfSatisfying(
+              ClusterChange.Refused.class,
+              refused -> assertThat(refused.reason()).isEqualTo(ClusterChange.Reason.INVALID));
+    }
+    assertThat(done(at("n1").data().put("mode", ""))).isEqualTo(ACCEPTED);
+    assertThat(done(at("n2").data().get("mode"))).isEmpty();
+  }
+}
