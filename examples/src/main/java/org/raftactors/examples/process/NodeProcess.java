@@ -108,6 +108,15 @@ public final class NodeProcess {
   }
 
   /**
+   * Exchanges the program, from its next start on.
+   *
+   * @param script {@code bin/kv-node} of any release
+   */
+  public void install(Path script) {
+    command.set(0, script.toAbsolutePath().toString());
+  }
+
+  /**
    * The node's id.
    *
    * @return as on its command line

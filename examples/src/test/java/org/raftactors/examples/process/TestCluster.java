@@ -108,7 +108,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
     arguments.addAll(
         List.of("--join", String.join(",", nodes.stream().map(addresses::get).toList())));
     arguments.addAll(List.of(more));
-    NodeProcess node = process("n" + i, free.get(1), arguments, "n" + i);
+    NodeProcess node = process("n" + i, HOST, free.get(1), arguments, "n" + i);
     addresses.put(node, "n" + i + "@" + HOST + ":" + free.get(0));
     nodes.add(node);
     return node;
@@ -141,7 +141,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
     List<String> arguments = new ArrayList<>(address(i, port, httpPort, dataDir));
     arguments.addAll(List.of("--seeds", seeds, "--partitions", Integer.toString(PARTITIONS)));
     arguments.addAll(List.of("--bind", i == 3 ? "0.0.0.0" : HOST));
-    return process("n" + i, httpPort, arguments, log);
+    return process("n" + i, HOST, httpPort, arguments, log);
   }
 
   private static List<String> address(int i, int port, int httpPort, Path dataDir) {
@@ -158,12 +158,13 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
         dataDir.toString());
   }
 
-  private NodeProcess process(String id, int httpPort, List<String> arguments, String log) {
+  /** A process with any command line, which is killed after the test. */
+  NodeProcess process(String id, String host, int httpPort, List<String> arguments, String log) {
     NodeProcess node =
         new NodeProcess(
             Path.of("bin", "kv-node"),
             id,
-            InetSocketAddress.createUnresolved(HOST, httpPort),
+            InetSocketAddress.createUnresolved(host, httpPort),
             settings,
             arguments,
             root.resolve(log + ".log"));

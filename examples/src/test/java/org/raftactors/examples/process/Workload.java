@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Workload implements AutoCloseable {
 
   /** Between two writes of a thread; bounds how much there is to check afterwards. */
-  private static final long PAUSE_MILLIS = 20;
+  private static final Duration PAUSE = Duration.ofMillis(20);
 
+  private final Duration pause;
   private final AtomicLong next = new AtomicLong();
   private final ConcurrentLinkedQueue<Attempt> attempts = new ConcurrentLinkedQueue<>();
   private final Map<NodeProcess, Successes> successes = new ConcurrentHashMap<>();
@@ -52,6 +53,11 @@ final class Workload implements AutoCloseable {
   }
 
   Workload(List<NodeProcess> nodes, int writersOfEach) {
+    this(nodes, writersOfEach, PAUSE);
+  }
+
+  Workload(List<NodeProcess> nodes, int writersOfEach, Duration pause) {
+    this.pause = pause;
     nodes.forEach(node -> writeThrough(node, writersOfEach));
   }
 
@@ -63,7 +69,7 @@ final class Workload implements AutoCloseable {
     for (int writer = 0; writer < writersOfIt; writer++) {
       writers.add(
           threads.scheduleWithFixedDelay(
-              () -> write(client, node), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+              () -> write(client, node), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
     }
   }
 

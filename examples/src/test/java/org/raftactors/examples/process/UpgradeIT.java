@@ -1,0 +1,160 @@
+package org.raftactors.examples.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.TestCluster.awaiting;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.admin.cli.AdminTool;
+
+/**
+ * A cluster of the first release is upgraded under load, as the manual says, and a node is taken
+ * back. With {@code -Dupgrade.orders=all}, each node is upgraded and taken back beside every
+ * combination of releases on the other two.
+ */
+class UpgradeIT {
+
+  private static final Path NEW = Path.of("bin", "kv-node");
+
+  /** Between two writes through a node. The test is long, and each write is read back. */
+  private static final Duration PAUSE = Duration.ofMillis(150);
+
+  @RegisterExtension final TestCluster cluster = new TestCluster();
+
+  private final Set<NodeProcess> upgraded = new HashSet<>();
+
+  @Test
+  void cluster_losesNoWrite_whileItsNodesChangeTheirRelease() throws Exception {
+    Path old = FirstRelease.script();
+    cluster.nodes().forEach(node -> node.install(old));
+    cluster.startAll();
+    List<Attempt> attempts;
+    try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
+      load.awaitProgress(cluster.nodes(), 10);
+      for (int number : steps()) {
+        exchange(number, old, load);
+        assertLevels();
+      }
+      assertDrain();
+      load.awaitProgress(cluster.nodes(), 10);
+      attempts = load.stop();
+    }
+    System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts));
+    for (NodeProcess node : cluster.nodes()) {
+      assertThat(node.output().lines().filter(line -> line.contains(" ERROR "))).isEmpty();
+    }
+  }
+
+  /** The nodes that change to the other release, in order. All are new in the end. */
+  private static List<Integer> steps() {
+    if (!"all".equals(System.getProperty("upgrade.orders"))) {
+      return List.of(1, 2, 3, 1, 1);
+    }
+    List<Integer> steps = new ArrayList<>();
+    walk(0, new HashSet<>(), steps);
+    assertThat(steps).as("the 12 edges of the cube, in both directions").hasSize(24);
+    steps.addAll(List.of(1, 2, 3));
+    return steps;
+  }
+
+  /** Goes along each edge of the cube and back. A corner has a bit for each upgraded node. */
+  private static void walk(int corner, Set<Set<Integer>> walked, List<Integer> steps) {
+    for (int number = 1; number <= 3; number++) {
+      int next = corner ^ (1 << number);
+      if (walked.add(Set.of(corner, next))) {
+        steps.add(number);
+        walk(next, walked, steps);
+        steps.add(number);
+      }
+    }
+  }
+
+  private void exchange(int number, Path old, Workload load) throws Exception {
+    NodeProcess node = cluster.node(number);
+    List<NodeProcess> others = cluster.others(node);
+    awaiting(node + " takes a snapshot for the other release to read")
+        .until(() -> cluster.client.post(node, "/raft/snapshot?partition=1").status() == 200);
+    if (!upgraded.isEmpty()) {
+      admin(0, "ready", "--without", node.id(), "--wait", "60");
+    }
+    assertThat(node.terminate()).isZero();
+    load.awaitProgress(others, 5);
+    if (upgraded.add(node)) {
+      node.install(NEW);
+    } else {
+      assertThat(admin(1, "ready", "--without", others.get(0).id())).isNotEmpty();
+      upgraded.remove(node);
+      Path data = cluster.dataDir(number);
+      Files.move(data.resolve("snapshots"), Path.of(data + "-snapshots"));
+      node.install(old);
+    }
+    node.start();
+    cluster.awaitReady(node);
+    load.awaitProgress(cluster.nodes(), 5);
+  }
+
+  /** The table names each node's release, and a drain is refused as long as one is old. */
+  private void assertLevels() throws InterruptedException {
+    if (upgraded.isEmpty()) {
+      return;
+    }
+    for (NodeProcess node : cluster.nodes()) {
+      String row = "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 1 : 0);
+      awaiting("the level of " + node)
+          .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
+    }
+    List<NodeProcess> old =
+        cluster.nodes().stream().filter(node -> !upgraded.contains(node)).toList();
+    if (!old.isEmpty()) {
+      awaiting("a refusal that names " + old)
+          .untilAsserted(
+              () -> assertThat(admin(1, "drain", "n2")).contains("Nodes to upgrade: " + old));
+    }
+  }
+
+  private void assertDrain() throws InterruptedException {
+    NodeProcess drained = cluster.awaitLeader(cluster.nodes(), 1);
+    assertThat(admin(0, "drain", drained.id(), "--wait", "60"))
+        .contains(drained + " leads no partition");
+    awaiting("one other node answers as the leader")
+        .untilAsserted(
+            () ->
+                assertThat(cluster.nodes())
+                    .filteredOn(
+                        node ->
+                            cluster.client.get(node, "/health/leader?partition=1").status() == 200)
+                    .hasSize(1)
+                    .doesNotContain(drained));
+    assertThat(admin(0, "nodes")).contains("drained", "level of the cluster: 0");
+    assertThat(admin(1, "ready", "--without", "n9", "--wait", "600"))
+        .contains("there is no node n9");
+    assertThat(cluster.client.get(drained, "/cluster/ready?without=n1&without=n2").status())
+        .isEqualTo(503);
+    assertThat(cluster.client.get(drained, "/cluster/ready?witout=n1").status()).isEqualTo(400);
+  }
+
+  /** Runs {@code kv-admin}, checks its exit status, and returns all that it has printed. */
+  private String admin(int status, String... arguments) throws InterruptedException {
+    String nodes =
+        cluster.nodes().stream()
+            .map(node -> "http://" + node.host() + ":" + node.httpPort())
+            .collect(Collectors.joining(","));
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    int actual = new AdminTool("kv-admin", "KV_NODES", nodes).run(List.of(arguments), out, out);
+    String output = bytes.toString(StandardCharsets.UTF_8);
+    assertThat(actual).as("%s: %s", List.of(arguments), output).isEqualTo(status);
+    return output;
+  }
+}
