@@ -3,10 +3,12 @@ package org.raftactors.examples.benchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.examples.process.FreePorts;
 
 /** The three nodes, as the launcher sees them. */
@@ -63,8 +65,22 @@ final class BenchmarkCluster implements AutoCloseable {
   BenchmarkCluster(Options options, Path root) throws IOException {
     this.options = options;
     this.root = root;
+    if (options.tls()) {
+      issueCertificates();
+    }
     for (int i = 1; i <= NODES; i++) {
       nodes.add(start(i));
+    }
+  }
+
+  private void issueCertificates() throws IOException {
+    try {
+      ThrowAwayCa ca = new ThrowAwayCa(root);
+      for (int i = 1; i <= NODES; i++) {
+        ca.issue("n" + i);
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException("no certificates could be made in " + root, e);
     }
   }
 
@@ -78,6 +94,11 @@ final class BenchmarkCluster implements AutoCloseable {
       Path archive = root.resolve("n" + i + ".jsa");
       String option = Files.exists(archive) ? "SharedArchiveFile" : "ArchiveClassesAtExit";
       jvm.add("-XX:" + option + "=" + archive);
+    }
+    if (options.tls()) {
+      jvm.add("-Draft-actors.security.tls.ca=" + root.resolve("ca.crt"));
+      jvm.add("-Draft-actors.security.tls.certificate=" + root.resolve("n" + i + ".crt"));
+      jvm.add("-Draft-actors.security.tls.key=" + root.resolve("n" + i + ".key"));
     }
     jvm.addAll(options.jvm());
     return ServerProcess.java(

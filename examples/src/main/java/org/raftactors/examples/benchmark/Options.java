@@ -18,6 +18,7 @@ import java.util.List;
  *     measurement
  * @param entries length of the log before a restart, in entries
  * @param classArchive true if restarted nodes load their classes from an archive
+ * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
  * @param prewarmSeconds seconds of load before the first cell
  * @param prewarmWindow operations in flight meanwhile
@@ -42,6 +43,7 @@ record Options(
     boolean absence,
     long entries,
     boolean classArchive,
+    boolean tls,
     boolean sync,
     int prewarmSeconds,
     int prewarmWindow,
@@ -61,7 +63,7 @@ record Options(
                        [--rate N] [--partitions N] [--keys N] [--absence] [--entries N]
                        [--class-archive] [--sync on|off] [--prewarm SECONDS] [--prewarm-window N] [--warm SECONDS]
                        [--measure SECONDS] [--rounds N] [--peer-command CMD] [--chart FILE]
-                       [--data-dir DIR] [--keep] [-D...|-X...]
+                       [--data-dir DIR] [--keep] [--tls] [-D...|-X...]
 
       Starts three nodes on this machine, each in a JVM of its own, and measures. Prints one line of
       JSON per figure on stdout, and how it goes on stderr; lines of kind "prewarm" are no results.
@@ -94,6 +96,7 @@ record Options(
         --entries N         length of the log before a restart (1000000)
         --class-archive     nodes leave an archive of their classes when they stop, and have it when
                             they are restarted, as src-docs/operating.md advises
+        --tls               the nodes talk to each other by mutual TLS, with a throw-away CA
         --sync on|off       off: commits are not synced, and a power cut loses them (on)
         --prewarm SECONDS   load before the first cell, for the JIT compilers (45)
         --prewarm-window N  operations in flight meanwhile (256)

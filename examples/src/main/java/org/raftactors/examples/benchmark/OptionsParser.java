@@ -32,6 +32,7 @@ final class OptionsParser {
   private boolean absence;
   private int entries = 1_000_000;
   private boolean classArchive;
+  private boolean tls;
   private boolean sync = true;
   private int prewarm = 45;
   private int prewarmWindow = 256;
@@ -53,7 +54,7 @@ final class OptionsParser {
     arguments.stream().filter(ofJvm).forEach(parser.jvm::add);
     Arguments.read(
         PROGRAM,
-        Set.of("--keep", "--absence", "--class-archive"),
+        Set.of("--keep", "--absence", "--class-archive", "--tls"),
         arguments.stream().filter(ofJvm.negate()).toList(),
         parser::set);
     return parser.options();
@@ -62,6 +63,7 @@ final class OptionsParser {
   private void set(String name, String value) {
     given.add(name);
     switch (name) {
+      case "--tls" -> tls = true;
       case "--keep" -> keep = true;
       case "--absence" -> absence = true;
       case "--class-archive" -> classArchive = true;
@@ -113,6 +115,7 @@ final class OptionsParser {
         absence,
         entries,
         classArchive,
+        tls,
         sync,
         prewarm,
         prewarmWindow,

@@ -51,6 +51,7 @@ final class Results {
         .put("peer", OURS)
         .put("kind", kind)
         .put("groups", options.partitions())
+        .put("tls", options.tls())
         .put("sync", options.sync());
   }
 

@@ -123,7 +123,7 @@ class BenchmarkIT {
 
   @Test
   void idleCluster_isMeasured() throws Exception {
-    JsonNode line = run("--scenario idle --partitions 4 --warm 0 --measure 1").get(0);
+    JsonNode line = run("--scenario idle --tls --partitions 4 --warm 0 --measure 1").get(0);
     assertThat(line.path("groups").asInt()).isEqualTo(4);
     assertThat(line.path("start_to_all_led_s").asDouble()).isPositive();
     assertNodesOf(line, "cpu_pct_of_one_core", "rss_mb", "threads", "leaders");
