@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
@@ -28,6 +29,25 @@ class NearlyFullDiskTest {
       IDS.forEach(id -> cluster.up(id, ONE, floor));
       IDS.forEach(id -> done(cluster.get(id).started()));
       assertThat(cluster.read("n1", "account", ReadLevel.LINEARIZABLE)).isEqualTo("100");
+    }
+  }
+
+  @Test
+  void followerWithoutRoom_isReportedAsBehind() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+      cluster.up("n1", ONE);
+      cluster.up("n2", ONE);
+      cluster.up("n3", ONE, onlyTheReserve());
+      for (int i = 0; i < 20; i++) {
+        cluster.put("n1", "account", "" + i);
+      }
+      await()
+          .atMost(TestCluster.LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(done(cluster.get("n1").node().cluster().nodes()).get(2).report())
+                      .hasValueSatisfying(
+                          n3 -> assertThat(n3.entriesBehind()).isGreaterThanOrEqualTo(20)));
     }
   }
 

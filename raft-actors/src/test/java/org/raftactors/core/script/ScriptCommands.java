@@ -42,6 +42,7 @@ import org.raftactors.core.write.HardState;
  * deliver LINK [TYPE] [count=n | nth=n | last]     in the order sent, unless nth or last
  * drop | duplicate              the same way
  * send LINK MESSAGE             puts a message on its way that nobody sent, e.g. from a past life
+ * avoid-leading R                  its node is drained
  * cut LINK... | isolate R | heal   messages sent over a cut link are lost
  * stabilize [R]                 delivers (among R) until nothing is on its way
  * elect R                       ticks R and stabilizes
@@ -133,6 +134,7 @@ public final class ScriptCommands {
       case "duplicate" -> pick(arguments).forEach(cluster().network()::duplicate);
       case "send" -> send(arguments);
       case "cut" -> arguments.forEach(this::cut);
+      case "avoid-leading" -> one(arguments.get(0)).core().avoidLeading(true);
       case "isolate" -> some(arguments.get(0)).forEach(r -> cluster().isolate(r.id()));
       case "heal" -> cluster().network().heal();
       case "stabilize" -> stabilize(arguments);

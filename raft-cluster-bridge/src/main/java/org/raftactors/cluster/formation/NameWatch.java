@@ -51,6 +51,7 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
 
   private NameWatch(ActorContext<Command> context, Supplier<List<RosterNode>> nodes) {
     super(context);
+    context.setLoggerName(NameWatch.class);
     this.nodes = nodes;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
   }

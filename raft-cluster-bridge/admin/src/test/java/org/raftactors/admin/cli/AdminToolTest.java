@@ -232,6 +232,8 @@ class AdminToolTest {
     fake.nextChange = new ClusterChange.Refused(ClusterChange.Reason.NEEDED, "too few others");
     assertThat(admin("leave", "n2")).isEqualTo(1);
     assertThat(err()).isEqualTo("raft-admin: " + node + ": too few others\n");
+    assertThat(admin("leave", "n2", "--json")).isEqualTo(1);
+    assertThat(out()).contains("\"reason\":\"needed\"");
     fake.nextChange = new ClusterChange.Unknown("no answer in time");
     assertThat(admin("leave", "n2")).isEqualTo(1);
     assertThat(err()).isEqualTo(("raft-admin: " + node + ": no answer in time\n").repeat(2));
