@@ -32,7 +32,7 @@ public final class SecuredOperators {
     return Http.get(system)
         .newServerAt(host, port)
         .enableHttps(ConnectionContext.httpsServer(engines::get))
-        .bind(tokens.guard(AdminRoutes.of(system)));
+        .bind(tokens.guard(AdminRoutes.of(system).orElse(AdminRoutes.page())));
     // #secured
   }
 }

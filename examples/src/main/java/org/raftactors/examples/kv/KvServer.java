@@ -85,6 +85,7 @@ final class KvServer {
     maxConnections = settings.getMaxConnections();
     var unused = system.getWhenTerminated().thenRun(this::endThread);
     PekkoRoutes routes = new PekkoRoutes(system, settings, new KvRoutes(backend, limits), limits);
+    Optional<KvAccess> access = KvAccess.of(system);
     https = Https.of(system);
     if (https.isEmpty()) {
       Security.get(system).checkPlainText("HTTP", host);
@@ -116,8 +117,11 @@ final class KvServer {
                         .addLast(
                             new IdleStateHandler(true, 0, 0, idle, MILLISECONDS),
                             new HttpServerCodec(decoding, MAX_READ_BYTES),
-                            new FlowControlHandler(),
-                            new KvConnection(limits, settings, routes, responses));
+                            new FlowControlHandler());
+                    access.ifPresent(client.pipeline()::addLast);
+                    client
+                        .pipeline()
+                        .addLast(new KvConnection(limits, settings, routes, responses));
                     https.ifPresent(tls -> tls.secure(client));
                   }
                 })
@@ -213,6 +217,9 @@ final class KvServer {
   private CompletionStage<Done> unbind() {
     CompletableFuture<Done> unbound = new CompletableFuture<>();
     ending = true;
+    if (!socket.isOpen()) { // its thread may be gone
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
     socket.close().addListener(closed -> unbound.complete(Done.getInstance()));
     return unbound;
   }

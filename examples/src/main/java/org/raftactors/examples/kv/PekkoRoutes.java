@@ -36,14 +36,12 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.parboiled2.ParserInput;
-import org.raftactors.admin.auth.TokenGuard;
 
 /** Routes of Pekko HTTP for requests that Netty has read. */
 final class PekkoRoutes {
 
   private final org.apache.pekko.actor.ActorSystem system;
   private final ServerSettings settings;
-  private final @Nullable TokenGuard guard;
   private final SingleKeys singleKeys;
   private final ParsingErrorHandler malformed;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
@@ -57,7 +55,6 @@ final class PekkoRoutes {
     this.settings = (ServerSettings) settings;
     this.malformed = this.settings.parsingErrorHandlerInstance(this.system);
     this.routes = routes.create().handler(system);
-    this.guard = KvAccess.guard(system);
     this.singleKeys = new SingleKeys(routes, limits);
   }
 
@@ -71,6 +68,9 @@ final class PekkoRoutes {
   CompletionStage<HttpResponse> answer(
       io.netty.handler.codec.http.HttpRequest head, ByteString body, long length) {
     Throwable failure = head.decoderResult().cause();
+    if (failure instanceof KvAccess.RefusedException refusal) {
+      return CompletableFuture.completedStage(refusal.response);
+    }
     int maxUriLength = settings.parserSettings().maxUriLength();
     if (failure instanceof TooLongHttpLineException || head.uri().length() > maxUriLength) {
       return refused(
@@ -101,14 +101,6 @@ final class PekkoRoutes {
     String ambiguity = ambiguity(head.headers());
     if (ambiguity != null) {
       return refused(StatusCodes.BadRequest(), ambiguity);
-    }
-    if (guard != null) {
-      String authorization = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-      Optional<HttpResponse> refusal =
-          guard.refusal(head.method().name(), head.uri(), authorization);
-      if (refusal.isPresent()) {
-        return CompletableFuture.completedStage(refusal.get());
-      }
     }
     CompletionStage<HttpResponse> shortcut =
         body.length() == length ? singleKeys.answer(head, body) : null;

@@ -19,6 +19,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.examples.metrics.MetricsRoute;
 
 /** A real node behind the routes. */
 final class RaftBackend implements KvBackend {
@@ -77,6 +78,6 @@ final class RaftBackend implements KvBackend {
 
   @Override
   public Route adminRoutes() {
-    return AdminRoutes.of(system);
+    return AdminRoutes.of(system).orElse(MetricsRoute.of(system));
   }
 }

@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -103,6 +104,23 @@ class KvServerTest {
 
   private static void assertEnd(Socket socket) throws IOException {
     assertThat(socket.getInputStream().read()).isNegative();
+  }
+
+  @Test
+  void server_reportsTheEndOfItsThread() throws Exception {
+    KvServer server = serve(backend, 9);
+    CompletableFuture<Boolean> failed = new CompletableFuture<>();
+    server.onFailure(() -> failed.complete(true));
+    var unused =
+        backend.asked.thenApply(
+            command ->
+                ThreadExecutorMap.currentExecutor()
+                    .shutdownGracefully(0, 0, TimeUnit.SECONDS)
+                    .isDone());
+    try (Socket socket = connect(server)) {
+      send(socket, put("value"));
+      assertThat(failed).succeedsWithin(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   @Test

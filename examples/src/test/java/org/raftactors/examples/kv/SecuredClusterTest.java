@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -26,15 +32,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.PartitionId;
 import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.Started;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.examples.embedding.SecuredOperators;
 import org.raftactors.examples.process.FreePorts;
+import org.raftactors.security.NodeDirectory;
+import org.raftactors.security.PeerEngine;
 import org.raftactors.security.Security;
 
-/** Nodes of the service with TLS and tokens, in this JVM. One cluster serves all checks. */
+/** Nodes of the service with TLS and tokens, in this JVM. */
 class SecuredClusterTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);
@@ -55,7 +66,7 @@ class SecuredClusterTest {
       }
       """;
 
-  private record Node(ActorSystem<Void> system, int port) {
+  private record Node(ActorSystem<Void> system, int port, CompletionStage<Started> started) {
 
     void stop() {
       system.terminate();
@@ -76,6 +87,7 @@ class SecuredClusterTest {
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(3);
   private final List<Node> nodes = new ArrayList<>();
+  private String settings = "";
   private ThrowAwayCa ca;
   private HttpClient http;
 
@@ -109,19 +121,20 @@ class SecuredClusterTest {
     Collections.addAll(line, "--tls-ca", file("ca.crt"), "--tls-crl", file("ca.crl"));
     Collections.addAll(line, "--tokens", file("tokens"));
     Config config =
-        ConfigFactory.parseString(QUICK)
+        ConfigFactory.parseString(QUICK + settings)
             .withFallback(NodeArguments.parse(line.toArray(String[]::new)).config());
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "kv", config);
     var application = RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine());
     RaftNode raft = RaftNode.get(system);
     KvBackend backend =
         new RaftBackend(system, raft, raft.client(application), Duration.ofSeconds(3));
-    ServerSettings settings = ServerSettings.create(system.classicSystem());
+    ServerSettings server = ServerSettings.create(system.classicSystem());
     Node node =
         new Node(
-            system, new KvServer(system, HOST, 0, settings, backend, KvLimits.from(config)).port());
+            system,
+            new KvServer(system, HOST, 0, server, backend, KvLimits.from(config)).port(),
+            raft.start(application));
     nodes.add(node);
-    var unused = raft.start(application);
     return node;
   }
 
@@ -167,12 +180,15 @@ class SecuredClusterTest {
     Node n2 = start("n2", 2, founding);
     Node n3 = start("n3", 3, founding);
     awaitStatus(n3, "write", "PUT /kv/a first", 200);
+    checkNodePorts(n1);
     checkRoles(n1);
     checkTokensChange(n1);
 
     ca.revoke("n3");
     n1.awaitRefusal("revoked", "node n3");
     n2.awaitRefusal("revoked", "node n3");
+    assertThat(awaitStatus(n1, "monitor", "GET /cluster/explain", 200))
+        .contains("connection-refused", "(revoked)");
     awaitStatus(n1, "write", "PUT /kv/a second", 200);
     assertThat(send(n3.port(), "read", "GET /kv/a").statusCode()).isEqualTo(503);
     assertThat(send(n3.port(), "read", "GET /kv/a?level=stale&maxLagMs=999999").body())
@@ -180,18 +196,59 @@ class SecuredClusterTest {
     ca.issue("n3");
     assertThat(awaitStatus(n3, "read", "GET /kv/a", 200)).isEqualTo("second");
 
-    await()
-        .atMost(CEILING)
-        .until(
-            () ->
-                !send(n1.port(), "monitor", "GET /cluster/nodes")
-                    .body()
-                    .contains("unreachableSince"));
+    await().atMost(CEILING).until(() -> haveToldTheirRelease(n1));
     n3.stop();
     Node n4 = start("n4", 3, "--join", seed(1), "--replaces", "n3");
     n1.awaitRefusal("wrong-name", "does not name node n3");
     ca.issue("n4", "n3");
     assertThat(awaitStatus(n4, "read", "GET /kv/a", 200)).isEqualTo("second");
+  }
+
+  /** No node can be replaced before that. */
+  private boolean haveToldTheirRelease(Node asked) throws IOException {
+    JsonNode report =
+        new ObjectMapper().readTree(awaitStatus(asked, "monitor", "GET /cluster/nodes", 200));
+    return !report.required("nodes").findValuesAsText("level").contains("0");
+  }
+
+  private static String exchange(Socket socket, String request) throws IOException {
+    try (socket) {
+      socket.setSoTimeout((int) CEILING.toMillis());
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private void checkNodePorts(Node n1) throws IOException {
+    try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), ports.get(0))) {
+      plain.getOutputStream().write('A');
+      n1.awaitRefusal("plain-text", "does not speak TLS");
+    }
+    String cluster = n1.started().toCompletableFuture().join().clusterId();
+    PeerEngine nobody = Security.get(n1.system()).tls().orElseThrow().accepting("link", "");
+    long group = NodeDirectory.group(cluster, new PartitionId(1));
+    await().atMost(CEILING).until(() -> !nobody.mayHost(group, new ReplicaId(2)));
+    n1.awaitRefusal("wrong-name", "a replica of node n2");
+  }
+
+  @Test
+  void node_isRefused_ifRemotingStaysPlain() throws Exception {
+    settings = "pekko.remote.artery.transport = tcp";
+    Node node = start("n1", 1, "--seeds", seed(1));
+    assertThatThrownBy(() -> node.started().toCompletableFuture().join())
+        .hasMessageContaining("raft-node-tls.conf");
+  }
+
+  @Test
+  void node_starts_withTheTlsOfPekko() throws Exception {
+    settings =
+        """
+        raft-actors.security.tls { certificate = "", key = "", ca = "", crl = "" }
+        pekko.remote.artery.ssl.ssl-engine-provider = %s
+        """
+            .formatted("org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider");
+    Node node = start("n1", 1, "--partitions", "1", "--seeds", seed(1));
+    assertThat(node.started()).succeedsWithin(CEILING);
   }
 
   private void checkRoles(Node node) throws Exception {
@@ -214,6 +271,14 @@ class SecuredClusterTest {
     }
     assertNeeds(node.port(), "read", "GET /kv/a", "GET /kv/a%20b", "GET /kv-digest?partition=1");
     assertNeeds(node.port(), "write", "PUT /kv/b 1", "DELETE /kv/b", "POST /kv/b/cas {}");
+    assertNeeds(node.port(), "monitor", "GET /metrics");
+    assertThat(
+            exchange(
+                http.sslContext().getSocketFactory().createSocket(HOST, node.port()),
+                "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n"))
+        .as("before the body has come")
+        .startsWith("HTTP/1.1 401")
+        .contains("WWW-Authenticate: Bearer");
     URI plain = URI.create("http://" + HOST + ":" + node.port() + "/health/live");
     assertThatThrownBy(
             () ->

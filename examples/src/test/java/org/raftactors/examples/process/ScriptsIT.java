@@ -1,18 +1,22 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.raftactors.examples.process.TestCluster.awaiting;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.raftactors.examples.released.Released;
 
 /** Runs the scripts of {@code examples/bin} as a new user does. */
@@ -139,6 +143,46 @@ class ScriptsIT {
       cluster.destroyForcibly();
       started.forEach(ProcessHandle::destroyForcibly);
       nodes.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(
+      named = "scripts.tls",
+      matches = "true",
+      disabledReason = "a second cluster of processes")
+  void kvCluster_printsLinesThatWork_withTls() throws Exception {
+    assumeTrue(
+        new ProcessBuilder("bash", "-c", "command -v curl").start().waitFor() == 0, "needs curl");
+    int port = FreePorts.findBlock(6);
+    Path output = ROOT.resolve("tls.out");
+    List<String> line = new ArrayList<>(List.of(BIN.resolve("kv-cluster").toString(), "--tls"));
+    Collections.addAll(line, "--fresh", "--partitions", "1", "--data-dir", "tls data");
+    Collections.addAll(line, "--port", "" + port, "--http-port", "" + (port + 3));
+    Process cluster =
+        start(
+            output, Map.of("JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"), line);
+    try {
+      awaiting("kv-cluster is ready")
+          .until(
+              () -> {
+                assertThat(cluster.isAlive()).as(Files.readString(output)).isTrue();
+                return Files.readString(output).contains("Ctrl-C stops all three.");
+              });
+      String typed =
+          Files.readAllLines(output).stream()
+              .filter(each -> each.matches("  (curl|export) .*"))
+              .map(each -> each.replace("  curl", "curl -sf --retry 5"))
+              .collect(Collectors.joining("\n", "", "\n\"$0\"/kv-admin status"));
+      Path answers = ROOT.resolve("typed.out");
+      Process shell =
+          start(answers, Map.of("no_proxy", "*"), List.of("bash", "-ec", typed, BIN.toString()));
+      assertThat(shell.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(Files.readString(answers)).contains("\"version\"", "hello", "n3 at https://");
+    } finally {
+      List<ProcessHandle> started = cluster.descendants().toList();
+      cluster.destroyForcibly();
+      started.forEach(ProcessHandle::destroyForcibly);
     }
   }
 
