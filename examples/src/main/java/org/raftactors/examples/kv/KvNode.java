@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,6 +39,10 @@ public final class KvNode {
   private static final Duration STOPPING = Duration.ofMinutes(2);
 
   private static final String BIND = "pekko.remote.artery.bind.";
+
+  /** Refusals of a start that no later one can overcome. All others end with 1, as released. */
+  private static final Pattern OUT_FOR_GOOD =
+      Pattern.compile("has left (the cluster|cluster \\S+) for good|was declared lost");
 
   private static volatile boolean signalled;
 
@@ -68,7 +73,7 @@ public final class KvNode {
       PortCheck.require("--http-port", parsed.bind(), parsed.httpPort());
       Security.checkFiles(config);
       system = ActorSystem.create(Behaviors.empty(), "kv", config);
-    } catch (RuntimeException e) {
+    } catch (Exception e) { // Pekko throws checked ones, too
       fail(1, reason(e));
       return;
     }
@@ -91,7 +96,7 @@ public final class KvNode {
         return; // A start that was cut short: the shutdown knows how to end.
       }
       stop(system, CoordinatedShutdown.unknownReason());
-      fail(1, reason(e));
+      fail(OUT_FOR_GOOD.matcher(reason(e)).find() ? 78 : 1, reason(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       fail(1, "interrupted");

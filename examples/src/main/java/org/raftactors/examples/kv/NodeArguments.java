@@ -91,7 +91,8 @@ record NodeArguments(
          1  the node could not start or stop, was refused at its start, or has lost its HTTP server
          2  bad command line
         75  the running node was downed or is in another Pekko cluster than the others: start it again
-        78  the running node was found not to belong to the others: see to the cause first
+        78  the running node was found not to belong to the others, or the node has left or was declared
+            lost: see to the cause first
       """;
 
   private static final Set<String> NAMES =

@@ -132,7 +132,14 @@ final class PekkoRoutes {
       ByteString body,
       long length) {
     try {
-      return routes.apply(request(head, method, body, length));
+      HttpRequest request = request(head, method, body, length);
+      if (head.uri().startsWith("/kv/") && request.getUri().path().equals("/")) {
+        // The page is not the value of the key "..".
+        return CompletableFuture.completedStage(
+            Answers.error(
+                StatusCodes.NotFound(), "no-such-path", StatusCodes.NotFound().defaultMessage()));
+      }
+      return routes.apply(request);
     } catch (ExceptionWithErrorInfo e) {
       return refused(StatusCodes.BadRequest(), e.info());
     } catch (Exception e) {

@@ -22,6 +22,7 @@ public final class Preconditions {
 
   private static final String COMPRESSION =
       "pekko.remote.artery.advanced.compression.actor-refs.max";
+  private static final String MANIFESTS = "pekko.remote.artery.advanced.compression.manifests.max";
   private static final String TRANSPORT = "pekko.remote.artery.transport";
   private static final String ENGINES = "pekko.remote.artery.ssl.ssl-engine-provider";
   private static final String LINKS = "raft-actors.replication-link.enabled";
@@ -111,6 +112,14 @@ public final class Preconditions {
 
   /** Messages to fixed paths would be lost for good, once some came before the actors did. */
   private static void checkCompression(Config config) {
+    String manifests = config.getString(MANIFESTS);
+    if (!manifests.equals("off") && !manifests.equals("0")) {
+      LOG.warn(
+          "{} = {} should be off: after a restart, remoting may drop messages or read them as"
+              + " another type",
+          MANIFESTS,
+          manifests);
+    }
     String max = config.getString(COMPRESSION);
     if (!max.equals("off") && !max.equals("0")) {
       throw new IllegalArgumentException(
