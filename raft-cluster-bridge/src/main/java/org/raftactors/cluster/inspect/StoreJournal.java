@@ -16,7 +16,8 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 record StoreJournal(Path directory, ReadOnlyStore store, String persistenceId)
     implements StoredJournal {
 
-  private static final Pattern FILE = Pattern.compile("[0-9]{6,}\\.(sst|log)|MANIFEST-[0-9]+");
+  private static final Pattern FILE =
+      Pattern.compile("[0-9]{6,}\\.(sst|log)|MANIFEST-[0-9]+|CURRENT");
 
   @Override
   public Optional<Item> savedState() throws IOException {

@@ -145,8 +145,8 @@ final class Database implements AutoCloseable {
    *
    * @param upToUnreadable true to leave out what the logs hold from their first unreadable place on
    */
-  static Database openReadOnly(Path directory, boolean upToUnreadable) {
-    DBOptions options = DatabaseOptions.readOnly(upToUnreadable);
+  static Database openReadOnly(Path directory, Path logDirectory, boolean upToUnreadable) {
+    DBOptions options = DatabaseOptions.readOnly(upToUnreadable).setWalDir(logDirectory.toString());
     ColumnFamilyOptions familyOptions = new ColumnFamilyOptions();
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
@@ -55,6 +57,7 @@ final class DirectoryCheck {
   static void refuseUnusable(StoreSettings settings) {
     DamageFlag.refuseIfRaised(settings.directory());
     refuseHeadless(settings);
+    RecycledFragments.refuseInManifest(settings.directory());
   }
 
   /**
@@ -80,6 +83,15 @@ final class DirectoryCheck {
     } catch (IOException e) {
       throw failure(settings, "cannot be listed", e);
     }
+  }
+
+  /** The manifest that the file CURRENT names; empty if it is missing or names none. */
+  static Optional<Path> manifest(Path directory) throws IOException {
+    Path current = directory.resolve("CURRENT");
+    String name = Files.isRegularFile(current) ? Files.readString(current, ISO_8859_1).strip() : "";
+    return name.matches("MANIFEST-[0-9]+")
+        ? Optional.of(directory.resolve(name))
+        : Optional.empty();
   }
 
   private static boolean isData(String name) {

@@ -26,8 +26,8 @@ record LogScan(boolean hasBatches, long unreadableFrom, long nextBatch, boolean 
   /** Of a fragment. */
   static final int HEADER = 7;
 
-  private static final int LENGTH_AT = 4;
-  private static final int TYPE_AT = 6;
+  static final int LENGTH_AT = 4;
+  static final int TYPE_AT = 6;
 
   private static final int WHOLE = 1;
   private static final int FIRST = 2;

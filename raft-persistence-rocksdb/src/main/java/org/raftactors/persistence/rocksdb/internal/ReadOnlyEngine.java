@@ -20,7 +20,7 @@ import org.rocksdb.RocksDBException;
 
 /**
  * A store that is only read, by the caller's thread. RocksDB applies its write-ahead logs in
- * memory. Nothing is written, so a crash leaves nothing.
+ * memory. Nothing is written to its directory.
  */
 @InternalApi
 public final class ReadOnlyEngine implements ReadOnlyStore {
@@ -38,7 +38,14 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
     this.lock = lock;
     this.checks = new ReadOnlyChecks(directory, markDirectory);
     checks.beforeOpening();
-    this.database = Database.openReadOnly(directory, checks.hasUnreadableLog());
+    Optional<Path> lost = DirectoryCheck.manifest(directory).filter(Files::notExists);
+    if (lost.isPresent()) {
+      throw StoreErrors.missing(directory, lost.get().toString(), "CURRENT names it");
+    }
+    RecycledFragments.refuseInManifest(directory);
+    this.database =
+        RecycledFragments.withSafeLogs(
+            directory, logs -> Database.openReadOnly(directory, logs, checks.hasUnreadableLog()));
     try {
       HistoryEntry history =
           database.read(

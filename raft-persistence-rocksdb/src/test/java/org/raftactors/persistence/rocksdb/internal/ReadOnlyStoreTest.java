@@ -3,10 +3,14 @@ package org.raftactors.persistence.rocksdb.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.StoreVerdict;
 
 /**
  * Real files, as a stop, a crash and a failing disk leave them. Each reading is checked to change
@@ -168,16 +173,48 @@ class ReadOnlyStoreTest {
         });
   }
 
-  @Test
-  void missingDataFile_isNamed() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void missingFile_isNamed(boolean manifest) throws Exception {
     copy("stopped");
-    Path file = TestStore.largest(directory, ".sst");
+    Path file =
+        manifest
+            ? DirectoryCheck.manifest(directory).orElseThrow()
+            : TestStore.largest(directory, ".sst");
     Files.delete(file);
     assertThatThrownBy(() -> ReadOnlyStore.open(directory, directory))
         .hasMessageContaining(file.toString())
         .isInstanceOfSatisfying(
             RocksDbStoreException.class,
             e -> assertThat(e.reason()).isEqualTo(RocksDbStoreException.Reason.CORRUPTED));
+  }
+
+  @Test
+  void flippedTypeInTheManifest_isRefusedByAStartAndByAReader() throws Exception {
+    copy("stopped");
+    Path manifest = directory.resolve(Files.readString(directory.resolve("CURRENT")).strip());
+    byte[] bytes = Files.readAllBytes(manifest);
+    int second =
+        LogScan.HEADER
+            + ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getShort(LogScan.LENGTH_AT);
+    bytes[second + LogScan.TYPE_AT] ^= 4;
+    Files.write(manifest, bytes);
+    assertThatThrownBy(() -> ReadOnlyStore.open(directory, directory))
+        .hasMessageContaining(manifest.getFileName() + " is damaged");
+    TestStore.assertRefused(directory, StoreVerdict.Kind.DAMAGED_FILES);
+  }
+
+  @Test
+  void tornEnd_isLeftOut_whenItLooksLikeARecycledLog() throws Exception {
+    copy("crashed");
+    byte[] end = new byte[100];
+    Arrays.fill(end, (byte) 5);
+    Files.write(TestStore.largest(directory, ".log"), end, StandardOpenOption.APPEND);
+    read(
+        store -> {
+          assertThat(events(store)).hasSize(EVENTS);
+          assertThat(store.problems()).extracting(Problem::damage).containsExactly(false);
+        });
   }
 
   @Test
