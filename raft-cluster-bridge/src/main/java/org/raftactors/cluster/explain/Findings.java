@@ -18,6 +18,9 @@ import org.raftactors.cluster.NodeId;
  */
 final class Findings {
 
+  /** Texts quote exceptions of the application, which may have any length. */
+  private static final int LONGEST_TEXT = 2_000;
+
   private record Key(
       Code code, Severity severity, Optional<NodeId> node, Object cause, String remedy) {}
 
@@ -34,7 +37,8 @@ final class Findings {
     private Draft(Code code, Severity severity, String text) {
       this.code = code;
       this.severity = severity;
-      this.text = text.endsWith(".") ? text : text + ".";
+      String cut = text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + "..." : text;
+      this.text = cut.endsWith(".") ? cut : cut + ".";
     }
 
     Draft at(NodeId id) {

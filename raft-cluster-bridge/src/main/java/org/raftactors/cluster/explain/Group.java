@@ -177,7 +177,7 @@ final class Group {
     NodeId node = member.node();
     NodeAnswer answer = survey.answer(node);
     PartitionStatus status = member.status().orElse(null);
-    if (!answer.wasReached() || answer.kind() == NodeAnswer.Kind.BUSY) {
+    if (!answer.hasAnswered()) {
       return Optional.of(node + " does not answer");
     } else if (answer.facts().life().stopped()) {
       return Optional.of(node + " has stopped");
@@ -212,12 +212,23 @@ final class Group {
 
   /** The reason why a replica stores the leader's entries late or never, if one is known. */
   Optional<String> delay(Member member) {
+    return blockage(member).or(() -> survey.diskTrouble(member.node()));
+  }
+
+  /** The reason why it stores none of them at present. */
+  Optional<String> blockage(Member member) {
     return obstacle(member)
         .or(
             () ->
                 leader
                     .filter(found -> survey.areCut(found.node(), member.node()))
                     .map(found -> member.node() + " is cut off from the leader " + found.node()))
-        .or(() -> survey.diskTrouble(member.node()));
+        .or(
+            () ->
+                survey
+                    .facts(member.node())
+                    .disk()
+                    .filter(disk -> disk.full() || disk.stuck())
+                    .flatMap(disk -> survey.diskTrouble(member.node())));
   }
 }

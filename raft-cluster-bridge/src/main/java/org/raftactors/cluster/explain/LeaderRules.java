@@ -32,13 +32,12 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
   }
 
   private Findings.Draft noLeader(Severity severity, Code code, String cause) {
-    // Voters that this node does not reach may well have a leader among themselves.
-    boolean unseen = group.isMajority(each -> !survey.answer(each.node()).wasReached());
+
     String text =
         "%s has no leader%s: %s.%s"
             .formatted(
                 group.id(),
-                unseen ? " that " + survey.self() + " can reach" : "",
+                mayHaveUnseenLeader() ? " that " + survey.self() + " can reach" : "",
                 cause,
                 group.isSystem()
                     ? " It is the system partition: until it has one, no node joins or leaves and"
@@ -49,6 +48,11 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
         .in(group.id())
         .cause(List.of(cause, group.isSystem()))
         .figure("leaderlessMillis", leaderlessMillis());
+  }
+
+  /** Voters that have not answered may well have a leader among themselves. */
+  private boolean mayHaveUnseenLeader() {
+    return group.isMajority(each -> !survey.answer(each.node()).hasAnswered());
   }
 
   private long leaderlessMillis() {
@@ -76,7 +80,10 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
         .remedy(
             upgrading
                 ? "Finish the upgrade."
-                : "Bring these voters back, and delete no data. Only if a majority is lost for"
+                : (mayHaveUnseenLeader()
+                        ? "Ask the other nodes, too: they may have a leader. "
+                        : "")
+                    + "Bring these voters back, and delete no data. Only if a majority is lost for"
                     + " good, use the command `recover` or restore a backup.");
   }
 
@@ -148,19 +155,20 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
   }
 
   private void noSpareVoter() {
-    List<String> obstacles = group.obstacles();
+    List<String> obstacles =
+        group.voters().stream().flatMap(each -> group.blockage(each).stream()).toList();
     boolean hasSpare =
         group.voters().stream()
             .allMatch(
                 next ->
                     group.isMajority(
-                        each -> group.takesPart(each) && !each.id().equals(next.id())));
+                        each -> group.blockage(each).isEmpty() && !each.id().equals(next.id())));
     boolean upgrading = group.isSystem() && group.voters().stream().anyMatch(this::isOlder);
     if (!obstacles.isEmpty() && !hasSpare && !upgrading) {
       findings
           .warning(
               Code.NO_SPARE_VOTER,
-              "%s stops if one more voter fails, since %s"
+              "%s can bear the loss of no further voter, since %s"
                   .formatted(group.id(), Words.all(obstacles)))
           .in(group.id())
           .cause(obstacles)

@@ -45,6 +45,10 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
     return kind != Kind.SILENT && kind != Kind.ONLY_HEARD && kind != Kind.OTHER_NODE;
   }
 
+  boolean hasAnswered() {
+    return wasReached() && kind != Kind.BUSY;
+  }
+
   String condition() {
     return switch (kind) {
       case TOLD -> facts.life().stopped() ? "stopped" : runs() ? "running" : "starting";

@@ -16,9 +16,9 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     }
     PartitionStatus status = facts.status();
     if (status.state() == PartitionStatus.State.FAILED) {
-      // Causes of one kind differ in the indexes and ids that they name.
+      // The kind of failure stands before its particulars.
       found(severity(), Code.REPLICA_FAILED, "has stopped for good: " + status.detail())
-          .cause(status.detail().replaceAll("[0-9]+", ""))
+          .cause(status.detail().split("[:(]", 2)[0])
           .remedy(
               "Keep its files. If the state machine failed, deploy one that can apply the command."
                   + " While a majority works, the replica is replaced after"
@@ -65,7 +65,9 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
   private void machine(ReplicaFacts facts) {
     PartitionStatus status = facts.status();
     String unable = "does not serve: " + status.detail();
-    if (facts.machineIs(MachineCondition.STALLED)) {
+    // After a crash of the replica, its state machine may still hang in a call of before.
+    if (facts.machineIs(MachineCondition.STALLED)
+        || status.detail().startsWith("waiting for its state machine")) {
       found(severity(), Code.STATE_MACHINE_HUNG, unable)
           .figure("appliedIndex", status.appliedIndex())
           .remedy(

@@ -51,12 +51,13 @@ record FactsInquiry(
   CompletableFuture<NodeAnswer> ask() {
     Presence presence = state.presence();
     long hellos = presence.isPresent(node.id()) ? presence.hellos(node.id()) : 0;
-    return identify(FactsActor.NAME)
+    // Pekko also answers "no such actor" for a question that it could not deliver. So the sign of
+    // life is an actor that every system has: the guardian of /system.
+    return identify("")
+        .thenApply(Optional::orElseThrow)
         .thenCompose(
-            actor ->
-                actor
-                    .map(this::fetch)
-                    .orElseGet(this::withoutFacts)
+            alive ->
+                facts()
                     .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(late -> without(Kind.BUSY)))
         .exceptionally(
@@ -80,6 +81,11 @@ record FactsInquiry(
             REACH)
         .toCompletableFuture()
         .thenApply(answer -> ((ActorIdentity) answer).getActorRef().map(Adapter::toTyped));
+  }
+
+  private CompletableFuture<NodeAnswer> facts() {
+    return identify(FactsActor.NAME)
+        .thenCompose(actor -> actor.map(this::fetch).orElseGet(this::withoutFacts));
   }
 
   private CompletableFuture<NodeAnswer> fetch(ActorRef<Request> actor) {

@@ -129,6 +129,21 @@ class DiagnosisTest {
   }
 
   @Test
+  void voterWithAFullDisk_isNoSpare() {
+    n3.disk =
+        Optional.of(new NodeFacts.Disk("/d", Optional.of(1L), true, true, 0, 0, 0, "", "", ""));
+
+    assertThat(found()).containsExactly("WARNING disk-full n3", "WARNING no-spare-voter");
+  }
+
+  @Test
+  void longMessage_isCutOff() {
+    n3.life = new NodeFacts.Life(true, true, "x".repeat(100_000), false, 0, 0, 0);
+
+    assertThat(text()).hasSizeLessThan(2_100).endsWith("x...");
+  }
+
+  @Test
   void leaderOfTheHighestTerm_counts() {
     n3.role = Role.LEADER;
     n3.term = 3;

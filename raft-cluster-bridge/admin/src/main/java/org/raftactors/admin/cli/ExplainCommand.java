@@ -30,6 +30,9 @@ final class ExplainCommand implements Subcommand {
   /** Twice the time that a node waits for the others. */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
+  /** Wait for further answers once there is one. */
+  private static final Duration GRACE = Duration.ofSeconds(3);
+
   /** The answer of one node, or the reason why there is none. */
   private record View(String address, Optional<JsonNode> explanation, String problem) {}
 
@@ -128,6 +131,9 @@ final class ExplainCommand implements Subcommand {
           return List.of(view);
         }
         views.put(view.address(), view);
+        if (view.explanation().isPresent() && end - System.nanoTime() > GRACE.toNanos()) {
+          end = System.nanoTime() + GRACE.toNanos();
+        }
       }
       return List.copyOf(views.values());
     } finally {

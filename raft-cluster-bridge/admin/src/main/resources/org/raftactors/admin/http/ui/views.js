@@ -6,12 +6,14 @@ const SEVERITIES = ['critical', 'warning', 'info', 'ok'];
 const VERDICTS = {critical: 'Needs action now', warning: 'Needs attention', ok: 'Healthy'};
 const CONDITIONS = {running: 'ok', 'older-release': 'info', unreachable: 'critical', stopped: 'critical'};
 const ROLES = {leader: 'leader', follower: '', learner: 'info', failed: 'critical', unknown: 'critical'};
+const MOST_LINKS = 4;
 const UNKNOWN = '–';
 
 const number = value => value?.toLocaleString('en') ?? UNKNOWN;
 const tag = (style, ...content) => element('span', {class: `tag ${style}`}, ...content);
 const link = id => element('a', {href: `#p${Number(id)}`}, `p${id}`);
 const heading = text => element('h2', {}, text);
+const withCommands = text => text.split('`').map((part, i) => i % 2 ? element('code', {}, part) : part);
 const millis = micros => micros === undefined ? UNKNOWN : `${(micros / 1000).toFixed(1)} ms`;
 
 function size(bytes) {
@@ -38,9 +40,10 @@ export function findings(data) {
     element('div', {class: 'bar'},
       tag(finding.severity, finding.severity),
       element('code', {}, finding.code),
-      finding.partitions.slice(0, 3).map(link)),
+      finding.partitions.slice(0, MOST_LINKS).map(link),
+      finding.partitions.length > MOST_LINKS && `+${number(finding.partitions.length - MOST_LINKS)}`),
     element('p', {}, finding.text),
-    element('p', {class: 'muted'}, element('strong', {}, 'To do: '), finding.remedy)));
+    element('p', {class: 'muted'}, element('strong', {}, 'To do: '), withCommands(finding.remedy))));
 }
 
 export function nodes(data) {
