@@ -23,7 +23,6 @@ import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -116,7 +115,10 @@ final class Hosting {
     }
     ClusterMap map = state.map();
     running.replaceAll(
-        (id, hosted) -> !hosted.stopping() && isOver(map, id, hosted.id()) ? stop(hosted) : hosted);
+        (id, hosted) ->
+            !hosted.stopping() && HostingRules.isOver(map, self, id, hosted.id())
+                ? stop(hosted)
+                : hosted);
     List<MappedPartition> all = new ArrayList<>(map.partitions().all());
     all.add(map.system());
     all.forEach(this::note);
@@ -127,27 +129,16 @@ final class Hosting {
 
   /** Counts the replica that is to run here: all of them do before the first one starts. */
   private void note(MappedPartition partition) {
-    replicaHere(partition)
+    HostingRules.replicaHere(partition, self, stored)
         .ifPresent(
             replica -> stored.add(new StoredReplica(partition.id().value(), replica.value())));
   }
 
   private void startMissing(NodeRecord of, MappedPartition partition) {
     if (!running.containsKey(partition.id())) {
-      replicaHere(partition)
+      HostingRules.replicaHere(partition, self, stored)
           .ifPresent(replica -> running.put(partition.id(), spawn(of, partition, replica)));
     }
-  }
-
-  /** The youngest replica of a partition that is to run here: the map may not know it yet. */
-  private Optional<ReplicaId> replicaHere(MappedPartition partition) {
-    StoredReplica last = stored.floor(new StoredReplica(partition.id().value(), Long.MAX_VALUE));
-    if (last != null
-        && last.partition() == partition.id().value()
-        && last.replica() > partition.lastReplica()) {
-      return Optional.of(new ReplicaId(last.replica()));
-    }
-    return Optional.ofNullable(partition.replicaOn(self)).map(MappedReplica::id);
   }
 
   /** An interval is over: what was not done is tried again. */
@@ -166,26 +157,6 @@ final class Hosting {
         .replica(ClusterMap.SYSTEM)
         .ifPresent(
             system -> SystemPartition.found(system, state.map(), context.getSystem().ignoreRef()));
-  }
-
-  /** Tells whether a replica has left, or makes room for its successor on this node. */
-  private boolean isOver(ClusterMap map, PartitionId id, ReplicaId replica) {
-    MappedPartition partition = map.partition(id);
-    if (partition == null) {
-      return id.value() <= map.lastPartition();
-    }
-    MappedReplica mine = partition.replicaOn(self);
-    long given = mine == null ? partition.lastReplica() : mine.id().value() - 1;
-    return replica.value() <= given;
-  }
-
-  /** Tells whether a replica has left for good. Its data is deleted then. */
-  private static boolean hasLeft(ClusterMap map, StoredReplica replica) {
-    MappedPartition partition = map.partition(new PartitionId(replica.partition()));
-    return partition == null
-        ? replica.partition() <= map.lastPartition()
-        : replica.replica() <= partition.lastReplica()
-            && partition.replica(new ReplicaId(replica.replica())) == null;
   }
 
   private Hosted stop(Hosted hosted) {
@@ -225,7 +196,8 @@ final class Hosting {
   }
 
   private void deleteNext(NodeRecord of, ClusterMap map) {
-    deletions.next(of, map, stored.stream().filter(each -> !runs(each) && hasLeft(map, each)));
+    deletions.next(
+        of, map, stored.stream().filter(each -> !runs(each) && HostingRules.hasLeft(map, each)));
   }
 
   private boolean runs(StoredReplica replica) {
