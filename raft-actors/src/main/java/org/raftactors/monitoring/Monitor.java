@@ -43,7 +43,7 @@ public final class Monitor implements Extension {
   static final int EVENTS_KEPT = 1_000;
 
   private static final Id ID = new Id();
-  private static final Logger logger = LoggerFactory.getLogger("org.raftactors.events");
+  private static final Logger logger = LoggerFactory.getLogger("org.raftactors.actor.events");
 
   private final Map<Counter, LongAdder> counters = new EnumMap<>(Counter.class);
   private final Map<RejectReason, LongAdder> rejections = new EnumMap<>(RejectReason.class);

@@ -42,7 +42,7 @@ class ReplicaLogsTest {
   @RegisterExtension static final TestSystem kit = new TestSystem();
 
   private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-  private final Logger events = (Logger) LoggerFactory.getLogger("org.raftactors.events");
+  private final Logger events = (Logger) LoggerFactory.getLogger("org.raftactors.actor.events");
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
