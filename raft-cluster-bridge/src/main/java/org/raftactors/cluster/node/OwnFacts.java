@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -43,6 +44,9 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
 
   private static final int MOST_REFUSALS = 4;
 
+  /** Age up to which a sample counts: a replica that runs takes one about every second. */
+  private static final Duration SAMPLES = Duration.ofSeconds(5);
+
   /** Number of times that replicas and clients here have rejected a request as overloaded. */
   long overloaded() {
     ClientCounters clients = ClientCounters.get(system);
@@ -58,10 +62,7 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
    * @param overloadedBefore an earlier reading of {@link #overloaded}
    */
   CompletionStage<NodeFacts> look(Optional<PartitionId> only, long overloadedBefore) {
-    Map<PartitionId, ActorRef<RaftPartition.Command>> actors = new HashMap<>(state.actors());
-    only.ifPresent(id -> actors.keySet().retainAll(List.of(id, ClusterMap.SYSTEM)));
-    return new ReplicaLooks(system, actors)
-        .look()
+    return replicas(only)
         .thenApply(
             replicas ->
                 new NodeFacts(
@@ -72,6 +73,35 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
                     tls(),
                     replicas.stream().map(this::withInner).toList(),
                     events(only)));
+  }
+
+  /**
+   * Asks only the replicas whose samples do not suffice, so that many idle ones cost no messages. A
+   * recent sample also stands in for an answer that is late.
+   */
+  private CompletionStage<List<ReplicaFacts>> replicas(Optional<PartitionId> only) {
+    Map<PartitionId, ActorRef<RaftPartition.Command>> asked = new HashMap<>(state.actors());
+    only.ifPresent(id -> asked.keySet().retainAll(List.of(id, ClusterMap.SYSTEM)));
+    Map<PartitionId, ReplicaFacts> facts = new TreeMap<>();
+    for (PartitionId id : asked.keySet()) {
+      Monitor.get(system)
+          .replica(id)
+          .filter(sample -> sample.ageNanos() < SAMPLES.toNanos())
+          .ifPresent(sample -> facts.put(id, ReplicaFacts.of(sample.status())));
+    }
+    facts.forEach(
+        (id, sampled) -> {
+          if (only.isEmpty() && !sampled.hasBacklog()) {
+            asked.remove(id);
+          }
+        });
+    return new ReplicaLooks(system, asked)
+        .look()
+        .thenApply(
+            answers -> {
+              answers.forEach(each -> facts.put(each.status().partition(), each));
+              return List.copyOf(facts.values());
+            });
   }
 
   private NodeFacts.Life life(long overloadedBefore) {

@@ -3,12 +3,16 @@ package org.raftactors.admin.http;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.encodeResponse;
+import static org.apache.pekko.http.javadsl.server.Directives.encodeResponseWith;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.optionalHeaderValueByName;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.coding.Coder;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -39,7 +43,7 @@ record ExplainRoutes(OperatedNode node) {
   private Route explain(Optional<PartitionId> partition) {
     return AdminRoutes.withoutServerTimeout(
         () ->
-            encodeResponse(
+            compressed(
                 () ->
                     completeWithFuture(
                         node.explain(partition)
@@ -50,6 +54,16 @@ record ExplainRoutes(OperatedNode node) {
                                             ExplanationJson.of(explanation, partition.isPresent()))
                                         .addHeader(RawHeader.create("Cache-Control", "no-store")))
                             .exceptionally(ExplainRoutes::failed))));
+  }
+
+  /** Pekko takes the first coder that a request allows, and one without the header allows all. */
+  private static Route compressed(Supplier<Route> inner) {
+    return optionalHeaderValueByName(
+        "Accept-Encoding",
+        accepted ->
+            accepted.isEmpty()
+                ? inner.get()
+                : encodeResponseWith(List.of(Coder.Gzip, Coder.NoCoding), inner));
   }
 
   private static HttpResponse failed(Throwable failure) {

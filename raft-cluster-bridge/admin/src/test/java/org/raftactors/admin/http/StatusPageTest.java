@@ -143,6 +143,12 @@ class StatusPageTest {
   void thousandPartitions_areOrderedPagedFilteredAndOpened() {
     browser.get(address);
     shows("#partitions tbody tr", "p1000");
+    assertThat(
+            (Long)
+                browser.executeScript(
+                    "return performance.getEntriesByName(location.origin +"
+                        + " '/cluster/explain')[0].encodedBodySize"))
+        .isBetween(1L, 30_000L);
     find("#next").sendKeys(Keys.ENTER);
     shows("#range", "26 to 50 of 1000");
     find("#order").sendKeys("Most");
