@@ -90,6 +90,7 @@ record NodeArguments(
          0  after a clean stop
          1  the node could not start or stop, was refused at its start, or has lost its HTTP server
          2  bad command line
+         3  out of memory, which the JVM says on stdout: start it again
         75  the running node was downed or is in another Pekko cluster than the others: start it again
         78  the running node was found not to belong to the others, or the node has left or was declared
             lost: see to the cause first
