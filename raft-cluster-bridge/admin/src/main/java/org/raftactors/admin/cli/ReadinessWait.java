@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -20,8 +19,8 @@ final class ReadinessWait {
   /** Most problems that are printed; JSON has all. */
   private static final int SHOWN = 10;
 
-  /** Statuses of a wrong request or of missing rights, which no waiting cures. */
-  private static final Set<Integer> FINAL = Set.of(400, 401, 403);
+  /** Status of a wrong request. No waiting cures that, nor missing credentials. */
+  private static final int BAD_REQUEST = 400;
 
   /** Result of a round; without a report if no node has given one. */
   private record Round(Optional<JsonNode> report, List<String> problems, boolean isFinal) {}
@@ -98,7 +97,7 @@ final class ReadinessWait {
       try (NodeClient.Answer answer = client.get(address, "/cluster/ready" + query)) {
         if (answer.status() != 200 && answer.status() != 503) {
           failures.add(address + ": " + ClusterCommands.text(answer.status(), answer.message()));
-          if (FINAL.contains(answer.status())) {
+          if (answer.status() == BAD_REQUEST) {
             return new Round(Optional.empty(), failures, true);
           }
           continue;
@@ -108,6 +107,8 @@ final class ReadinessWait {
           return new Round(Optional.of(report), judge.apply(report), false);
         }
         failures.add(address + ": " + report.path("message").asText("its answer is no report"));
+      } catch (NodeClient.CredentialsException e) {
+        return new Round(Optional.empty(), List.of(address + ": " + e.getMessage()), true);
       } catch (JsonProcessingException e) {
         failures.add(address + ": its answer is no report");
       } catch (IOException e) {
