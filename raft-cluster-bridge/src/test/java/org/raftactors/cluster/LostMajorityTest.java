@@ -174,6 +174,9 @@ class LostMajorityTest {
     RecoveryPlan plan = plan(Set.of(), "n1");
     RecoveryPlan other = plan(Set.of(), "n1");
     assertThat(node("n1").check(plan)).isTrue();
+    assertThat(node("n1").collect().toJson())
+        .as("both sets of voters")
+        .contains("[ 1, 2, 3 ], [ 8, 9 ]");
     assertThat(StoppedNodes.contents(data)).isEqualTo(before);
     assertThat(plan.lost()).extracting(NodeId::value).containsExactly("n2", "n3");
     assertThat(plan.partitions()).extracting(PlannedPartition::loss).containsOnly(Loss.POSSIBLE);

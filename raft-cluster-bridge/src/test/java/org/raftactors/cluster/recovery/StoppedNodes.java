@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ public final class StoppedNodes {
   }
 
   /**
-   * Ends a log as that of a leader that was cut off: with a joint configuration and a command, both
+   * Ends a log as that of a leader that was cut off: with a joint configuration and commands, all
    * uncommitted.
    */
   public static void appendUncommitted(Path node, PartitionId partition, String command)
@@ -74,20 +75,24 @@ public final class StoppedNodes {
             Fence.INITIAL);
     LogPosition last = state.last();
     long millis = state.lastTimestampMillis();
-    List<LogEntry> entries =
-        List.of(
-            new LogEntry(
-                last.index() + 1,
-                last.term(),
-                millis,
-                EntryKind.CONFIGURATION,
-                Payload.of(ConfigurationFormat.writeEntry(joint))),
-            new LogEntry(
-                last.index() + 2,
-                last.term(),
-                millis,
-                EntryKind.COMMAND,
-                Payload.of(command.getBytes(StandardCharsets.UTF_8))));
+    List<LogEntry> entries = new ArrayList<>();
+    entries.add(
+        new LogEntry(
+            last.index() + 1,
+            last.term(),
+            millis,
+            EntryKind.CONFIGURATION,
+            Payload.of(ConfigurationFormat.writeEntry(joint))));
+    for (int left = 50; left >= 0; left--) { // more than one event of the copy holds
+      byte[] padded = (command + " ".repeat(1_000 * left)).getBytes(StandardCharsets.UTF_8);
+      entries.add(
+          new LogEntry(
+              last.index() + entries.size() + 1,
+              last.term(),
+              millis,
+              EntryKind.COMMAND,
+              Payload.of(padded)));
+    }
     try (OfflineStore store = new OfflineStore(config(node), 0)) {
       store.append(
           journal, new Written(state.hardState(), state.base(), last, entries, state.commitHint()));
