@@ -255,7 +255,9 @@ final class NodeLifecycle {
             .started()
             .completeExceptionally(
                 new NodeStartException(
-                    state.joinRefusal(), "node " + settings.self() + " did not start: " + reason));
+                    state.joinRefusal(),
+                    state.isRemoved(),
+                    "node " + settings.self() + " did not start: " + reason));
     if (ran && !wanted) {
       if (state.isPassing()) {
         RefusedStart.shutDown(system, reason, true);

@@ -14,18 +14,22 @@ public final class NodeStartException extends RuntimeException {
   /** Null if the start failed for another reason. */
   private final @Nullable JoinRefusal joinRefusal;
 
+  /** True if its cluster goes on without the node. */
+  private final boolean removed;
+
   /**
    * Creates an exception.
    *
    * @param message the problem and its remedy
    */
   public NodeStartException(String message) {
-    this(null, message);
+    this(null, false, message);
   }
 
-  NodeStartException(@Nullable JoinRefusal joinRefusal, String message) {
+  NodeStartException(@Nullable JoinRefusal joinRefusal, boolean removed, String message) {
     super(message);
     this.joinRefusal = joinRefusal;
+    this.removed = removed;
   }
 
   /**
@@ -37,6 +41,7 @@ public final class NodeStartException extends RuntimeException {
   public NodeStartException(String message, Throwable cause) {
     super(message, cause);
     this.joinRefusal = null;
+    this.removed = false;
   }
 
   /**
@@ -45,5 +50,13 @@ public final class NodeStartException extends RuntimeException {
    */
   public Optional<JoinRefusal> joinRefusal() {
     return Optional.ofNullable(joinRefusal);
+  }
+
+  /**
+   * {@return true if the node has left its cluster, or a recovery has fenced it: another start does
+   * not help}
+   */
+  public boolean isRemoved() {
+    return removed;
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -151,10 +152,16 @@ class LostMajorityTest {
       cluster.founder("n3", FIRST);
       assertStops(cluster, "n3", "which was recovered from nodes [n1]");
       assertThat(read(cluster, "n1", "foreign")).containsOnly(NONE);
-      assertThat(cluster.get("n1").node().map().named("n9")).isNull();
+      assertThat(cluster.get("n1").node().map().level())
+          .as("an admission raises it first")
+          .isZero();
 
       cluster.down("n1");
-      cluster.founder("n2", FIRST); // with nobody there to tell it
+      CompletionStage<Started> again = cluster.founder("n2", FIRST).started(); // nobody can tell it
+      assertThatThrownBy(() -> done(again))
+          .cause()
+          .isInstanceOfSatisfying(
+              NodeStartException.class, e -> assertThat(e.isRemoved()).isTrue());
       assertStops(cluster, "n2", "node n2 was declared lost");
       assertRefused(() -> node("n2").apply(plan), "none of its survivors");
       assertThat(node("n1").apply(plan)).isFalse();

@@ -10,12 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -39,10 +39,6 @@ public final class KvNode {
   private static final Duration STOPPING = Duration.ofMinutes(2);
 
   private static final String BIND = "pekko.remote.artery.bind.";
-
-  /** Refusals of a start that no later one can overcome. All others end with 1, as released. */
-  private static final Pattern OUT_FOR_GOOD =
-      Pattern.compile("has left (the cluster|cluster \\S+) for good|was declared lost");
 
   private static volatile boolean signalled;
 
@@ -96,7 +92,8 @@ public final class KvNode {
         return; // A start that was cut short: the shutdown knows how to end.
       }
       stop(system, CoordinatedShutdown.unknownReason());
-      fail(OUT_FOR_GOOD.matcher(reason(e)).find() ? 78 : 1, reason(e));
+      boolean isRemoved = e.getCause() instanceof NodeStartException refusal && refusal.isRemoved();
+      fail(isRemoved ? 78 : 1, reason(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       fail(1, "interrupted");

@@ -92,8 +92,8 @@ record NodeArguments(
          2  bad command line
          3  out of memory, which the JVM says on stdout: start it again
         75  the running node was downed or is in another Pekko cluster than the others: start it again
-        78  the running node was found not to belong to the others, or the node has left or was declared
-            lost: see to the cause first
+        78  the running node was found not to belong to the others, or the node has left or was
+            fenced by a recovery: see to the cause first
       """;
 
   private static final Set<String> NAMES =

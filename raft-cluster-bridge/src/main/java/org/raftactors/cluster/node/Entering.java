@@ -98,6 +98,7 @@ final class Entering {
   /** The record was read: it says which way the node takes, and the settings if there is none. */
   List<BootstrapOutput> start(List<RecordEvent> all) {
     List<RecordEvent> events = RecordEvent.sinceRecovery(all);
+    events.forEach(this::noteRemoval);
     List<BootstrapOutput> refusal = fence.start(events);
     if (!refusal.isEmpty()) {
       return refusal;
@@ -111,6 +112,12 @@ final class Entering {
       entry = new JoinProtocol(identity);
     }
     return entry.start(events);
+  }
+
+  private void noteRemoval(RecordEvent event) {
+    if (event instanceof RecordEvent.Left || event instanceof RecordEvent.Fenced) {
+      setup.state().markRemoved();
+    }
   }
 
   RecoveryFence fence() {
@@ -130,6 +137,7 @@ final class Entering {
   void carryOut(BootstrapOutput output) {
     if (output instanceof BootstrapOutput.Persist persist) {
       unwritten++;
+      noteRemoval(persist.event());
       record.tell(new RecordActor.Save(persist.event()));
     } else if (output instanceof BootstrapOutput.TakeOver takeOver) {
       takeOver(takeOver.record());

@@ -330,6 +330,9 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     if (!loaded || stopping || !entering.isMeant(answer)) {
       return this;
     } else if (answer.refused() || answer.left()) {
+      if (answer.left()) {
+        setup.state().markRemoved();
+      }
       return entry().isSeeking()
           ? refuse(entering.refused(answer))
           : answer.left() ? execute(entry().left()) : this;

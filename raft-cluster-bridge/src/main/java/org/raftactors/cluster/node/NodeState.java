@@ -76,6 +76,7 @@ public final class NodeState {
   private final Standstill standstill = new Standstill(System::nanoTime, System::currentTimeMillis);
   private volatile String clusterId = "";
   private volatile boolean passing;
+  private volatile boolean removed;
   private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
   private final Map<String, String> lost = new ConcurrentHashMap<>();
@@ -215,6 +216,16 @@ public final class NodeState {
   /** To be called before the reason is told. */
   void pass() {
     passing = true;
+  }
+
+  /** Tells whether the node has left its cluster, or a recovery has fenced it. */
+  public boolean isRemoved() {
+    return removed;
+  }
+
+  /** To be called before the reason is told. */
+  void markRemoved() {
+    removed = true;
   }
 
   /** The reason why the node was not taken in, null unless that is so. */
