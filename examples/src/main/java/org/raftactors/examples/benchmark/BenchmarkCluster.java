@@ -100,6 +100,9 @@ final class BenchmarkCluster implements AutoCloseable {
       jvm.add("-Draft-actors.security.tls.certificate=" + root.resolve("n" + i + ".crt"));
       jvm.add("-Draft-actors.security.tls.key=" + root.resolve("n" + i + ".key"));
     }
+    if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
+      jvm.add("-Draft-actors.node.client.linger=0ms");
+    }
     jvm.addAll(options.jvm());
     return ServerProcess.java(
         "n" + i,

@@ -29,6 +29,10 @@ public final class ClientEngine {
 
   private final ClientEnvironment environment;
   private final Routing routing;
+
+  /** Null without a linger. */
+  private final @Nullable RoundSender rounds;
+
   private final ClientCounters counters;
   private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
   private final AtomicInteger underWay = new AtomicInteger();
@@ -52,6 +56,7 @@ public final class ClientEngine {
             system.executionContext(),
             System.nanoTime());
     this.routing = new Routing(environment);
+    this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
     this.counters = ClientCounters.get(system);
     counters.watch(underWay);
   }
@@ -90,9 +95,16 @@ public final class ClientEngine {
   }
 
   private CompletionStage<ProposalResult<byte[]>> propose(PendingProposal proposal) {
-    routing.propose(proposal);
+    if (rounds == null) {
+      routing.propose(proposal);
+    } else {
+      rounds.propose(proposal);
+    }
     return proposal.answer.thenApply(
         result -> {
+          if (rounds != null) {
+            rounds.answered(proposal);
+          }
           underWay.decrementAndGet();
           return counted(proposal.partition, result);
         });
@@ -156,6 +168,9 @@ public final class ClientEngine {
   public void close() {
     closed = true;
     routing.close();
+    if (rounds != null) {
+      rounds.close();
+    }
     reads.forEach(ClientEngine::abandon);
   }
 

@@ -81,7 +81,7 @@ final class PartitionClient {
    */
   void propose(PendingProposal proposal, long byMap) {
     step(() -> {
-          if (byMap != mapVersion && !belongsHere(environment.routes().map(), proposal)) {
+          if (hasMoved(proposal, byMap)) {
             giveBack(proposal);
             return;
           }
@@ -91,6 +91,30 @@ final class PartitionClient {
           }
         })
         .run();
+  }
+
+  /** The same for several that leave together. Returns completions, to be run without a lock. */
+  Runnable proposeAll(List<PendingProposal> proposals, long byMap) {
+    return step(
+        () -> {
+          long now = environment.now();
+          for (PendingProposal proposal : proposals) {
+            if (hasMoved(proposal, byMap)) {
+              giveBack(proposal);
+            } else {
+              pipeline.add(proposal, now);
+            }
+          }
+          if (closed) {
+            pipeline.close();
+          } else {
+            pipeline.flush(now);
+          }
+        });
+  }
+
+  private boolean hasMoved(PendingProposal proposal, long byMap) {
+    return byMap != mapVersion && !belongsHere(environment.routes().map(), proposal);
   }
 
   synchronized Optional<ReplicaId> leader() {

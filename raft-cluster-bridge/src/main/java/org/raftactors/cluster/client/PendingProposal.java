@@ -37,6 +37,9 @@ final class PendingProposal {
   /** Its place in the order of the pipeline. */
   long number;
 
+  /** The round that it left in, if its client has {@link Rounds}; guarded by their lock. */
+  long round;
+
   State state = State.WAITING;
 
   /** The attempt that it was last sent with. Answers to an earlier attempt are none to this one. */

@@ -125,19 +125,25 @@ final class ProposalPipeline {
 
   /** A new proposal. */
   void submit(PendingProposal proposal, long now) {
-    proposal.number = ++lastNumber;
-    boolean alone = inFlight.isEmpty() && waiting.isEmpty();
-    if (alone && !stopped) {
-      forgetStaleLeader(now);
-    }
-    waiting.add(proposal);
-    watch(proposal.deadline);
-    if (alone) {
+    if (add(proposal, now)) {
       sendWaiting(now);
     } else if (!flushAsked && maySend(now)) {
       flushAsked = true;
       effects.flushSoon();
     }
+  }
+
+  /** A new proposal that leaves with the next {@link #flush}. Returns true if it is alone. */
+  boolean add(PendingProposal proposal, long now) {
+    proposal.number = ++lastNumber;
+    boolean alone = inFlight.isEmpty() && waiting.isEmpty();
+    if (alone && !stopped && !target.equals(local) && now - quietSince >= FRESH) {
+      sure = false; // the leader may have stopped since
+      target = local;
+    }
+    waiting.add(proposal);
+    watch(proposal.deadline);
+    return alone;
   }
 
   /**
@@ -301,13 +307,6 @@ final class ProposalPipeline {
     return (!here || !target.equals(local)) && now - quietSince >= suspectAfter;
   }
 
-  private void forgetStaleLeader(long now) {
-    if (!target.equals(local) && now - quietSince >= FRESH) {
-      sure = false;
-      target = local;
-    }
-  }
-
   private void listen(long now) {
     quietSince = now;
     probing = false;
@@ -412,7 +411,7 @@ final class ProposalPipeline {
     sendWaiting(now);
   }
 
-  /** As {@link PipelineEffects#flushSoon} asked for. */
+  /** Sends what may leave, as {@link PipelineEffects#flushSoon} asked for. */
   void flush(long now) {
     flushAsked = false;
     sendWaiting(now);

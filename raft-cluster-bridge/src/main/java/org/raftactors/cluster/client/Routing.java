@@ -1,5 +1,8 @@
 package org.raftactors.cluster.client;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.raftactors.KeySpace;
@@ -25,6 +28,22 @@ final class Routing {
   void propose(PendingProposal proposal) {
     ClusterMap map = environment.routes().map();
     client(partitionOf(proposal, map)).propose(proposal, map.version());
+  }
+
+  /**
+   * Proposes several, a batch for each partition. Returns completions, to be run without a lock.
+   */
+  Runnable proposeAll(List<PendingProposal> proposals) {
+    ClusterMap map = environment.routes().map();
+    Map<PartitionClient, List<PendingProposal>> batches = new LinkedHashMap<>();
+    for (PendingProposal proposal : proposals) {
+      batches
+          .computeIfAbsent(client(partitionOf(proposal, map)), to -> new ArrayList<>())
+          .add(proposal);
+    }
+    List<Runnable> completions = new ArrayList<>();
+    batches.forEach((to, batch) -> completions.add(to.proposeAll(batch, map.version())));
+    return () -> completions.forEach(Runnable::run);
   }
 
   /** The partition that a proposal belongs to. */

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param backOffMax the last one
  * @param suspectAfter silence of a leader after which the replicas are asked for another one
  * @param giveUpGrace time for which answers of a replaced leader are still awaited
+ * @param linger longest wait of a proposal for others to leave with; zero for none
  */
 public record ClientSettings(
     Duration deadline,
@@ -22,7 +23,8 @@ public record ClientSettings(
     Duration backOffMin,
     Duration backOffMax,
     Duration suspectAfter,
-    Duration giveUpGrace) {
+    Duration giveUpGrace,
+    Duration linger) {
 
   private static final String PATH = "raft-actors.node.client";
 
@@ -36,7 +38,8 @@ public record ClientSettings(
             "back-off-min",
             "back-off-max",
             "suspect-after",
-            "give-up-grace"));
+            "give-up-grace",
+            "linger"));
     Duration milli = Duration.ofMillis(1);
     Duration minute = Duration.ofMinutes(1);
     Duration backOffMin = reader.duration("back-off-min", milli, minute);
@@ -59,6 +62,7 @@ public record ClientSettings(
         backOffMin,
         backOffMax,
         reader.duration("suspect-after", Duration.ofMillis(10), minute),
-        reader.duration("give-up-grace", Duration.ZERO, minute));
+        reader.duration("give-up-grace", Duration.ZERO, minute),
+        reader.duration("linger", Duration.ZERO, Duration.ofSeconds(1)));
   }
 }

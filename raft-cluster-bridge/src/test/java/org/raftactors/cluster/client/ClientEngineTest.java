@@ -22,6 +22,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.BatchResults;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -47,6 +49,8 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 
 /** The client against replicas that do what the test wants. */
+@ParameterizedClass(name = "linger of {0} ms")
+@ValueSource(ints = {0, 10})
 class ClientEngineTest {
 
   private static final KeySpace KEYS = new KeySpace(1);
@@ -63,6 +67,12 @@ class ClientEngineTest {
   private volatile ClusterMap map = map(0, partition(1, 0, -1, ONE, TWO));
   private final AtomicInteger attempts = new AtomicInteger();
   private final AtomicInteger batches = new AtomicInteger();
+
+  private final int lingerMillis;
+
+  ClientEngineTest(int lingerMillis) {
+    this.lingerMillis = lingerMillis;
+  }
 
   @AfterAll
   static void shutDown() {
@@ -114,7 +124,8 @@ class ClientEngineTest {
             Duration.ofMillis(1),
             Duration.ofMillis(20),
             Duration.ofSeconds(1),
-            Duration.ofMillis(500));
+            Duration.ofMillis(500),
+            Duration.ofMillis(lingerMillis));
     Routes routes =
         new Routes() {
           @Override
@@ -185,6 +196,22 @@ class ClientEngineTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void proposalsBehindABusyRound_areAnswered_atTheirDeadlineOrAClose() {
+    replica(ONE, message -> {});
+    ClientEngine client = client(100);
+    for (Duration deadline : List.of(Duration.ofMillis(50), Duration.ofHours(1))) {
+      var answers =
+          Stream.generate(() -> client.propose(KEYS, 0, new byte[1], deadline))
+              .limit(3L * Rounds.BUSY)
+              .toList();
+      if (deadline.compareTo(LONG) > 0) {
+        client.close();
+      }
+      assertThat(answers).allSatisfy(answer -> assertThat(answer).succeedsWithin(LONG));
+    }
   }
 
   @Test

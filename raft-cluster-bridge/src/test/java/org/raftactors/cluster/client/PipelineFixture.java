@@ -94,7 +94,8 @@ abstract class PipelineFixture {
         Duration.ofMillis(10),
         Duration.ofMillis(200),
         Duration.ofSeconds(1),
-        Duration.ofMillis(500));
+        Duration.ofMillis(500),
+        Duration.ZERO);
   }
 
   static String name(PendingProposal proposal) {

@@ -1,0 +1,61 @@
+package org.raftactors.cluster.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a client's {@link Rounds}, guarded by this object's lock. Proposals are passed on under the
+ * lock, so that they keep their order; futures are completed outside of it.
+ */
+final class RoundSender {
+
+  private final ClientEnvironment environment;
+  private final Routing routing;
+  private final Rounds rounds;
+  private long timerAt = Rounds.NEVER;
+  private boolean closed;
+
+  RoundSender(ClientEnvironment environment, Routing routing) {
+    this.environment = environment;
+    this.routing = routing;
+    this.rounds = new Rounds(environment.settings().linger().toNanos());
+  }
+
+  void propose(PendingProposal proposal) {
+    step(() -> rounds.add(proposal, environment.now())).run();
+  }
+
+  /** To be called before the proposer hears of the outcome. */
+  void answered(PendingProposal proposal) {
+    step(() -> rounds.answered(proposal, environment.now())).run();
+  }
+
+  /** Holds nothing back any more. */
+  void close() {
+    step(() -> closed = true).run();
+  }
+
+  /** One input; returns the completions to be run without the lock. */
+  private synchronized Runnable step(Runnable input) {
+    input.run();
+    long dueAt = rounds.dueAt();
+    if (dueAt == Rounds.NEVER) {
+      return () -> {};
+    }
+    long now = environment.now();
+    if (closed || dueAt <= now) {
+      return routing.proposeAll(rounds.take(now));
+    }
+    if (dueAt < timerAt) {
+      timerAt = dueAt;
+      // Pekko's scheduler ticks every 10 ms, which is longer than a round.
+      CompletableFuture.delayedExecutor(dueAt - now, TimeUnit.NANOSECONDS, environment.executor())
+          .execute(() -> ring(dueAt));
+    }
+    return () -> {};
+  }
+
+  private void ring(long armedFor) {
+    step(() -> timerAt = timerAt == armedFor ? Rounds.NEVER : timerAt).run();
+  }
+}
