@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -87,11 +87,16 @@ public final class Standby {
     }
     List<BackupName> offered = BackupArchive.list(store);
     bindTo(store, offered);
-    Set<BackupName> all = new TreeSet<>(Comparator.reverseOrder());
+    SortedSet<BackupName> all = new TreeSet<>(Comparator.reverseOrder());
     all.addAll(offered);
     all.addAll(copies());
     List<BackupLabel> good = new ArrayList<>();
     List<String> problems = new ArrayList<>();
+    if (!offered.isEmpty() && !offered.get(0).equals(all.first())) {
+      problems.add(
+          "the copy %s counts as newer than %s, the newest backup in %s. If a wrong clock has named it, give the standby a new directory"
+              .formatted(all.first(), offered.get(0), store));
+    }
     for (BackupName name : all) {
       try {
         good.add(offered.contains(name) ? obtain(store, name) : check(name));

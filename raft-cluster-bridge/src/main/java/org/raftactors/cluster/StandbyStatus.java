@@ -11,7 +11,8 @@ import org.raftactors.backup.BackupLabel;
  *
  * @param newest its newest backup that was read in full and found good
  * @param promoted true if it was promoted, and follows no more
- * @param problems a sentence for each backup that is damaged or could not be copied
+ * @param problems a sentence for each backup that is damaged or could not be copied, and for an
+ *     archive that is behind the copies
  */
 public record StandbyStatus(Optional<BackupLabel> newest, boolean promoted, List<String> problems) {
 

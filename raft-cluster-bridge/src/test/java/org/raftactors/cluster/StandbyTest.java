@@ -149,6 +149,16 @@ class StandbyTest {
   }
 
   @Test
+  void copiesFromTheFuture_areReported_ifTheyKeepNewBackupsOut() throws IOException {
+    Files.createFile(archive.resolve(add(0).replaceFirst("^[0-9]{4}", "2999")));
+    List<String> future = List.of(add(1), add(2), add(3));
+    assertThat(follow().problems()).isEmpty();
+    loseArchive();
+    String newest = add(4);
+    assertThat(follow().problems()).singleElement().asString().contains(newest, future.get(2));
+  }
+
+  @Test
   void otherCluster_isRefused() throws IOException {
     String foreign = add(0).replace(LABELS.get(0).clusterId(), "other");
     follow();
