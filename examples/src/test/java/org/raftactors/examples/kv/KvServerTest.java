@@ -35,6 +35,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
+import org.raftactors.UnknownReason;
 import scala.concurrent.duration.FiniteDuration;
 
 /** The server beneath the routes, as clients see it on their sockets. */
@@ -155,6 +156,28 @@ class KvServerTest {
         assertThat(answer(socket)).endsWith("\r\nv" + i);
       }
       assertEnd(socket);
+    }
+  }
+
+  /** If it were dropped, the next request's response would be taken for its own. */
+  @Test
+  void requestInALaterPacket_waitsForTheOpenOne() throws Exception {
+    KvServer server = serve(backend, 9);
+    CompletableFuture<ProposalResult<KvResult>> open = new CompletableFuture<>();
+    backend.nextProposal = open;
+    try (Socket socket = connect(server);
+        Socket other = connect(server)) {
+      socket.setTcpNoDelay(true);
+      send(socket, put("first"));
+      assertThat(backend.asked).succeedsWithin(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      send(socket, request("GET", "/kv/a", "", "") + put("third"));
+      send(other, request("GET", "/kv/a", "", "")); // gives the server time to read
+      assertThat(answer(other)).startsWith("HTTP/1.1 404 ");
+      backend.nextProposal = null;
+      open.complete(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
+      assertThat(answer(socket)).contains("result-lost");
+      assertThat(answer(socket)).startsWith("HTTP/1.1 404 ");
+      assertThat(answer(socket)).startsWith("HTTP/1.1 200 ");
     }
   }
 
