@@ -7,6 +7,7 @@ import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.cluster.TestCluster.done;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -290,6 +291,27 @@ class LostMajorityTest {
         assertThat(read(cluster, id, "late")).containsExactly(NONE, "late");
       }
     }
+  }
+
+  @Test
+  void olderLog_hasToBeAccepted_ifADamagedOneProvesLaterCommits() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+      String compact = "raft-actors.partition { snapshots-kept = 1, log-kept-entries = 1 }";
+      FIRST.forEach(id -> cluster.up(id, compact));
+      cluster.awaitReady();
+      put(cluster, "n2", "early");
+      cluster.down("n2");
+      put(cluster, "n1", "late");
+      done(cluster.get("n1").node().takeSnapshot(P1, LONG));
+      await().atMost(LONG).until(() -> cluster.status("n1", P1).snapshots().baseIndex() > 0);
+      put(cluster, "n1", "last"); // makes the base and the commit durable
+    }
+    Files.move(directory.resolve("n1/snapshots"), directory.resolve("elsewhere"));
+
+    RecoveryPlan plan = plan(Set.of(), "n1", "n2");
+    assertThat(plan.unaccepted()).containsExactly(P1);
+    assertThat(plan.describe())
+        .anyMatch(line -> line.matches(".*p1: keeps the log of n2 .*committed up to index.*"));
   }
 
   @Test

@@ -59,7 +59,7 @@ final class LogChoice {
           partition, fallback, "", 0, 0, 0, term, Loss.TOTAL, accepted, text + damages());
     }
     SurvivingLog log = best.log();
-    boolean isCut = !log.damage().isEmpty() || !isOfNewestCluster(log);
+    boolean isCut = !log.damage().isEmpty() || !isOfNewestCluster(log) || lacksCommits(log);
     Loss loss = isCut ? Loss.PARTIAL : isComplete(log) ? Loss.NONE : Loss.POSSIBLE;
     return new PlannedPartition(
         partition,
@@ -67,11 +67,25 @@ final class LogChoice {
         log.cluster(),
         log.replica(),
         log.last().index(),
-        log.commitIndex(),
+        Math.min(log.commitIndex(), log.last().index()),
         term,
         loss,
         accepted || loss != Loss.PARTIAL,
         kept(best) + lost(log, loss) + damages());
+  }
+
+  /** Tells whether a damaged replica proves that more was committed than a log holds. */
+  private boolean lacksCommits(SurvivingLog log) {
+    return committedIn(log.cluster()) > log.last().index();
+  }
+
+  private long committedIn(String cluster) {
+    return candidates.stream()
+        .map(Candidate::log)
+        .filter(log -> log.cluster().equals(cluster))
+        .mapToLong(SurvivingLog::commitIndex)
+        .max()
+        .orElse(0);
   }
 
   /** Tells whether no majority can have committed anything without a survivor. */
@@ -115,7 +129,7 @@ final class LogChoice {
             chosen.survivor().node(),
             log.last().index(),
             Instant.ofEpochMilli(log.lastMillis()),
-            open == 0 ? "" : " (the last " + open + " not known to be committed)");
+            open <= 0 ? "" : " (the last " + open + " not known to be committed)");
   }
 
   private String lost(SurvivingLog log, Loss loss) {
@@ -123,6 +137,10 @@ final class LogChoice {
       return "Nothing acknowledged is lost.";
     } else if (!isOfNewestCluster(log)) {
       return "That log is from before an earlier recovery: ALL WRITES SINCE THEN ARE LOST.";
+    } else if (lacksCommits(log)) {
+      return "LATER WRITES ARE LOST: the partition had committed up to index "
+          + committedIn(log.cluster())
+          + ".";
     } else if (loss == Loss.PARTIAL) {
       return "LATER WRITES ARE LOST.";
     }

@@ -33,8 +33,8 @@ public record PlannedPartition(
     /** Those behind the last index, if the lost nodes have acknowledged any by themselves. */
     POSSIBLE,
     /**
-     * Those behind the last index: the best log is damaged there, or is from before an earlier
-     * recovery.
+     * Those behind the last index: the log that had them is damaged, or the best one is from before
+     * an earlier recovery.
      */
     PARTIAL,
     /** All: no survivor has anything of the partition. */

@@ -98,7 +98,7 @@ final class Survey {
         Math.max(replica.term(), log.last().term()),
         log.last(),
         log.lastMillis(),
-        log.commitIndex(),
+        Math.max(log.commitIndex(), replica.commitIndex()),
         log.voters().stream().map(set -> set.stream().map(ReplicaId::value).toList()).toList(),
         log.damage());
   }

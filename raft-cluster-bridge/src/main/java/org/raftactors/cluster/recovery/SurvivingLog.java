@@ -13,7 +13,8 @@ import org.raftactors.core.log.LogPosition;
  * @param term the highest term that it has seen
  * @param last position of the last entry that can be used; zero if none can
  * @param lastMillis time of that entry
- * @param commitIndex the highest index that it knows to be committed
+ * @param commitIndex the highest index that it knows to be committed; after damage it may lie
+ *     beyond the last entry
  * @param voters each set of voters that may have counted since that index
  * @param damage reason why the replica had more than that; empty if it had not
  */
