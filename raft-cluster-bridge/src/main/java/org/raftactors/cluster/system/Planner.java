@@ -115,7 +115,12 @@ public final class Planner {
               .map(map::node)
               .filter(old -> old.standing() == NodeStanding.UP)
               .map(old -> old.as(NodeStanding.LEAVING));
-      case LEAVING -> Optional.of(node.as(NodeStanding.GONE)); // refused while it is needed
+      // The map refuses while the node is needed, but goes by wanted roles: until a move has ended,
+      // a learner of the system partition may still be a voter in its log.
+      case LEAVING ->
+          map.system().move().isEmpty()
+              ? Optional.of(node.as(NodeStanding.GONE))
+              : Optional.empty();
       case GONE -> Optional.empty();
     };
   }
@@ -162,8 +167,7 @@ public final class Planner {
             .map(MappedReplica::node)
             .filter(loads::containsKey)
             .findFirst();
-    long up = map.nodes().stream().filter(node -> node.standing() == NodeStanding.UP).count();
-    int wanted = systemVoters(up);
+    int wanted = systemVoters(stayingNodes());
     List<MappedReplica> unfit = voters.stream().filter(voter -> mustLeave(system, voter)).toList();
     int fit = voters.size() - unfit.size();
     long alive =
@@ -188,6 +192,14 @@ public final class Planner {
     return !unfit.isEmpty() && fit >= wanted
         ? Stream.of(assign(system, add(unfit.get(0).node(), ReplicaRole.LEARNER), null))
         : Stream.empty();
+  }
+
+  /** Nodes that are up, without replaced ones: those only wait for their turn to leave. */
+  private long stayingNodes() {
+    List<MappedNode> up =
+        map.nodes().stream().filter(node -> node.standing() == NodeStanding.UP).toList();
+    List<NodeId> replaced = up.stream().flatMap(node -> node.replaces().stream()).toList();
+    return up.stream().filter(node -> !replaced.contains(node.id())).count();
   }
 
   /** An odd number: one more would make the loss of as many nodes no easier to bear. */
