@@ -34,8 +34,8 @@ public final class HostingRules {
       return id.value() <= map.lastPartition();
     }
     MappedReplica mine = partition.replicaOn(self);
-    long given = mine == null ? partition.lastReplica() : mine.id().value() - 1;
-    return replica.value() <= given;
+    boolean isWanted = mine != null && mine.id().equals(replica);
+    return !isWanted && replica.value() <= partition.lastReplica();
   }
 
   /** Tells whether a replica has left for good. Its data is deleted then. */
