@@ -78,6 +78,11 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
 
   private record Described(PartitionStatus status) implements Event {}
 
+  /** The map had that version after a change was decided on. */
+  private record Rechecked(
+      long version, MappedPartition partition, MappedReplica leader, MoveStep.Change change)
+      implements Event {}
+
   private record Refused(PartitionId partition, String reason) implements Event {}
 
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -176,6 +181,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         .onMessage(Leads.class, this::onLeads)
         .onMessage(Confirmed.class, this::onConfirmed)
         .onMessage(Described.class, this::onDescribed)
+        .onMessage(Rechecked.class, this::onRechecked)
         .onMessage(Refused.class, this::onRefused)
         .build();
   }
@@ -298,16 +304,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private void take(MappedPartition partition, PartitionStatus status, MoveStep step) {
     MappedReplica leader = partition.replica(status.replica());
     if (step instanceof MoveStep.Change change && leader != null) {
-      ask(
-          partition.id(),
-          leader,
-          replyTo ->
-              new ChangeMembers(
-                  change.expectedIndex(), change.voters(), change.learners(), replyTo),
-          (MembersResult result) ->
-              result instanceof MembersResult.Refused refused
-                  ? new Refused(partition.id(), refused.reason())
-                  : Signal.NOTHING);
+      recheck(partition, leader, change);
     } else if (step instanceof MoveStep.Settle settle) {
       askSystem(
           confirmed,
@@ -323,6 +320,45 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
                   : Signal.NOTHING);
       expected++;
     }
+  }
+
+  /**
+   * Reads the map's version again: this process may have stood still since it confirmed its map.
+   */
+  private void recheck(MappedPartition partition, MappedReplica leader, MoveStep.Change change) {
+    SystemQuery query = new SystemQuery(confirmed.version());
+    askSystem(
+        confirmed,
+        replyTo -> Read.of(SystemMachine.CODECS.query(), query, ReadLevel.LINEARIZABLE, replyTo),
+        (ReadResult<SystemAnswer> result) -> {
+          if (result instanceof ReadResult.Answered<SystemAnswer> answered) {
+            long version =
+                answered.result() instanceof SystemAnswer.Stale stale
+                    ? stale.version()
+                    : query.version();
+            return new Rechecked(version, partition, leader, change);
+          }
+          return Signal.NOTHING;
+        });
+  }
+
+  private Behavior<Event> onRechecked(Rechecked event) {
+    ClusterMap present = maps.get();
+    MappedPartition partition = event.partition();
+    MoveStep.Change change = event.change();
+    if (present.version() >= event.version() && MoveStep.isStillOpen(present, partition)) {
+      ask(
+          partition.id(),
+          event.leader(),
+          replyTo ->
+              new ChangeMembers(
+                  change.expectedIndex(), change.voters(), change.learners(), replyTo),
+          (MembersResult result) ->
+              result instanceof MembersResult.Refused refused
+                  ? new Refused(partition.id(), refused.reason())
+                  : Signal.NOTHING);
+    }
+    return this;
   }
 
   private Behavior<Event> onRefused(Refused event) {

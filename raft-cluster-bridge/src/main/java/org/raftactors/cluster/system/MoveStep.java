@@ -16,8 +16,8 @@ import org.raftactors.core.membership.ReplicaId;
  * map hears of the outcome last, and only then does the old replica end. One that was a member and
  * is none any more never returns, so a move whose new replica has gone that way is given up.
  *
- * <p>A map that is out of date harms nobody. Members that it does not know stay, and a move of it
- * that has ended since looks complete, or given up.
+ * <p>A map that is out of date removes no member that it does not know. But it would give members
+ * their former roles again, so a {@link Change} is sent only if its move {@link #isStillOpen}.
  */
 public sealed interface MoveStep {
 
@@ -91,6 +91,18 @@ public sealed interface MoveStep {
       }
     }
     return joining == null ? exchange(map, partition, status, isLost) : add(status, joining.id());
+  }
+
+  /**
+   * Tells whether a {@link Change} may be sent. If its move ends later, the members have changed,
+   * and the leader refuses it by its index.
+   *
+   * @param present a map that was the newest one at some time after the leader told its status
+   * @param partition as it was when the step was decided
+   */
+  static boolean isStillOpen(ClusterMap present, MappedPartition partition) {
+    MappedPartition now = present.partition(partition.id());
+    return now != null && now.move().equals(partition.move());
   }
 
   private static boolean isMember(PartitionStatus status, ReplicaId replica) {
