@@ -1,0 +1,76 @@
+package org.raftactors.cluster.node;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.Whereabouts;
+
+/** The parts of one run of a node that need no actor, opened to the simulation of a cluster. */
+public final class NodeParts {
+
+  /** Milliseconds between two ticks. */
+  public static final long INTERVAL = 500;
+
+  private static final Map<NodeId, NodeSettings> SETTINGS = new ConcurrentHashMap<>();
+
+  private final NodeState state;
+
+  public NodeParts(NodeId self) {
+    state = new NodeState(SETTINGS.computeIfAbsent(self, NodeParts::settings));
+  }
+
+  private static NodeSettings settings(NodeId id) {
+    String interval = "raft-actors.node.hello-interval = " + INTERVAL + "ms";
+    return NodeSettings.read(
+        NodeConfigs.of(id.value(), List.of(id + "@127.0.0.1:1"), Path.of("unused"), interval));
+  }
+
+  /** The next command on the way of a node into the map; empty if it is there. */
+  public static Optional<SystemCommand> admission(ClusterMap map, MappedNode node) {
+    return Admissions.next(
+        map,
+        new NodeCommand.JoinRequest(
+            NodeCommand.VERSION,
+            node.id().value(),
+            node.store(),
+            node.host(),
+            node.port(),
+            node.level(),
+            node.replaces().map(NodeId::value).orElse(""),
+            Optional.empty()));
+  }
+
+  public ClusterMap map() {
+    return state.map();
+  }
+
+  public void follow(ClusterMap map) {
+    state.follow(map);
+  }
+
+  public void follow(Whereabouts whereabouts) {
+    state.follow(whereabouts);
+  }
+
+  public void tick() {
+    state.presence().tick();
+  }
+
+  public void heard(NodeId node, List<Long> damaged) {
+    state.presence().heard(node, damaged);
+  }
+
+  public Planner.Sight sight(Duration repairAfter) {
+    return state.presence().sight(repairAfter);
+  }
+}

@@ -1,0 +1,101 @@
+package org.raftactors.cluster.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.SystemCommand;
+
+/** The machines of one schedule and their surroundings. Size and habits are drawn from the seed. */
+final class Cluster {
+
+  /** Longest crash, pause or cut, in milliseconds: well above the time until a repair. */
+  static final long LONGEST_FAULT = 40_000;
+
+  final Timeline time;
+  final Network network;
+  final ClusterMap initial;
+  final MapChecks checks;
+  final Duration repairAfter;
+  private final Map<NodeId, Host> hosts = new TreeMap<>();
+  private long slowestWrite;
+  private int interruptions;
+
+  Cluster(Timeline time) {
+    this.time = time;
+    network = new Network(time);
+    // Longer than a node without a system replica needs to hear of its next one.
+    repairAfter = Duration.ofSeconds(time.oneOf(List.of(6, 8, 20)));
+    slowestWrite = time.oneOf(List.of(5, 50, 400));
+    interruptions = time.oneOf(List.of(0, 1, 4));
+    List<MappedNode> nodes = new ArrayList<>();
+    for (int left = time.oneOf(List.of(3, 3, 3, 4, 5)); left > 0; left--) {
+      nodes.add(add(NodeStanding.UP, Optional.empty()).identity);
+    }
+    initial = Machine.initialMap(new SystemCommand.Found(2 + time.random.nextInt(4), nodes));
+    checks = new MapChecks(time, initial);
+  }
+
+  Host add(NodeStanding standing, Optional<NodeId> replaces) {
+    NodeId id = new NodeId("n" + (hosts.size() + 1));
+    Host host =
+        new Host(
+            this,
+            new MappedNode(
+                id,
+                "store-" + id,
+                "127.0.0.1",
+                hosts.size() + 1,
+                "",
+                ClusterMap.NEWEST_LEVEL,
+                true,
+                standing,
+                replaces));
+    hosts.put(id, host);
+    time.after(time.upTo(500), host::start);
+    return host;
+  }
+
+  Host host(NodeId id) {
+    return Objects.requireNonNull(hosts.get(id));
+  }
+
+  /** The machines that run, or will again. */
+  List<Host> hosts() {
+    return hosts.values().stream().filter(host -> !host.isRetired()).toList();
+  }
+
+  List<NodeProcess> processes() {
+    return hosts.values().stream().flatMap(host -> host.process().stream()).toList();
+  }
+
+  long diskDelay() {
+    return time.upTo(slowestWrite);
+  }
+
+  /** Pauses or kills a node in the middle of its controller's work, now and then. */
+  void perhapsInterrupt(NodeProcess node) {
+    if (time.percent(interruptions)) {
+      if (time.percent(70)) {
+        node.pause(time.upTo(LONGEST_FAULT));
+      } else {
+        node.later(diskDelay(), () -> node.host.crash(time.upTo(LONGEST_FAULT)));
+      }
+    }
+  }
+
+  /** No fault begins from now on. Crashes and pauses end when they are due. */
+  void heal() {
+    time.note("heals");
+    network.heal();
+    slowestWrite = 5;
+    interruptions = 0;
+  }
+}

@@ -1,0 +1,62 @@
+package org.raftactors.cluster.simulation;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.raftactors.cluster.system.Genesis;
+import org.raftactors.core.Effect;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.write.DurableState;
+import org.raftactors.core.write.Written;
+import org.raftactors.testkit.simulation.check.DurableImage;
+
+/** Durable data of one replica: completed writes and snapshots. A crash leaves exactly this. */
+final class Journal {
+
+  /** Only an intact journal gives a replica a core. */
+  enum Condition {
+    INTACT,
+    DAMAGED,
+    ENDED
+  }
+
+  Condition condition = Condition.INTACT;
+  final NavigableMap<Long, Machine.Snapshot> snapshots = new TreeMap<>();
+  private final DurableImage image = new DurableImage();
+  private DurableState state;
+  private long sequenceNumber;
+
+  Journal(Genesis genesis) {
+    state =
+        DurableState.initial(
+            SnapshotBase.initial(new Configuration(genesis.voters(), genesis.learners())));
+  }
+
+  DurableState state() {
+    return state;
+  }
+
+  void append(Written event) {
+    state = state.after(event, ++sequenceNumber);
+    image.append(event);
+  }
+
+  List<LogEntry> read(Effect.Fetch fetch) {
+    return LongStream.rangeClosed(fetch.firstIndex(), fetch.lastIndex())
+        .mapToObj(image::entry)
+        .takeWhile(Objects::nonNull)
+        .toList();
+  }
+
+  /** The newest snapshot within the log: one that was received may not have been installed. */
+  Optional<Machine.Snapshot> newestSnapshot() {
+    return snapshots.descendingMap().values().stream()
+        .filter(each -> image.holds(each.index(), each.term()))
+        .findFirst();
+  }
+}

@@ -1,0 +1,95 @@
+package org.raftactors.cluster.simulation;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.raftactors.cluster.system.ClusterMap;
+
+/** One run of a cluster: writes, requests and faults, and then healing until all is at rest. */
+public final class Schedule {
+
+  private static final long ROUND = 1_000;
+  private static final int FAULTY_ROUNDS = 90;
+  private static final int MOST_HEALING_ROUNDS = 300;
+
+  /** Rounds for which the healed cluster has to stay as it should be. */
+  private static final int QUIET_ROUNDS = 5;
+
+  private final Timeline time;
+  private final Cluster cluster;
+  private final Operator operator;
+  private final int snapshots;
+  private long writes;
+
+  Schedule(long seed) {
+    time = new Timeline(seed);
+    cluster = new Cluster(time);
+    operator = new Operator(cluster);
+    snapshots = time.oneOf(List.of(0, 2, 10));
+  }
+
+  /** Plays the schedule of a seed; returns the promise that it breaks, if any. */
+  public static Optional<String> violation(long seed) {
+    try {
+      new Schedule(seed).play();
+      return Optional.empty();
+    } catch (AssertionError | RuntimeException e) {
+      return Optional.of("seed " + seed + ": " + e);
+    }
+  }
+
+  List<String> trace() {
+    return time.trace();
+  }
+
+  void play() {
+    Nemesis nemesis = new Nemesis(cluster);
+    int faults = time.oneOf(List.of(4, 10, 25));
+    int requests = time.oneOf(List.of(10, 25, 60));
+    for (int round = 0; round < FAULTY_ROUNDS; round++) {
+      perhaps(faults, nemesis::strike);
+      perhaps(requests, operator::act);
+      round(ROUND);
+    }
+    cluster.heal();
+    converge();
+  }
+
+  private void perhaps(int chance, Consumer<NodeProcess> action) {
+    if (time.percent(chance)) {
+      Host host = time.oneOf(cluster.hosts());
+      time.after(time.random.nextLong(ROUND), () -> host.process().ifPresent(action));
+    }
+  }
+
+  /** Clients write to every replica that thinks it leads, within the first milliseconds. */
+  private void round(long within) {
+    for (NodeProcess node : cluster.processes()) {
+      for (Shell shell : node.replicas.all()) {
+        if (shell.leads() && !shell.partition.equals(ClusterMap.SYSTEM)) {
+          byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(++writes).array();
+          node.later(time.random.nextLong(within), () -> shell.propose(command));
+        }
+        if (time.percent(snapshots)) {
+          node.later(time.random.nextLong(within), shell::takeSnapshot);
+        }
+      }
+    }
+    time.run(ROUND);
+  }
+
+  private void converge() {
+    long healedAt = time.now();
+    int quiet = 0;
+    for (int round = 0; quiet < QUIET_ROUNDS; round++) {
+      operator.replaceLostNodes();
+      operator.makeRoomForVoters();
+      round(1);
+      List<String> missing = Convergence.missing(cluster, healedAt);
+      Promise.CONVERGENCE.check(
+          missing.isEmpty() || round < MOST_HEALING_ROUNDS, missing::toString);
+      quiet = missing.isEmpty() ? quiet + 1 : 0;
+    }
+  }
+}
