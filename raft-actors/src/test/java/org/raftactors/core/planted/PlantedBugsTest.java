@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.core.script.SafetyNet;
 
 /**
  * Every planted bug is found by the scripts, the rule tests or the random schedules. A few are
@@ -78,6 +79,24 @@ class PlantedBugsTest {
   @MethodSource("bugsForTheSimulator")
   void plantedBug_isFoundBySchedulesAlone(PlantedBug bug) {
     assertThat(Found.bySchedules(BuggyCore.with(bug), SCHEDULES)).isNotEmpty();
+  }
+
+  static Stream<PlantedBug> bugsOfSingleServerChanges() {
+    return PlantedBug.all().stream().filter(bug -> bug.name().endsWith("-by-two-leaders"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugsOfSingleServerChanges")
+  void singleServerChange_losesACommittedEntry(PlantedBug bug) throws ReflectiveOperationException {
+    Object violation =
+        BuggyCore.with(bug)
+            .loadClass(SafetyNet.class.getName())
+            .getMethod("violationIn", String.class)
+            .invoke(null, "membership/67-" + bug.name() + ".txt");
+
+    assertThat(violation)
+        .asString()
+        .containsPattern("leads term \\d+ without .*, which is committed");
   }
 
   @Test

@@ -48,6 +48,16 @@ public final class SafetyNet {
         .toList();
   }
 
+  /**
+   * Plays one script to its end, whatever it prints.
+   *
+   * @param script its path below the folder of scripts
+   * @return the violation that stops it, or null
+   */
+  public static @Nullable String violationIn(String script) {
+    return fails(() -> new ScriptFile(SCRIPTS.resolve(script)).actual());
+  }
+
   private static void playScript(Path path) {
     ScriptFile script = new ScriptFile(path);
     Require.that(script.actual().equals(script.expected()), "%s prints something else", path);
