@@ -211,6 +211,11 @@ record RecoveredStateMachine<C, Q, R>(
         });
   }
 
+  /** Tells whether a start from this log deletes the storage of the state machine first. */
+  static boolean discards(ReplicaBlueprint<?, ?, ?> blueprint, DurableState durable) {
+    return !blueprint.spec().founding() && durable.last().index() == 0;
+  }
+
   /** A replica that joins finds nothing of a former one. */
   private static void discard(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy) {
     tenancy.clear();
@@ -249,7 +254,7 @@ record RecoveredStateMachine<C, Q, R>(
    */
   private static <C, Q, R> RecoveredStateMachine<C, Q, R> withOwnState(
       ReplicaBlueprint<C, Q, R> blueprint, Tenancy tenancy, DurableState durable) {
-    if (!blueprint.spec().founding() && durable.last().index() == 0) {
+    if (discards(blueprint, durable)) {
       discard(blueprint, tenancy);
     }
     StateMachine<C, Q, R> stateMachine = make(blueprint, tenancy);

@@ -19,6 +19,7 @@ import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
+import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
 import org.raftactors.core.write.PendingWrite;
@@ -58,6 +59,13 @@ final class RunningReplica<C, Q, R> {
   private final LogReaders logReaders;
   private final MachineWatch machineWatch;
   private final StateMachineRecovery<C, Q, R> recovery;
+
+  /**
+   * True while a replica that joins may still find the storage of a former state machine. Its log
+   * stays empty meanwhile: only by that does a restart know that the storage is to be discarded.
+   */
+  private boolean awaitsDiscard;
+
   private boolean writeNextQueued;
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long timerAt = NEVER;
@@ -81,6 +89,7 @@ final class RunningReplica<C, Q, R> {
     ReplicaMonitor monitor = incarnation.monitor();
     this.watch = new ReplicaWatch(blueprint.label(), monitor, core);
     core.observe(watch);
+    this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
     this.proposalIntake = new ProposalIntake(context.getSystem(), blueprint, answers, monitor);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
@@ -165,7 +174,9 @@ final class RunningReplica<C, Q, R> {
     if (message instanceof PeerMessage peerMessage) {
       receive(peerMessage, now);
     } else if (message instanceof SnapshotMessage snapshotMessage) {
-      snapshots.offered(snapshotMessage, now);
+      if (!awaitsDiscard) {
+        snapshots.offered(snapshotMessage, now);
+      }
     } else if (message instanceof Connect connect) {
       peers.connect(connect.replica(), connect.ref());
     } else {
@@ -181,7 +192,8 @@ final class RunningReplica<C, Q, R> {
     }
     if (message instanceof StateDigest digest) {
       digests.heard(envelope.from(), digest, core.status());
-    } else if (peerMessageGate.letsThrough(message)) {
+    } else if (peerMessageGate.letsThrough(message)
+        && !(awaitsDiscard && message instanceof AppendRequest)) {
       core.receive(envelope.from(), message, now);
     }
   }
@@ -256,6 +268,7 @@ final class RunningReplica<C, Q, R> {
    */
   private void machineStarts(StateMachineRecovery.Done<?, ?, ?> done, long now) {
     RecoveredStateMachine.Outcome<?, ?, ?> outcome = recovery.finish(done);
+    awaitsDiscard = false;
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));

@@ -27,6 +27,28 @@ class KeptStateOfFormerReplicaTest {
     };
   }
 
+  /** A restart takes a log with entries as proof that the storage is this replica's. */
+  @Test
+  void joiningReplica_storesNothing_untilTheStorageIsEmpty() {
+    partition.ids().forEach(partition::start);
+    partition.commit("a");
+    Gate discard = new Gate();
+    partition.beforeDiscard = discard;
+    partition.startJoining(FOUR);
+    try {
+      discard.awaitEntered();
+      partition.changeMembers(partition.ids(), List.of(FOUR));
+      TestPartition.await(() -> partition.describe(FOUR).leader().isPresent());
+      for (int i = 0; i < 200; i++) {
+        partition.commit("b" + i);
+      }
+      assertThat(partition.describe(FOUR).lastIndex()).isZero();
+    } finally {
+      discard.open();
+    }
+    TestPartition.await(() -> partition.describe(FOUR).appliedIndex() > 200);
+  }
+
   @Test
   void joiningReplica_findsNothingOfAFormerOne() {
     partition.ids().forEach(partition::start);

@@ -31,6 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
@@ -122,6 +123,8 @@ final class TestPartition {
 
   /** Replicas before whose start the storage of state machines was emptied. */
   final List<ReplicaId> discards = new CopyOnWriteArrayList<>();
+
+  volatile @Nullable Gate beforeDiscard;
 
   private final Map<ReplicaId, String> damages = new ConcurrentHashMap<>();
   private final Map<ReplicaId, Consumer<String>> damageWatches = new ConcurrentHashMap<>();
@@ -297,6 +300,7 @@ final class TestPartition {
 
           @Override
           public void discard(PartitionId partition) {
+            Gate.pass(beforeDiscard);
             discards.add(id);
           }
         },
