@@ -79,15 +79,17 @@ public final class Incarnations {
    * Finds out whether this process is on the smaller side of a split brain. Sides that have downed
    * each other drop every message of the other, so each has to decide alone.
    *
-   * @param nodes all that hold replicas
+   * @param nodes all that hold replicas, by id; of two halves, that with the first one is the
+   *     larger
    * @param since latest time of a quarantine that counts
-   * @return the quarantined nodes, if the rest is no majority; otherwise none
+   * @return the quarantined nodes, if they are the larger side; otherwise none
    */
   public List<NodeId> quarantinedMajority(List<NodeId> nodes, long since) {
     List<NodeId> quarantined =
         nodes.stream()
             .filter(node -> quarantinedAt.getOrDefault(node, Long.MAX_VALUE) <= since)
             .toList();
-    return 2 * quarantined.size() >= nodes.size() ? quarantined : List.of();
+    int tieBreak = !nodes.isEmpty() && quarantined.contains(nodes.get(0)) ? 1 : 0;
+    return 2 * quarantined.size() + tieBreak > nodes.size() ? quarantined : List.of();
   }
 }

@@ -67,7 +67,7 @@ final class SnapshotPlace {
         }
         if (obstacle.isEmpty()) {
           LOG.info("The snapshots in {} have moved to {}", earlier, inside);
-        } else if (hasSnapshots(earlier)) {
+        } else if (hasSnapshots(earlier) || mayBeInUse(earlier, inside)) {
           return checkedEarlier(earlier, inside, obstacle);
         }
       }
@@ -190,6 +190,15 @@ final class SnapshotPlace {
       LOG.warn("{} and {} differ: the first is now {}, and is not used", from, to, aside);
       merge(from, aside);
     }
+  }
+
+  /**
+   * Tells whether the earlier place may hold snapshots of this node's later replicas, whose ids are
+   * not known yet. A node that has ever kept its snapshots inside has that directory.
+   */
+  private static boolean mayBeInUse(Path earlier, Path inside) throws IOException {
+    return !Files.exists(inside)
+        && NodeDirectory.entries(earlier).stream().anyMatch(name -> name.startsWith(CLUSTER));
   }
 
   private boolean hasSnapshots(Path place) throws IOException {

@@ -45,6 +45,17 @@ class SnapshotPlaceTest {
   }
 
   @Test
+  void earlierPlace_staysInUse_afterTheFirstReplicasWereReplaced() throws Exception {
+    NodeDirectory node = node();
+    Files.createSymbolicLink(node.earlierSnapshots(), Files.createDirectory(root.resolve("disk")));
+    Path first = put(root.resolve("disk"), SNAPSHOTS.get(0), "of r2");
+    assertThat(settle(node)).isEqualTo(node.earlierSnapshots());
+    Files.delete(first);
+    put(root.resolve("disk"), "c-a/1/4/9-1.snapshot", "of its successor");
+    assertThat(settle(node)).isEqualTo(node.earlierSnapshots());
+  }
+
+  @Test
   void newNode_keepsItsSnapshotsInItsDirectory() throws Exception {
     NodeDirectory node = node();
     assertThat(settle(node)).isEqualTo(root.resolve("data/snapshots")).isDirectory();

@@ -97,7 +97,11 @@ final class RecoverCommand implements Subcommand {
     boolean confirmed = review(plan, line, output);
     if (confirmed && !line.has(DRY_RUN)) {
       node.apply(plan);
-      say(line, output, "recovered: start the node as before, then let new nodes join");
+      say(
+          line,
+          output,
+          "recovered: start the node as before, then let new nodes join; archive and standby need"
+              + " new directories");
     }
     return confirmed;
   }

@@ -1,0 +1,57 @@
+package org.raftactors.cluster.formation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeId;
+
+class IncarnationsTest {
+
+  private static final List<NodeId> FOUR =
+      Stream.of("n1", "n2", "n3", "n4").map(NodeId::new).toList();
+  private static final NodeId N2 = FOUR.get(1);
+
+  private static Incarnations afterDowning(String... nodes) {
+    Incarnations incarnations = new Incarnations();
+    for (String node : nodes) {
+      incarnations.heard(new NodeId(node), node + "#1");
+      incarnations.quarantined(node + "#1", 10);
+    }
+    return incarnations;
+  }
+
+  @Test
+  void evenSplit_endsOneSideOnly() {
+    assertThat(afterDowning("n3", "n4").quarantinedMajority(FOUR, 10)).isEmpty();
+    assertThat(afterDowning("n1", "n2").quarantinedMajority(FOUR, 10)).hasSize(2);
+  }
+
+  @Test
+  void quarantine_countsFromTheGraceToTheNextProcess() {
+    Incarnations incarnations = afterDowning("n2", "n3", "n4");
+    assertThat(incarnations.quarantinedMajority(FOUR, 9)).isEmpty();
+    incarnations.heard(N2, "n2#1");
+    assertThat(incarnations.quarantinedMajority(FOUR, 10)).hasSize(3);
+    incarnations.heard(N2, "n2#2");
+    assertThat(incarnations.quarantinedMajority(FOUR, 10)).isEmpty();
+  }
+
+  @Test
+  void unreachableProcess_isSuspectedAndThenSuperseded() {
+    Incarnations incarnations = new Incarnations();
+    incarnations.heard(N2, "old");
+    incarnations.see(Set.of("old"), Set.of("old"));
+    assertThat(incarnations.suspected()).isEmpty();
+    incarnations.see(Set.of("old"), Set.of());
+    assertThat(incarnations.suspected()).containsExactly(N2);
+    incarnations.heard(N2, "new");
+    assertThat(incarnations.suspected()).isEmpty();
+    assertThat(incarnations.isSuperseded("old")).as("the new one may yet be refused").isFalse();
+    incarnations.see(Set.of("old", "new"), Set.of("new"));
+    assertThat(incarnations.isSuperseded("old")).isTrue();
+    assertThat(incarnations.isSuperseded("new")).isFalse();
+  }
+}
