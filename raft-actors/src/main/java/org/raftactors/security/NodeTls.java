@@ -36,7 +36,8 @@ public final class NodeTls {
 
   private static final Logger logger = LoggerFactory.getLogger(Security.class);
 
-  private record Credentials(Identity identity, Trust trust, SSLContext forClients) {}
+  private record Credentials(
+      Identity identity, Trust trust, X509Certificate firstToExpire, SSLContext forClients) {}
 
   private final InstantSource clock;
   private final Refusals refusals;
@@ -64,9 +65,12 @@ public final class NodeTls {
   private Credentials parse(List<TextFile> read, @Nullable Credentials previous) {
     Identity identity = new Identity(read.get(0), read.get(1));
     Trust trust = new Trust(read.get(2), read.size() > 3 ? read.get(3) : null, identity.chain());
+    X509Certificate firstToExpire =
+        previous == null ? identity.certificate() : previous.firstToExpire();
     try {
       NodeNames.require(identity.certificate(), self);
       trust.check(identity.chain(), clock.instant());
+      firstToExpire = trust.firstToExpire(identity.chain(), clock.instant());
     } catch (RefusedCertificateException e) {
       // A new list counts even if it revokes this node.
       boolean inUse = previous != null && previous.identity().chain().equals(identity.chain());
@@ -74,7 +78,7 @@ public final class NodeTls {
         throw read.get(0).bad(e.detail());
       }
     }
-    return new Credentials(identity, trust, identity.context());
+    return new Credentials(identity, trust, firstToExpire, identity.context());
   }
 
   /**
@@ -143,7 +147,7 @@ public final class NodeTls {
   }
 
   Instant expiry() {
-    return certificate().getNotAfter().toInstant();
+    return files.get().firstToExpire().getNotAfter().toInstant();
   }
 
   SSLContext forClients() {
@@ -174,9 +178,10 @@ public final class NodeTls {
     } catch (RefusedCertificateException e) {
       return Optional.of(e.detail() + ": other nodes refuse this one until it has a new one");
     }
-    Duration life = Duration.between(certificate().getNotBefore().toInstant(), expiry());
+    X509Certificate first = files.get().firstToExpire();
+    Duration life = Duration.between(first.getNotBefore().toInstant(), expiry());
     return clock.instant().isAfter(expiry().minus(life.dividedBy(10)))
-        ? Optional.of(NodeNames.describe(certificate()) + " expires at " + expiry() + ": renew it")
+        ? Optional.of(NodeNames.describe(first) + " expires at " + expiry() + ": renew it")
         : Optional.empty();
   }
 }

@@ -62,6 +62,11 @@ public final class PeerEngine extends ForwardingEngine {
     return false;
   }
 
+  /** {@return true once the handshake is done} */
+  public boolean isEstablished() {
+    return !chain.isEmpty();
+  }
+
   /** {@return true if this node has got another certificate since the connection began} */
   public boolean isOutdated() {
     return !own.equals(tls.certificate());

@@ -50,6 +50,16 @@ public final class Security implements Extension {
   private static final Logger logger = LoggerFactory.getLogger(Security.class);
   private static final Id ID = new Id();
   private static final String INTERVAL = "raft-actors.security.reload-interval";
+  private static final String PATH = "raft-actors.security";
+  private static final List<String> KEYS =
+      List.of(
+          "plain-text",
+          "reload-interval",
+          "tls.ca",
+          "tls.certificate",
+          "tls.crl",
+          "tls.key",
+          "tokens");
 
   private final Config config;
   private final InstantSource clock;
@@ -64,6 +74,7 @@ public final class Security implements Extension {
   Security(Config config, InstantSource clock) {
     this.config = config;
     this.clock = clock;
+    checkKeys(config);
     interval = config.getDuration(INTERVAL);
     if (interval.toMillis() < 10 || interval.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException(
@@ -108,6 +119,17 @@ public final class Security implements Extension {
    */
   public static void checkFiles(Config config) {
     var unused = new Security(config, InstantSource.system());
+  }
+
+  /** A misspelt key would leave a node open without a word. */
+  private static void checkKeys(Config config) {
+    for (var setting : config.getConfig(PATH).entrySet()) {
+      if (!KEYS.contains(setting.getKey())) {
+        throw new IllegalArgumentException(
+            "%s.%s is no setting; the settings of %s are %s"
+                .formatted(PATH, setting.getKey(), PATH, String.join(", ", KEYS)));
+      }
+    }
   }
 
   static boolean isSet(Config config, String key) {

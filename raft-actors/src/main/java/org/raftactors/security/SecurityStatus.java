@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The security of an actor system at one moment.
  *
- * @param certificateExpiry end of the validity of the node's certificate; empty without TLS
+ * @param certificateExpiry end of the validity of the node's certificate, or of its CA if that
+ *     comes first; empty without TLS
  * @param problems a sentence each: the certificate is invalid or soon will be, new files are not
  *     taken
  * @param undeclaredPlainText listeners beyond loopback without TLS that the configuration does not

@@ -14,6 +14,8 @@ import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
@@ -78,6 +80,24 @@ final class Trust {
           RefusalReason.FOREIGN,
           chain.get(0),
           "must allow the usages digitalSignature, serverAuth and clientAuth");
+    }
+  }
+
+  /**
+   * Finds the certificate, of a chain or of its CA, whose expiry leaves the chain without a path.
+   */
+  X509Certificate firstToExpire(List<X509Certificate> chain, Instant now)
+      throws RefusedCertificateException {
+    List<X509Certificate> path = path(chain, now);
+    while (true) {
+      X509Certificate first =
+          Collections.min(path, Comparator.comparing(X509Certificate::getNotAfter));
+      try {
+        // A prolonged certificate of a CA may stand beside its old one.
+        path = path(chain, first.getNotAfter().toInstant().plusSeconds(1));
+      } catch (RefusedCertificateException noLaterPath) {
+        return first;
+      }
     }
   }
 

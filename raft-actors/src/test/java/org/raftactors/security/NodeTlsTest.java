@@ -172,6 +172,23 @@ class NodeTlsTest {
   }
 
   @Test
+  void expiryOfTheCa_isAnnounced_untilItIsProlonged() throws Exception {
+    Node n3 = new Node(directory, "n3", ca.issue("n3", 200), ca);
+    n3.advanceTo(95);
+    assertThat(n3.security.status().certificateExpiry())
+        .contains(TestCa.START.plus(Duration.ofDays(100)));
+    assertThat(n3.security.status().problems())
+        .singleElement()
+        .asString()
+        .contains("'CN=root'", "expires at 2030-04-11");
+    n3.write("ca", ca.certificate + ca.prolonged(101) + ca.prolonged(300));
+    n3.reload();
+    assertThat(n3.security.status().certificateExpiry())
+        .contains(TestCa.START.plus(Duration.ofDays(200)));
+    assertThat(n3.security.status().problems()).isEmpty();
+  }
+
+  @Test
   void ca_isReplaced_withoutARestart() throws Exception {
     TestCa next = new TestCa();
     Node old = ca.node(directory, "n3");

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class SecurityTest {
@@ -38,6 +40,17 @@ class SecurityTest {
     security.checkPlainText("HTTP", "127.0.0.1");
     assertThatThrownBy(() -> security.checkPlainText("HTTP", EVERYWHERE))
         .hasMessageContaining("tls.certificate is set");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"token", "plaintext", "tls.crls", "ssl.certificate"})
+  void misspeltSetting_isRefused(String key) {
+    Config config =
+        ConfigFactory.parseMap(Map.of("raft-actors.security." + key, "secret"))
+            .withFallback(plainText(""));
+    assertThatThrownBy(() -> Security.checkFiles(config))
+        .hasMessageStartingWith("raft-actors.security." + key + " is no setting")
+        .hasMessageNotContaining("secret");
   }
 
   @Test

@@ -132,6 +132,14 @@ public final class TestCa {
     intermediates = parent == null ? "" : certificate;
   }
 
+  /** Another certificate of this root, with the same key. */
+  String prolonged(int days) throws Exception {
+    return pem(
+        begin(name, keys, days)
+            .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+            .build(signer()));
+  }
+
   /** A node whose certificate is valid for ten days. */
   public Node node(Path parent, String id) throws Exception {
     return new Node(parent, id, issue(id, 10), this);
