@@ -5,6 +5,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.raftactors.security.NodeTls;
+import org.raftactors.security.PeerEngine;
 import org.raftactors.security.Security;
 import scala.Option;
 
@@ -17,9 +18,11 @@ public final class RemotingTls implements SSLEngineProvider {
   private static final String CHANNEL = "remoting";
 
   private final NodeTls tls;
+  private final HandshakeDeadline deadline;
 
   /** Called by Pekko, which has the name of this class from {@code raft-node-tls.conf}. */
   public RemotingTls(ActorSystem system) {
+    deadline = new HandshakeDeadline(system);
     tls =
         Security.get(system)
             .tls()
@@ -38,7 +41,9 @@ public final class RemotingTls implements SSLEngineProvider {
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    return tls.connecting(CHANNEL, hostname, port);
+    PeerEngine engine = tls.connecting(CHANNEL, hostname, port);
+    deadline.watch(engine);
+    return engine;
   }
 
   @Override
