@@ -178,10 +178,15 @@ public final class NodeTls {
     } catch (RefusedCertificateException e) {
       return Optional.of(e.detail() + ": other nodes refuse this one until it has a new one");
     }
-    X509Certificate first = files.get().firstToExpire();
-    Duration life = Duration.between(first.getNotBefore().toInstant(), expiry());
-    return clock.instant().isAfter(expiry().minus(life.dividedBy(10)))
-        ? Optional.of(NodeNames.describe(first) + " expires at " + expiry() + ": renew it")
+    return renewalDue(files.get().firstToExpire(), clock.instant());
+  }
+
+  /** Warns of a certificate from the last tenth of its life on. */
+  static Optional<String> renewalDue(X509Certificate certificate, Instant now) {
+    Instant expiry = certificate.getNotAfter().toInstant();
+    Duration life = Duration.between(certificate.getNotBefore().toInstant(), expiry);
+    return now.isAfter(expiry.minus(life.dividedBy(10)))
+        ? Optional.of(NodeNames.describe(certificate) + " expires at " + expiry + ": renew it")
         : Optional.empty();
   }
 }

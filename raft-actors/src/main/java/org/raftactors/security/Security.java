@@ -1,6 +1,7 @@
 package org.raftactors.security;
 
 import com.typesafe.config.Config;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -47,6 +48,8 @@ public final class Security implements Extension {
     }
   }
 
+  private record Https(X509Certificate certificate, SSLContext context) {}
+
   private static final Logger logger = LoggerFactory.getLogger(Security.class);
   private static final Id ID = new Id();
   private static final String INTERVAL = "raft-actors.security.reload-interval";
@@ -68,6 +71,7 @@ public final class Security implements Extension {
   private final PlainText plainText;
   private final @Nullable NodeTls tls;
   private final List<WatchedFiles<?>> watched = new CopyOnWriteArrayList<>();
+  private final List<Supplier<Https>> servers = new CopyOnWriteArrayList<>();
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -140,6 +144,10 @@ public final class Security implements Extension {
   public SecurityStatus status() {
     List<String> problems = new ArrayList<>(tls == null ? List.of() : tls.problems());
     watched.forEach(files -> files.problem().ifPresent(problems::add));
+    for (Supplier<Https> server : servers) {
+      NodeTls.renewalDue(server.get().certificate(), clock.instant())
+          .ifPresent(due -> problems.add("HTTPS: " + due));
+    }
     return new SecurityStatus(
         tls().map(NodeTls::expiry),
         List.copyOf(problems),
@@ -171,19 +179,19 @@ public final class Security implements Extension {
    * @throws IllegalArgumentException naming the setting or file that is wrong
    */
   public Supplier<SSLEngine> httpsEngines(String certificateSetting, String keySetting) {
-    Supplier<SSLContext> context =
-        watch(List.of(certificateSetting, keySetting), this::httpsContext);
-    return () -> httpsEngine(context.get());
+    Supplier<Https> server = watch(List.of(certificateSetting, keySetting), this::httpsContext);
+    servers.add(server);
+    return () -> httpsEngine(server.get().context());
   }
 
-  private SSLContext httpsContext(List<TextFile> files) {
+  private Https httpsContext(List<TextFile> files) {
     Identity identity = new Identity(files.get(0), files.get(1));
     try {
       Trust.checkValidity(identity.certificate(), clock.instant());
     } catch (RefusedCertificateException e) {
       throw files.get(0).bad(e.detail());
     }
-    return identity.context();
+    return new Https(identity.certificate(), identity.context());
   }
 
   private static SSLEngine httpsEngine(SSLContext context) {

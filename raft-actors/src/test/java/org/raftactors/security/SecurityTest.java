@@ -26,6 +26,16 @@ class SecurityTest {
   }
 
   @Test
+  void httpsCertificate_isAProblem_beforeItExpires(@TempDir Path directory) throws Exception {
+    TestCa ca = new TestCa();
+    TestCa.Node node = new TestCa.Node(directory, "n1", ca.issue("n1", 20), ca);
+    node.security.httpsEngines(NodeTls.CERTIFICATE, NodeTls.KEY);
+    assertThat(node.security.status().problems()).isEmpty();
+    node.advanceTo(19);
+    assertThat(node.security.status().problems()).anyMatch(each -> each.startsWith("HTTPS: "));
+  }
+
+  @Test
   void undeclaredPlainText_isTolerated_untilAnythingIsSecured() {
     PlainText rule = new PlainText(plainText(""));
     rule.check("remoting", EVERYWHERE);

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.flow.FlowControlHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.time.Duration;
@@ -213,12 +214,22 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (failure != null) {
       inputEnded = true; // the client has gone, or must see that its response is incomplete
     } else if (isLast) {
-      var unused = ((DuplexChannel) context.channel()).shutdownOutput();
+      endOutput((DuplexChannel) context.channel());
       long linger = KvServer.millis(settings.getTimeouts().lingerTimeout());
       closeAfter(context, stopping ? Math.min(linger, KvServer.LAST_ANSWERS.toMillis()) : linger);
     }
     context.channel().config().setAutoRead(true);
     closeIfDone(context);
+  }
+
+  /** A client of TLS takes an end without notice for a response that was cut off. */
+  private static void endOutput(DuplexChannel client) {
+    SslHandler tls = client.pipeline().get(SslHandler.class);
+    (tls == null ? client.newSucceededFuture() : tls.closeOutbound())
+        .addListener(
+            notified -> {
+              var unused = client.shutdownOutput();
+            });
   }
 
   private void closeIfDone(ChannelHandlerContext context) {
