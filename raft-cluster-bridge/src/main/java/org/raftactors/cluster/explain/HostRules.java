@@ -187,8 +187,11 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
     for (String refusal : tls.refusals()) {
       warning(Code.CONNECTION_REFUSED, "saw a connection refused " + refusal)
           .remedy(
-              "If the peer is a node of this cluster, give the refused side a valid certificate for"
-                  + " its id. Otherwise find out who connects.");
+              refusal.startsWith("(refused-by-peer)")
+                  ? "Read the log of the node that refuses. If the others accept this certificate,"
+                      + " correct that node's CAs, clock or addresses."
+                  : "If the peer is a node of this cluster, give the refused side a valid"
+                      + " certificate for its id. Otherwise find out who connects.");
     }
     if (!tls.plainText().isEmpty()) {
       warning(Code.PLAIN_TEXT, "listens beyond loopback without TLS: " + Words.all(tls.plainText()))

@@ -33,8 +33,17 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
     } else if (answer.kind() == NodeAnswer.Kind.SILENT) {
       silent(answer);
     }
+    survey.nodes().stream()
+        .flatMap(other -> survey.facts(other.id()).peer(node).stream())
+        .filter(this::isRejected)
+        .findFirst()
+        .ifPresent(this::rejected);
     for (MappedNode other : survey.nodes()) {
-      survey.facts(other.id()).peer(node).ifPresent(peer -> seenBy(other.id(), peer));
+      survey
+          .facts(other.id())
+          .peer(node)
+          .filter(peer -> !isRejected(peer))
+          .ifPresent(peer -> seenBy(other.id(), peer));
     }
   }
 
@@ -90,19 +99,26 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
         .at(node)
         .figure("silenceMillis", silence)
         .remedy(
-            "Start it; if it ends again, its log says why. If it runs, check the network. If its"
-                + " disk is lost, start a node with a new id that replaces it.");
+            "Start it; if it ends again, its log says why. If it runs, check the network, and that"
+                + " its own settings name this address. If its disk is lost or damaged, start a"
+                + " node with a new id that replaces it.");
+  }
+
+  private boolean isRejected(Peer peer) {
+    return !peer.objection().isEmpty() && (peer.absent() || !survey.answer(node).runs());
+  }
+
+  private void rejected(Peer peer) {
+    findings
+        .warning(Code.NODE_REJECTED, "%s was not let in: %s".formatted(node, peer.objection()))
+        .at(node)
+        .remedy(
+            "Start it with its own data and settings. If its data is lost, start a node with a"
+                + " new id that replaces it.");
   }
 
   private void seenBy(NodeId other, Peer peer) {
-    if (!peer.objection().isEmpty() && (peer.absent() || !survey.answer(node).runs())) {
-      findings
-          .warning(Code.NODE_REJECTED, "%s was not let in: %s".formatted(node, peer.objection()))
-          .at(node)
-          .remedy(
-              "Start it with its own data and settings. If its data is lost, start a node with a"
-                  + " new id that replaces it.");
-    } else if (survey.isLost(node, other) && !survey.isLost(other, node)) {
+    if (survey.isLost(node, other) && !survey.isLost(other, node)) {
       boolean heardBack =
           survey.facts(node).peer(other).filter(back -> back.heard() && !back.absent()).isPresent();
       findings

@@ -450,7 +450,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       setup.state().pass();
     }
     return refuse(
-        "the %3$s of node %1$s in %2$s could not be read or written: the log says why. Nothing was decided that is not durable; start the node again once the cause is gone"
+        "the %3$s of node %1$s in %2$s could not be read or written: the log says why. Nothing was decided that is not durable; start the node again once the cause is gone. If its data is damaged, replace it by a node with a new id and an empty data directory"
             .formatted(settings.self(), setup.storePlace(), terminated.getRef().path().name()));
   }
 

@@ -106,6 +106,32 @@ class DiagnosisTest {
   }
 
   @Test
+  void nodeThatAllReject_isRejectedInOneFinding() {
+    n3.kind = Kind.SILENT;
+    n1.silenceMillis.put(3, 9_000L);
+    n2.silenceMillis.put(3, 9_000L);
+    n1.objections.put(3, "n1 knows another store");
+    n2.objections.put(3, "n2 knows another store");
+
+    assertThat(found())
+        .containsExactly(
+            "WARNING node-rejected n3", "WARNING node-unreachable n3", "WARNING no-spare-voter");
+  }
+
+  @Test
+  void refusalByAPeer_pointsToThatPeer() {
+    n1.tls =
+        new NodeFacts.Tls(Optional.empty(), List.of(), List.of(), List.of("(refused-by-peer): n1"));
+    n2.tls = new NodeFacts.Tls(Optional.empty(), List.of(), List.of(), List.of("(foreign): n3"));
+
+    assertThat(explain().findings())
+        .map(Finding::remedy)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("log of the node that refuses"),
+            second -> assertThat(second).contains("a valid certificate"));
+  }
+
+  @Test
   void oneWayCut_isSeenByAThirdNode() {
     n3.silenceMillis.put(2, 9_000L);
     n2.silenceMillis.put(3, 0L);

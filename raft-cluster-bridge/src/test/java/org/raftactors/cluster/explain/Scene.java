@@ -43,6 +43,7 @@ final class Scene {
     Optional<NodeFacts.Disk> disk = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;
+    final Map<Integer, String> objections = new HashMap<>();
     final Map<Integer, Long> silenceMillis = new HashMap<>();
   }
 
@@ -84,7 +85,13 @@ final class Scene {
     List<NodeFacts.Peer> peers = new ArrayList<>();
     node.silenceMillis.forEach(
         (other, millis) ->
-            peers.add(new NodeFacts.Peer(id(other), true, millis > 3_000, millis, "")));
+            peers.add(
+                new NodeFacts.Peer(
+                    id(other),
+                    true,
+                    millis > 3_000,
+                    millis,
+                    node.objections.getOrDefault(other, ""))));
     List<ReplicaFacts> replicas =
         LongStream.rangeClosed(0, map.initialPartitions())
             .mapToObj(id -> replica(number, new PartitionId(id)))
