@@ -13,6 +13,11 @@
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
   <!-- The same for each connection that breaks, or is refused for its certificate. -->
   <logger name="org.apache.pekko.remote.artery.Association" level="ERROR"/>
+  <!-- Each second while another node calls this one by a wrong host name; nothing else tells of that. -->
+  <appender name="throttled" class="org.raftactors.examples.RepeatedLines"/>
+  <logger name="org.apache.pekko.remote.artery.InboundHandshake" additivity="false">
+    <appender-ref ref="throttled"/>
+  </logger>
   <!-- Pekko reports here each failure of a replica's journal. The replica logs the same cause, and
        leaves out repetitions. -->
   <logger name="org.raftactors.actor.DurableLog" level="OFF"/>
