@@ -65,10 +65,11 @@ class RepairedReplicaTest {
           .untilAsserted(
               () -> {
                 PartitionStatus there = cluster.status("n3", partition);
-                assertThat(there.replica()).isEqualTo(new ReplicaId(4));
+                // A successor that was planned while the node had no map may have been given up.
+                assertThat(there.replica()).isGreaterThan(new ReplicaId(3));
                 assertThat(there.state()).isEqualTo(State.RUNNING);
                 assertThat(there.voters())
-                    .containsExactly(new ReplicaId(1), new ReplicaId(2), new ReplicaId(4));
+                    .containsExactly(new ReplicaId(1), new ReplicaId(2), there.replica());
               });
       cluster.awaitReady();
       cluster.down("n1"); // now the successor is needed

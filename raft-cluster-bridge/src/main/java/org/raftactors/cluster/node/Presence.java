@@ -30,6 +30,12 @@ public final class Presence {
   private static final int MISSED_IF_SUSPECTED = 4;
 
   /**
+   * Intervals before a replica of the system partition can be lost. A node whose own is damaged
+   * hears late of the successor, which must not be given up meanwhile.
+   */
+  private static final int SYSTEM_GRACE = 20;
+
+  /**
    * State of a node: interval of its last hello, their number, and since when its replicas are
    * damaged.
    */
@@ -189,7 +195,9 @@ public final class Presence {
 
       @Override
       public boolean isLost(PartitionId partition, MappedReplica replica) {
-        return outage(partition, replica.node()).compareTo(repairAfter) >= 0;
+        Duration outage = outage(partition, replica.node());
+        return outage.compareTo(repairAfter) >= 0
+            && (!partition.equals(ClusterMap.SYSTEM) || outage.dividedBy(interval) >= SYSTEM_GRACE);
       }
     };
   }
