@@ -16,12 +16,16 @@ final class MoveAttempt {
 
   private static final int LONGEST_PAUSE = 16;
 
+  /** Longest wait for a replica that is silent, or knows no leader. */
+  private static final int SEARCH_PAUSE = 2;
+
   private @Nullable ReplicaId leader;
   private @Nullable MoveStep last;
   private String refusal = "";
   private int turn;
   private int pause = 1;
   private long next;
+  private long nextIfLed;
 
   boolean isDue(long now) {
     return now >= next;
@@ -29,7 +33,8 @@ final class MoveAttempt {
 
   /** The replica to ask now. Unless it answers that it leads, or who does, another one is next. */
   MappedReplica choose(MappedPartition partition, long now) {
-    next = now + pause;
+    next = now + Math.min(pause, SEARCH_PAUSE);
+    nextIfLed = now + pause;
     pause = Math.min(LONGEST_PAUSE, 2 * pause);
     MappedReplica known = leader == null ? null : partition.replica(leader);
     leader = null;
@@ -40,7 +45,9 @@ final class MoveAttempt {
   boolean isLeader(PartitionStatus status, long now) {
     boolean leads = status.role() == Role.LEADER;
     leader = leads ? status.replica() : status.leader().orElse(null);
-    if (!leads && leader != null) {
+    if (leads) {
+      next = nextIfLed;
+    } else if (leader != null) {
       next = now + 1;
     }
     return leads;

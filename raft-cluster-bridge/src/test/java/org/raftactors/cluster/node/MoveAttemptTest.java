@@ -50,6 +50,14 @@ class MoveAttemptTest {
   }
 
   @Test
+  void silentReplicas_doNotSlowTheSearchForTheLeader() {
+    for (long now = 0; now < 20; now += 2) {
+      assertThat(attempt.isDue(now)).isTrue();
+      choose(now);
+    }
+  }
+
+  @Test
   void leader_isAskedAgain_untilItIsSilent() {
     assertThat(choose(0)).isEqualTo(1); // which does not answer
     assertThat(choose(1)).isEqualTo(2);
