@@ -53,7 +53,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait rather than work. -->
-          <forkCount>3</forkCount>
+          <forkCount>5</forkCount>
         </configuration>
       </plugin>
       <plugin>

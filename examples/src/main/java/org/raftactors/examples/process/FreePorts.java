@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
 
-  private static final int FOR_EACH_JVM = 3_500;
-  private static final int FROM = 15_000 + Integer.getInteger("test.fork", 0) % 4 * FOR_EACH_JVM;
+  private static final int FOR_EACH_JVM = 2_000;
+  private static final int FROM = 15_000 + Integer.getInteger("test.fork", 0) % 8 * FOR_EACH_JVM;
   private static final int TO = FROM + FOR_EACH_JVM;
 
   private FreePorts() {}
