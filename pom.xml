@@ -419,6 +419,7 @@
             <doclint>all</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             <bottom>Licensed under the Apache License, Version 2.0.</bottom>
           </configuration>
         </plugin>
