@@ -126,13 +126,16 @@ final class PartitionClient {
     pipeline.doubt(replica);
   }
 
-  /** Answers everything that is under way, and whatever comes afterwards. */
-  void close() {
-    step(() -> {
+  /**
+   * Answers everything that is under way, and whatever comes afterwards. Returns completions, to be
+   * run without a lock.
+   */
+  Runnable close() {
+    return step(
+        () -> {
           closed = true;
           pipeline.close();
-        })
-        .run();
+        });
   }
 
   /**

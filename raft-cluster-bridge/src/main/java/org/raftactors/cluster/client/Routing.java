@@ -38,10 +38,13 @@ final class Routing {
     Map<PartitionClient, List<PendingProposal>> batches = new LinkedHashMap<>();
     for (PendingProposal proposal : proposals) {
       batches
-          .computeIfAbsent(client(partitionOf(proposal, map)), to -> new ArrayList<>())
+          .computeIfAbsent(lookUp(partitionOf(proposal, map)), to -> new ArrayList<>())
           .add(proposal);
     }
     List<Runnable> completions = new ArrayList<>();
+    if (closed) {
+      batches.keySet().forEach(to -> completions.add(to.close()));
+    }
     batches.forEach((to, batch) -> completions.add(to.proposeAll(batch, map.version())));
     return () -> completions.forEach(Runnable::run);
   }
@@ -62,14 +65,20 @@ final class Routing {
 
   /** The way to a partition, made when it is first asked for. */
   PartitionClient client(MappedPartition partition) {
+    PartitionClient client = lookUp(partition);
+    if (closed) {
+      client.close().run();
+    }
+    return client;
+  }
+
+  /** Callers check {@link #closed} afterwards: a close may have missed a new one. */
+  private PartitionClient lookUp(MappedPartition partition) {
     PartitionClient client = clients.get(partition.id());
     if (client == null) {
       client =
           clients.computeIfAbsent(
               partition.id(), id -> new PartitionClient(environment, partition, this::propose));
-    }
-    if (closed) {
-      client.close();
     }
     return client;
   }
@@ -77,6 +86,6 @@ final class Routing {
   /** Answers all proposals, and those that come later. */
   void close() {
     closed = true;
-    clients.values().forEach(PartitionClient::close);
+    clients.values().forEach(client -> client.close().run());
   }
 }
