@@ -57,7 +57,7 @@ class CompactionTest {
   }
 
   @Test
-  @DisplayName("89: journals lose what snapshots replace, and replicas start from the rest")
+  @DisplayName("89, L-18: journals lose what snapshots replace, and replicas start from the rest")
   void journals_stayShortAndRestartsKeepEverything() {
     TestPartition partition = TestPartition.started(kit, 3, EAGER);
     List<String> all = commit(partition, "a", 2_000);
@@ -76,7 +76,7 @@ class CompactionTest {
   }
 
   @Test
-  @DisplayName("39, 87: a replica that was away while the log was compacted gets a snapshot")
+  @DisplayName("39, 87, L-1: a replica that was away while the log was compacted gets a snapshot")
   void laggingReplica_getsASnapshotAndFollows() {
     TestPartition partition = TestPartition.started(kit, 3, EAGER);
     List<String> all = commit(partition, "a", 50);

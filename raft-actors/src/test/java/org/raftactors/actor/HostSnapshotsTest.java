@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -188,6 +189,7 @@ class HostSnapshotsTest {
   }
 
   @Test
+  @DisplayName("85: a snapshot's label says what it holds, while commands go on")
   void view_hasTheExactIndexOfItsState() throws IOException {
     ActorRef<HostMessage> host = host(started(blueprint(Ledger::new), durable(initial(), 9)), null);
     apply(host, 1, 4);

@@ -192,6 +192,7 @@ class PartitionMembersTest {
   }
 
   @Test
+  @DisplayName("S-14: snapshots are taken, and members change, under steady writes")
   void partition_growsAndMovesToOthers_whileItIsWritten() {
     TestPartition partition = TestPartition.started(kit, 3, SNAPSHOTS);
     partition.commit("first");

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.RaftPartition;
@@ -100,6 +101,7 @@ class TlsLinksTest {
   }
 
   @Test
+  @DisplayName("L-13: the sender of each message is checked against the link's certificate")
   void messageInTheNameOfAnotherNode_endsTheLink() {
     assertEndsUndelivered(message(3, 2, 1), "wrong-name");
   }

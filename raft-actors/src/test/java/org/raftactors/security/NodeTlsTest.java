@@ -18,6 +18,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +190,7 @@ class NodeTlsTest {
   }
 
   @Test
+  @DisplayName("L-12: certificate, CA and revocation list change without a restart")
   void ca_isReplaced_withoutARestart() throws Exception {
     TestCa next = new TestCa();
     Node old = ca.node(directory, "n3");

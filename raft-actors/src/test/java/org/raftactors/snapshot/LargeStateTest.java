@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class LargeStateTest {
   @TempDir private Path root;
 
   @Test
+  @DisplayName("S-13: a snapshot may be larger than the heap")
   void state_passesThrough_whenLargerThanTheHeap() throws Exception {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     Process process =

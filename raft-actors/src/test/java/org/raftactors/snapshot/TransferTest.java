@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.RaftPartition;
@@ -245,6 +246,7 @@ class TransferTest {
   }
 
   @Test
+  @DisplayName("88: a damaged snapshot is found by its checksums and requested again")
   void changedChunk_isFoundAtTheEndAndRequestedAgain() throws IOException {
     resend = CEILING.dividedBy(3); // so that what is changed is what is written
     SnapshotInfo info = Fixtures.write(source, 20, state);

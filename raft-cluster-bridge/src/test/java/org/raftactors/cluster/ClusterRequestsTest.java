@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.NodeProgress.Stage;
@@ -51,6 +52,7 @@ class ClusterRequestsTest {
   }
 
   @Test
+  @DisplayName("S-6: a joining node is told its stages, or why it is refused")
   void joinDrainAndLeave_reportTheirStages() {
     cluster.join("n5", "n9", "n1");
     assertThatThrownBy(() -> done(at("n5").whenJoined(stage -> {})))

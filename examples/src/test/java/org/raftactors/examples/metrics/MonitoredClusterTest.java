@@ -27,6 +27,7 @@ import org.apache.pekko.http.javadsl.Http;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -105,6 +106,7 @@ class MonitoredClusterTest {
   }
 
   @Test
+  @DisplayName("L-16: metrics tell apart the nodes of one process")
   void queries_tellTheStateOfTheCluster() throws Exception {
     Prometheus.program("prometheus");
     startNodes();

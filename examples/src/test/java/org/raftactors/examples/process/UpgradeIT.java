@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.admin.cli.AdminTool;
@@ -35,6 +36,7 @@ class UpgradeIT {
   private final Set<NodeProcess> upgraded = new HashSet<>();
 
   @Test
+  @DisplayName("L-10: nodes of the first release work beside new ones")
   void cluster_losesNoWrite_whileItsNodesChangeTheirRelease() throws Exception {
     Path old = FirstRelease.script();
     cluster.nodes().forEach(node -> node.install(old));

@@ -27,7 +27,12 @@ class ScenarioTableTest {
 
   private static final Path ROOT = Path.of("src", "test", "resources", "scripts");
   private static final List<Path> TESTS =
-      Stream.of("raft-actors", "raft-persistence-rocksdb", "raft-cluster-bridge", "examples")
+      Stream.of(
+              "raft-actors",
+              "raft-persistence-rocksdb",
+              "raft-cluster-bridge",
+              "raft-cluster-bridge/metrics",
+              "examples")
           .map(module -> Path.of("..", module, "src", "test", "java"))
           .toList();
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -79,6 +80,7 @@ class ReplicaMetersTest {
   }
 
   @Test
+  @DisplayName("S-17: a lag is a number of entries, not an index")
   void leader_tellsItsLags() {
     assertThat(scrape(Role.LEADER, SERVING, 60, 99).lines())
         .contains(
