@@ -59,7 +59,6 @@ public final class BucketStore implements BackupStore {
     return answer(request("GET", "/" + name));
   }
 
-
   @Override
   public void delete(String name) throws IOException {
     HttpURLConnection request = request("DELETE", "/" + name);
