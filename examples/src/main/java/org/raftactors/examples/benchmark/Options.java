@@ -64,6 +64,7 @@ record Options(
                        [--class-archive] [--sync on|off] [--prewarm SECONDS] [--prewarm-window N] [--warm SECONDS]
                        [--measure SECONDS] [--rounds N] [--peer-command CMD] [--chart FILE]
                        [--data-dir DIR] [--keep] [--tls] [-D...|-X...]
+             benchmark --beside-etcd [--help]
 
       Starts three nodes on this machine, each in a JVM of its own, and measures. Prints one line of
       JSON per figure on stdout, and how it goes on stderr; lines of kind "prewarm" are no results.
