@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.examples.process.SharedClasses;
 
 /** The benchmark measures in every way that it offers. What it measures here says nothing. */
 class BenchmarkIT {
@@ -25,19 +24,37 @@ class BenchmarkIT {
       List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
   @TempDir private Path directory;
+  @TempDir private Path output;
 
   private List<JsonNode> run(String line) throws Exception {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
     arguments.addAll(SMALL);
     arguments.addAll(List.of("--data-dir", directory.toString()));
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    boolean good =
-        Benchmark.run(
-            Options.parse(arguments.toArray(new String[0])),
-            new PrintStream(out, true, StandardCharsets.UTF_8));
-    assertThat(good).as("%s: %s", arguments, out).isTrue();
+    if (!arguments.contains("--class-archive")) {
+      arguments.add(SharedClasses.option());
+    }
+    arguments.add(0, Path.of("bin", "benchmark").toString());
+    Path out = output.resolve("out");
+    Path err = output.resolve("err");
+    ProcessBuilder builder =
+        new ProcessBuilder(arguments).redirectOutput(out.toFile()).redirectError(err.toFile());
+    builder
+        .environment()
+        .put(
+            "JAVA_OPTS",
+            String.join(" ", SMALL) + " -Dtest.fork=" + Integer.getInteger("test.fork", 0));
+    Process benchmark = builder.start();
+    try {
+      assertThat(benchmark.waitFor(10, TimeUnit.MINUTES)).as("%s ends", arguments).isTrue();
+    } finally {
+      benchmark.descendants().forEach(ProcessHandle::destroyForcibly);
+      benchmark.destroyForcibly();
+    }
+    assertThat(benchmark.exitValue())
+        .as("%s: %s%s", arguments, Files.readString(out), Files.readString(err))
+        .isZero();
     List<JsonNode> lines = new ArrayList<>();
-    for (String each : out.toString(StandardCharsets.UTF_8).lines().toList()) {
+    for (String each : Files.readAllLines(out)) {
       lines.add(new ObjectMapper().readTree(each));
     }
     return lines;

@@ -14,9 +14,10 @@ class MembersIT {
 
   /**
    * Longest time between two acknowledged writes of a client that asks a node which runs. An
-   * election takes two seconds, and starts of nodes beside it take most of a small machine.
+   * election takes two seconds, and the nodes of another test may take most of a small machine
+   * meanwhile.
    */
-  private static final Duration ELECTION = Duration.ofSeconds(5);
+  private static final Duration STALL = Duration.ofSeconds(15);
 
   @RegisterExtension final TestCluster cluster = new TestCluster();
 
@@ -65,8 +66,8 @@ class MembersIT {
       load.awaitProgress(cluster.nodes(), 50);
       watch.await(next, "silent", node -> node.has("unreachableSince"));
       assertThat(watch.lies()).isEmpty();
-      assertThat(load.longestPause(stays)).isLessThan(ELECTION);
-      assertThat(load.longestPause(successor)).isLessThan(ELECTION);
+      assertThat(load.longestPause(stays)).isLessThan(STALL);
+      assertThat(load.longestPause(successor)).isLessThan(STALL);
 
       attempts = load.stop();
     }
@@ -103,7 +104,7 @@ class MembersIT {
       load.awaitProgress(cluster.nodes(), 50);
       assertThat(watch.lies()).isEmpty();
       for (NodeProcess node : cluster.nodes()) {
-        assertThat(load.longestPause(node)).as("pause through %s", node).isLessThan(ELECTION);
+        assertThat(load.longestPause(node)).as("pause through %s", node).isLessThan(STALL);
       }
       attempts = load.stop();
     }

@@ -42,6 +42,12 @@ public final class SharedClasses {
     }
   }
 
+  /** Makes the archive if need be, and returns the option for a JVM that a script of bin starts. */
+  public static String option() throws IOException, InterruptedException {
+    prepare();
+    return "-XX:SharedArchiveFile=" + NodeProcess.classArchive(SCRIPT).toAbsolutePath();
+  }
+
   private static long newestJarMillis() throws IOException {
     try (Stream<Path> own = Files.list(Path.of("target"));
         Stream<Path> libraries = Files.list(Path.of("target", "lib"))) {

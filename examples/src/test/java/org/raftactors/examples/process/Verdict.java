@@ -60,6 +60,7 @@ final class Verdict {
   /** A linearizable read; one that is refused has done nothing and is made again. */
   private static Reply read(TestCluster cluster, Attempt attempt) {
     return awaiting("an answer to the read of " + attempt.key())
+        .pollInSameThread()
         .until(
             () -> cluster.client.get(cluster.nodes().get(0), "/kv/" + attempt.key()),
             reply -> reply.status() != 503);

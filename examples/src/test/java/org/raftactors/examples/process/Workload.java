@@ -20,6 +20,14 @@ final class Workload implements AutoCloseable {
   /** Between two writes of a thread; bounds how much there is to check afterwards. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
+  /** Time at full rate after progress was awaited: tests strike right then. */
+  private static final Duration BURST = Duration.ofSeconds(2);
+
+  /** Turns of a thread for one write outside of a burst. */
+  private static final int TURNS_AT_REST = 8;
+
+  private volatile boolean rests;
+  private volatile long burstAt = System.nanoTime();
   private final Duration pause;
   private final AtomicLong next = new AtomicLong();
   private final ConcurrentLinkedQueue<Attempt> attempts = new ConcurrentLinkedQueue<>();
@@ -48,8 +56,10 @@ final class Workload implements AutoCloseable {
     }
   }
 
+  /** Writes less while the test waits for something else, such as a node that starts. */
   Workload(List<NodeProcess> nodes) {
     this(nodes, 1);
+    rests = true;
   }
 
   Workload(List<NodeProcess> nodes, int writersOfEach) {
@@ -67,13 +77,20 @@ final class Workload implements AutoCloseable {
     successes.put(node, new Successes());
     threads.setCorePoolSize(threads.getCorePoolSize() + writersOfIt);
     for (int writer = 0; writer < writersOfIt; writer++) {
+      AtomicLong turns = new AtomicLong();
       writers.add(
           threads.scheduleWithFixedDelay(
-              () -> write(client, node), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
+              () -> write(client, node, turns.getAndIncrement()),
+              0,
+              pause.toMillis(),
+              TimeUnit.MILLISECONDS));
     }
   }
 
-  private void write(NodeClient client, NodeProcess node) {
+  private void write(NodeClient client, NodeProcess node, long turn) {
+    if (rests && System.nanoTime() - burstAt > BURST.toNanos() && turn % TURNS_AT_REST != 0) {
+      return;
+    }
     long number = next.incrementAndGet();
     String key = "key-" + number;
     String value = "value-" + number;
@@ -96,6 +113,7 @@ final class Workload implements AutoCloseable {
           .until(
               () -> {
                 checkWriters();
+                burstAt = System.nanoTime();
                 return acknowledgedThrough(node) >= goal;
               });
     }
