@@ -125,6 +125,9 @@ class WhoLeadsTest {
     TestPartition partition = TestPartition.started(kit, 3);
     partition.commit("a");
     ReplicaId former = partition.awaitLeader();
+    // The host reports a blocked machine last. A report in its name must not overtake its others.
+    long committed = partition.describe(former).commitIndex();
+    TestPartition.await(() -> partition.describe(former).appliedIndex() >= committed);
     partition.ref(former).tell(new ShellMessage.MachineBlocked(99, "no command has type 7"));
 
     awaitAnotherThan(partition, former);

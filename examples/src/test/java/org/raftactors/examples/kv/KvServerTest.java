@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.netty.util.internal.ThreadExecutorMap;
@@ -430,6 +431,7 @@ class KvServerTest {
       reader.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
       String get = request("GET", "/kv/a", "", "");
       send(reader, get + get);
+      await().atMost(ample).until(() -> outcome.getNumberOfDependents() > 0);
       CompletionStage<Done> stopped = server.terminate(ample);
       outcome.complete(new ReadResult.Answered<>(value, new Token(new PartitionId(1), 1, 5, 1)));
       assertThat(answer(reader)).contains("Connection: close").endsWith("v".repeat(length));
