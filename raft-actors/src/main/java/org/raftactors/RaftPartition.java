@@ -32,9 +32,10 @@ public final class RaftPartition {
   private RaftPartition() {}
 
   /**
-   * Message to a replica: {@link Propose}, {@link ProposeBatch}, {@link Read}, {@link Describe},
-   * {@link TransferLeadership}, {@link ChangeMembers}, {@link TakeSnapshot}, {@link ReadLog},
-   * {@link Connect}, or an internal one. Not meant to be implemented by applications.
+   * Message to a replica: {@link Propose}, {@link ProposeBatch}, {@link ProposeHosted}, {@link
+   * Read}, {@link Describe}, {@link TransferLeadership}, {@link ChangeMembers}, {@link
+   * TakeSnapshot}, {@link ReadLog}, {@link Connect}, or an internal one. Not meant to be
+   * implemented by applications.
    */
   public interface Command {}
 

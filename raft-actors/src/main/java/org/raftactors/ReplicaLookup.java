@@ -32,4 +32,20 @@ public interface ReplicaLookup {
   default boolean isDrained() {
     return false;
   }
+
+  /**
+   * Tells whether the replica may take a {@link ProposeHosted}, whatever {@code
+   * raft-actors.partition.hosted-entries} says. Asked as {@link #find} is.
+   *
+   * @return true once the release of every replica can read such entries
+   */
+  default boolean admitsHostedEntries() {
+    return false;
+  }
+
+  /**
+   * Learns that the replica has applied a hosted entry, or restored a snapshot with what such
+   * entries left: an older release cannot take its place. Called on any thread, perhaps repeatedly.
+   */
+  default void holdsHostedState() {}
 }

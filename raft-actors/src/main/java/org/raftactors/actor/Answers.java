@@ -15,6 +15,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLog;
@@ -82,6 +83,8 @@ final class Answers {
       tell(propose.replyTo(), rejected(reason, null, retryAfter));
     } else if (message instanceof ProposeBatch batch) {
       rejectAll(batch, rejected(reason, null, retryAfter));
+    } else if (message instanceof ProposeHosted hosted) {
+      rejectAll(hosted, rejected(reason, null, retryAfter));
     } else if (message instanceof Read read) {
       reject(read, reason, null, retryAfter);
     } else if (message instanceof TransferLeadership transfer) {
@@ -129,6 +132,14 @@ final class Answers {
     ProposalAnswers answers = new ProposalAnswers();
     for (int i = 0; i < batch.commands().size(); i++) {
       answers.tell(new BatchedCommand(batch, i, null), result);
+    }
+    answers.flush();
+  }
+
+  static void rejectAll(ProposeHosted batch, ProposalResult<byte[]> result) {
+    ProposalAnswers answers = new ProposalAnswers();
+    for (int i = 0; i < batch.requests().size(); i++) {
+      answers.tell(new HostedRequest(batch, i, null), result);
     }
     answers.flush();
   }
@@ -184,6 +195,8 @@ final class Answers {
   static int requestsIn(RaftPartition.Command message) {
     if (message instanceof ProposeBatch batch) {
       return batch.commands().size();
+    } else if (message instanceof ProposeHosted hosted) {
+      return hosted.requests().size();
     }
     return message instanceof Propose || message instanceof Read ? 1 : 0;
   }

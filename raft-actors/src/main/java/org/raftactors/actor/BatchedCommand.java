@@ -1,7 +1,10 @@
 package org.raftactors.actor;
 
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.BatchResults;
+import org.raftactors.ProposalResult;
 import org.raftactors.ProposeBatch;
 
 /**
@@ -12,10 +15,15 @@ import org.raftactors.ProposeBatch;
  * @param decoded the command, if this replica has decoded it
  */
 record BatchedCommand(ProposeBatch batch, int place, @Nullable Object decoded)
-    implements WaitingCommand {
+    implements PartOfBatch {
 
   @Override
   public ActorRef<?> replyTo() {
     return batch.replyTo();
+  }
+
+  @Override
+  public void answer(List<ProposalResult<byte[]>> results) {
+    batch.replyTo().tell(new BatchResults(batch.id(), place, results));
   }
 }

@@ -3,11 +3,9 @@ package org.raftactors.actor;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.BatchResults;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
 
 /**
  * Tells proposers their outcomes: whoever proposed alone at once, and those of a batch together, as
@@ -21,8 +19,7 @@ final class ProposalAnswers {
 
   private static final int BYTES_BESIDES_RESULT = 64;
 
-  private @Nullable ProposeBatch batch;
-  private int first;
+  private @Nullable PartOfBatch first;
   private List<ProposalResult<byte[]>> results = new ArrayList<>();
   private long bytes;
 
@@ -39,38 +36,39 @@ final class ProposalAnswers {
     } else if (waiter instanceof SingleCommand single) {
       Answers.tell(single.propose().replyTo(), result);
     } else {
-      add((BatchedCommand) waiter, (ProposalResult<byte[]>) result);
+      add((PartOfBatch) waiter, (ProposalResult<byte[]>) result);
     }
   }
 
-  private void add(BatchedCommand command, ProposalResult<byte[]> result) {
+  private void add(PartOfBatch command, ProposalResult<byte[]> result) {
     long size = BYTES_BESIDES_RESULT;
     if (result instanceof Committed<byte[]> committed) {
       size += committed.result().length;
     }
     if (!isNext(command) || size > MAX_BYTES - bytes) {
       flush();
-      batch = command.batch();
-      first = command.place();
+      first = command;
     }
     results.add(result);
     bytes += size;
   }
 
   @SuppressWarnings("ReferenceEquality") // ids are unique to their proposer only
-  private boolean isNext(BatchedCommand command) {
-    return command.batch() == batch && command.place() == first + results.size();
+  private boolean isNext(PartOfBatch command) {
+    return first != null
+        && command.batch() == first.batch()
+        && command.place() == first.place() + results.size();
   }
 
   /** Tells what was kept. */
   void flush() {
-    ProposeBatch of = batch;
+    PartOfBatch of = first;
     if (of != null) {
       List<ProposalResult<byte[]>> told = results;
-      batch = null;
+      first = null;
       results = new ArrayList<>();
       bytes = 0;
-      of.replyTo().tell(new BatchResults(of.id(), first, told));
+      of.answer(told);
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.Proposal;
@@ -105,6 +106,17 @@ final class ProposalIntake {
     }
     refusals.flush();
     return proposals;
+  }
+
+  /** Refuses hosted requests while the disk is full, and returns true then. */
+  boolean refusesForSpace(RaftCore core, ProposeHosted batch, long now) {
+    if (admits(core)) {
+      return false;
+    }
+    monitor.rejected(RejectReason.NO_SPACE, batch.requests().size());
+    Answers.rejectAll(batch, answers.noSpace());
+    handOverIfDue(core, now);
+    return true;
   }
 
   private boolean admits(RaftCore core) {

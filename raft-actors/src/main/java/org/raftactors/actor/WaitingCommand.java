@@ -4,7 +4,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** A command whose outcome somebody waits for, perhaps with the object that the leader decoded. */
-sealed interface WaitingCommand permits BatchedCommand, SingleCommand {
+sealed interface WaitingCommand permits PartOfBatch, SingleCommand {
 
   /** The command, if it was decoded: the state machine gets this object, and nobody else. */
   @Nullable Object decoded();

@@ -12,9 +12,11 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.BatchResults;
+import org.raftactors.HostedResult;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
@@ -46,6 +48,8 @@ public final class RaftSerializer extends SerializerWithStringManifest
   private static final String ANSWERED = "a";
   private static final String READ_REJECTED = "k";
   private static final String SNAPSHOT_MESSAGE = "t";
+  private static final String PROPOSE_HOSTED = "h";
+  private static final String HOSTED_RESULT = "i";
 
   private static final int SMALL = 64;
 
@@ -75,6 +79,8 @@ public final class RaftSerializer extends SerializerWithStringManifest
         Map.entry(PROPOSE, bytes -> RequestFormat.readPropose(bytes, refs)),
         Map.entry(PROPOSE_BATCH, bytes -> RequestFormat.readProposeBatch(bytes, refs)),
         Map.entry(BATCH_RESULTS, ResultFormat::readBatch),
+        Map.entry(PROPOSE_HOSTED, bytes -> HostedMessages.readRequests(bytes, refs)),
+        Map.entry(HOSTED_RESULT, HostedMessages::readResults),
         Map.entry(READ, bytes -> RequestFormat.readRead(bytes, refs)),
         Map.entry(COMMITTED, bytes -> ResultFormat.readCommitted(bytes, this::fromNested)),
         Map.entry(PROPOSAL_REJECTED, ResultFormat::readProposalRejected),
@@ -116,6 +122,10 @@ public final class RaftSerializer extends SerializerWithStringManifest
       return DURABLE_STATE;
     } else if (message instanceof SnapshotMessage) {
       return SNAPSHOT_MESSAGE;
+    } else if (message instanceof ProposeHosted) {
+      return PROPOSE_HOSTED;
+    } else if (message instanceof HostedResult) {
+      return HOSTED_RESULT;
     }
     throw unsupported(message);
   }
@@ -176,6 +186,10 @@ public final class RaftSerializer extends SerializerWithStringManifest
     } else if (message instanceof SnapshotMessage snapshotMessage) {
       out = output(buffer, buffer == null ? SnapshotMessageFormat.sizeHint(snapshotMessage) : 0);
       SnapshotMessageFormat.write(snapshotMessage, out, refs);
+    } else if (message instanceof ProposeHosted hosted) {
+      out = write(HostedMessages.layoutOf(hosted), buffer);
+    } else if (message instanceof HostedResult hosted) {
+      out = write(HostedMessages.layoutOf(hosted), buffer);
     } else {
       throw unsupported(message);
     }

@@ -139,7 +139,7 @@ final class Proposals {
     List<LogEntry> entries = new ArrayList<>(gathered.size());
     for (Proposal proposal : gathered) {
       LogEntry entry =
-          new LogEntry(++index, state.term(), timestamp, EntryKind.COMMAND, proposal.payload());
+          new LogEntry(++index, state.term(), timestamp, proposal.kind(), proposal.payload());
       entries.add(entry);
       applying.await(entry, proposal.waiter());
     }
