@@ -88,6 +88,8 @@
         <configuration>
           <!-- Most of these tests wait rather than work. -->
           <forkCount>3</forkCount>
+          <!-- Long tests first: those of the testkit. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
       <plugin>

@@ -57,7 +57,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait rather than work. -->
-          <forkCount>5</forkCount>
+          <forkCount>6</forkCount>
+          <!-- Long tests first: those of whole nodes, in the top package. -->
+          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
       <plugin>

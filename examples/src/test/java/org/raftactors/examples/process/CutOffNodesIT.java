@@ -14,22 +14,30 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Nodes that stand still (SIGSTOP) or are not there, seen from those that run. */
 class CutOffNodesIT {
 
-  private static final String STALE_READ = "/kv/before?level=stale&maxLagMs=600000";
-
   @RegisterExtension final TestCluster cluster = new TestCluster();
 
+  private final List<Attempt> attempts = new ArrayList<>();
+
+  /** One cluster for all steps: its start costs more than any of them. */
   @Test
   @DisplayName("24: a leader in a minority refuses writes")
-  void leader_refusesWrites_inAMinority() throws Exception {
-    cluster.startAll();
+  void nodes_serveOnlyWithAMajority_whileOthersStandStill() throws Exception {
+    firstSeedWaitsForTheOthers();
+    leaderInAMinorityRefusesWrites();
+    restartedNodeServesWhileAnotherIsPaused();
+  }
+
+  private void leaderInAMinorityRefusesWrites() throws Exception {
     NodeProcess alone = cluster.awaitLeader(cluster.nodes(), 1);
-    assertThat(cluster.client.put(alone, "before", "1").status()).isEqualTo(200);
+    awaiting("a write is accepted").until(() -> write(alone) == Attempt.Outcome.ACKNOWLEDGED);
+    String read = "/kv/" + attempts.get(attempts.size() - 1).key();
+    String staleRead = read + "?level=stale&maxLagMs=600000";
     awaiting(alone + " has applied it")
-        .until(() -> cluster.client.get(alone, STALE_READ).status() == 200);
+        .until(() -> cluster.client.get(alone, staleRead).status() == 200);
     for (NodeProcess other : cluster.others(alone)) {
       other.pause();
     }
-    List<Attempt> attempts = new ArrayList<>();
+    int earlier = attempts.size();
     // Writes in flight when the others fall silent may end as unknown. Later ones are refused: the
     // node knows by then that it is alone.
     awaiting(alone + " refuses each of ten writes")
@@ -46,11 +54,11 @@ class CutOffNodesIT {
               return tried.stream()
                   .allMatch(attempt -> attempt.outcome() == Attempt.Outcome.REJECTED);
             });
-    assertThat(attempts)
+    assertThat(attempts.subList(earlier, attempts.size()))
         .extracting(Attempt::outcome)
         .doesNotContain(Attempt.Outcome.ACKNOWLEDGED, Attempt.Outcome.NOT_SENT);
-    assertThat(cluster.client.get(alone, "/kv/before").status()).isEqualTo(503);
-    Reply old = cluster.client.get(alone, STALE_READ);
+    assertThat(cluster.client.get(alone, read).status()).isEqualTo(503);
+    Reply old = cluster.client.get(alone, staleRead);
     assertThat(old.status()).as("a stale read: %s", old).isEqualTo(200);
     assertThat(cluster.client.get(alone, "/health/live").status()).isEqualTo(200);
 
@@ -58,51 +66,42 @@ class CutOffNodesIT {
       other.goOn();
     }
     cluster.nodes().forEach(cluster::awaitReady);
-    awaiting("a write is accepted again")
-        .until(() -> write(alone, attempts) == Attempt.Outcome.ACKNOWLEDGED);
+    awaiting("a write is accepted again").until(() -> write(alone) == Attempt.Outcome.ACKNOWLEDGED);
     cluster.awaitOneCluster();
-    attempts.add(
-        new Attempt(
-            "before", "1", Attempt.Outcome.UNKNOWN, 0, 0, "")); // known, but not where it is
     Verdict.check(cluster, attempts);
   }
 
-  private Attempt.Outcome write(NodeProcess node, List<Attempt> attempts) {
+  private Attempt.Outcome write(NodeProcess node) {
     String key = "key-" + attempts.size();
     Attempt attempt = Attempt.of(key, "x", cluster.client.put(node, key, "x"));
     attempts.add(attempt);
     return attempt.outcome();
   }
 
-  @Test
-  void restartedNode_servesAgain_whileAnotherIsPaused() throws Exception {
-    cluster.startAll();
+  private void restartedNodeServesWhileAnotherIsPaused() throws Exception {
     NodeProcess leader = cluster.awaitLeader(cluster.nodes(), 1);
     NodeProcess restarted = cluster.others(leader).get(0);
     NodeProcess still = cluster.others(leader).get(1);
-    List<Attempt> attempts = new ArrayList<>();
     still.pause();
     restarted.kill();
     restarted.start();
     cluster.awaitReady(restarted);
     awaiting(restarted + " acknowledges a write")
-        .until(() -> write(restarted, attempts) == Attempt.Outcome.ACKNOWLEDGED);
+        .until(() -> write(restarted) == Attempt.Outcome.ACKNOWLEDGED);
     still.goOn();
     cluster.nodes().forEach(cluster::awaitReady);
     cluster.awaitOneCluster();
     Verdict.check(cluster, attempts);
   }
 
-  @Test
-  void firstSeed_waitsForTheOthers_whenItStartsAlone() throws Exception {
+  private void firstSeedWaitsForTheOthers() throws Exception {
     NodeProcess first = cluster.node(1);
     first.start();
     awaitHonestSolitude(first);
     for (NodeProcess other : cluster.others(first)) {
       other.start();
     }
-    List<Attempt> attempts = new ArrayList<>();
-    servesAsOne(attempts);
+    servesAsOne();
 
     // The same with a past: it is there, the others stand still, so their sockets are open.
     first.kill();
@@ -114,7 +113,7 @@ class CutOffNodesIT {
     for (NodeProcess other : cluster.others(first)) {
       other.goOn();
     }
-    servesAsOne(attempts);
+    servesAsOne();
     Verdict.check(cluster, attempts);
   }
 
@@ -136,12 +135,12 @@ class CutOffNodesIT {
     assertThat(cluster.client.put(node, "lonely", "x").status()).isEqualTo(503);
   }
 
-  private void servesAsOne(List<Attempt> attempts) {
+  private void servesAsOne() {
     cluster.nodes().forEach(cluster::awaitReady);
     cluster.awaitOneCluster();
     for (NodeProcess node : cluster.nodes()) {
       awaiting(node + " acknowledges a write")
-          .until(() -> write(node, attempts) == Attempt.Outcome.ACKNOWLEDGED);
+          .until(() -> write(node) == Attempt.Outcome.ACKNOWLEDGED);
     }
   }
 }

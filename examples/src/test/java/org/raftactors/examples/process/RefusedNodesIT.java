@@ -18,7 +18,7 @@ class RefusedNodesIT {
   @DisplayName("78: a node that lost its disk ends, and the others go on")
   void refusedNode_endsAndTheOthersContinue() throws Exception {
     cluster.startAll();
-    assertThat(cluster.client.put(cluster.node(1), "a", "1").status()).isEqualTo(200);
+    put("a", "1");
 
     NodeProcess samePort = cluster.process(1, elsewhere("port"), "same-port");
     refused(samePort, Integer.toString(cluster.port(1)));
@@ -44,8 +44,14 @@ class RefusedNodesIT {
     NodeProcess wiped = cluster.process(3, cluster.dataDir(3), "wiped");
     refused(wiped, "n3");
 
-    assertThat(cluster.client.put(cluster.node(1), "b", "2").status()).isEqualTo(200);
+    put("b", "2");
     assertThat(cluster.client.get(cluster.node(2), "/kv/a").body()).isEqualTo("1");
+  }
+
+  /** Writes through the first node. An election may outlast one request. */
+  private void put(String key, String value) {
+    TestCluster.awaiting(key + " is written")
+        .until(() -> cluster.client.put(cluster.node(1), key, value).status() == 200);
   }
 
   private Path elsewhere(String name) {

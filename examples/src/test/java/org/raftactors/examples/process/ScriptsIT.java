@@ -53,6 +53,11 @@ class ScriptsIT {
     return new Ended(process.exitValue(), Files.readString(output));
   }
 
+  private static Map<String, String> smallNodes() throws Exception {
+    return Map.of(
+        "JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " + SharedClasses.option());
+  }
+
   @Test
   void scripts_showHelpAndRefuseBadLines() throws Exception {
     for (String script : List.of("demo", "kv", "kv-admin", "kv-node", "kv-cluster", "benchmark")) {
@@ -92,7 +97,7 @@ class ScriptsIT {
     Process cluster =
         start(
             output,
-            Map.of("JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
+            smallNodes(),
             List.of(
                 BIN.resolve("kv-cluster").toString(),
                 "--fresh",
@@ -159,9 +164,7 @@ class ScriptsIT {
     List<String> line = new ArrayList<>(List.of(BIN.resolve("kv-cluster").toString(), "--tls"));
     Collections.addAll(line, "--fresh", "--partitions", "1", "--data-dir", "tls data");
     Collections.addAll(line, "--port", "" + port, "--http-port", "" + (port + 3));
-    Process cluster =
-        start(
-            output, Map.of("JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"), line);
+    Process cluster = start(output, smallNodes(), line);
     try {
       awaiting("kv-cluster is ready")
           .until(
