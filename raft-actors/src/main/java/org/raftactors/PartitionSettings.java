@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.core.CoreSettings;
@@ -27,6 +28,9 @@ import org.raftactors.core.SavedSnapshot;
  * @param compareStateEvery number of entries between two comparisons of what replicas applied
  * @param logRetention the part of the log that is kept behind the newest snapshot
  * @param logReaders maximum number of readers that follow the log of a replica at the same time
+ * @param hostedEntries true if a replica without a node takes the entries of sessions, request ids,
+ *     tickets and timers
+ * @param keptResultsBytes bytes of results that are kept for requests that may be sent again
  */
 public record PartitionSettings(
     CoreSettings core,
@@ -41,10 +45,62 @@ public record PartitionSettings(
     SnapshotSettings snapshots,
     long compareStateEvery,
     SavedSnapshot.Retention logRetention,
-    int logReaders) {
+    int logReaders,
+    boolean hostedEntries,
+    long keptResultsBytes) {
 
   /** Path of the settings in the configuration. */
   static final String PATH = "raft-actors.partition";
+
+  /**
+   * Settings with the defaults of {@code hosted-entries} and {@code kept-results-bytes}.
+   *
+   * @param core as the component of that name
+   * @param snapshotEveryBytes as the component of that name
+   * @param restartBackoffMin as the component of that name
+   * @param restartBackoffMax as the component of that name
+   * @param fetchTimeout as the component of that name
+   * @param journalPluginId as the component of that name
+   * @param snapshotPluginId as the component of that name
+   * @param readJournalPluginId as the component of that name
+   * @param stateMachineDispatcher as the component of that name
+   * @param snapshots as the component of that name
+   * @param compareStateEvery as the component of that name
+   * @param logRetention as the component of that name
+   * @param logReaders as the component of that name
+   */
+  public PartitionSettings(
+      CoreSettings core,
+      long snapshotEveryBytes,
+      Duration restartBackoffMin,
+      Duration restartBackoffMax,
+      Duration fetchTimeout,
+      String journalPluginId,
+      String snapshotPluginId,
+      String readJournalPluginId,
+      String stateMachineDispatcher,
+      SnapshotSettings snapshots,
+      long compareStateEvery,
+      SavedSnapshot.Retention logRetention,
+      int logReaders) {
+    this(
+        core,
+        snapshotEveryBytes,
+        restartBackoffMin,
+        restartBackoffMax,
+        fetchTimeout,
+        journalPluginId,
+        snapshotPluginId,
+        readJournalPluginId,
+        stateMachineDispatcher,
+        snapshots,
+        compareStateEvery,
+        logRetention,
+        logReaders,
+        false,
+        ConfigFactory.defaultReference(PartitionSettings.class.getClassLoader())
+            .getBytes(PATH + ".kept-results-bytes"));
+  }
 
   /**
    * The settings of an actor system.

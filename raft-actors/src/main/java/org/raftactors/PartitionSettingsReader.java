@@ -56,7 +56,9 @@ final class PartitionSettingsReader {
             size("log-kept-bytes", Long.MAX_VALUE),
             size("log-kept-for-followers-bytes", Long.MAX_VALUE),
             size("log-kept-for-readers-bytes", Long.MAX_VALUE)),
-        number("log-readers"));
+        number("log-readers"),
+        flag("hosted-entries"),
+        size("kept-results-bytes", 0, Long.MAX_VALUE));
   }
 
   /** The former name counts where it is set. */
@@ -99,7 +101,16 @@ final class PartitionSettingsReader {
         size("tail-bytes", Long.MAX_VALUE),
         number("max-pending-reads"),
         number("max-uncommitted-batches"),
-        duration("apply-stall-timeout").toNanos());
+        duration("apply-stall-timeout").toNanos(),
+        leaseDuration(),
+        duration("max-queue-time").toNanos());
+  }
+
+  private long leaseDuration() {
+    double drift = decimal("lease-clock-drift");
+    check(drift > 0 && drift <= 0.5, "lease-clock-drift", "must be above 0 and at most 0.5");
+    long timeout = duration("election-timeout-min").toNanos();
+    return flag("lease-reads") ? (long) (timeout * (1 - drift)) : 0;
   }
 
   /** A key that nothing reads is a typing error with consequences: refused. */
@@ -219,13 +230,17 @@ final class PartitionSettingsReader {
   }
 
   private long size(String key, long max) {
+    return size(key, 1, max);
+  }
+
+  private long size(String key, long min, long max) {
     long value;
     try {
       value = config.getBytes(path(key));
     } catch (ConfigException e) {
       throw invalid(key, "must be a size such as 64 KiB", e);
     }
-    check(value > 0 && value <= max, key, "must be from 1 to " + max + " bytes");
+    check(value >= min && value <= max, key, "must be from " + min + " to " + max + " bytes");
     return value;
   }
 
@@ -237,13 +252,24 @@ final class PartitionSettingsReader {
     return (int) size(key, Integer.MAX_VALUE / 2);
   }
 
-  private double fraction(String key) {
-    double value;
+  private boolean flag(String key) {
     try {
-      value = config.getDouble(path(key));
+      return config.getBoolean(path(key));
+    } catch (ConfigException e) {
+      throw invalid(key, "must be on or off", e);
+    }
+  }
+
+  private double decimal(String key) {
+    try {
+      return config.getDouble(path(key));
     } catch (ConfigException e) {
       throw invalid(key, "must be a number", e);
     }
+  }
+
+  private double fraction(String key) {
+    double value = decimal(key);
     check(value >= 0 && value <= 100, key, "must be from 0 to 100");
     return value;
   }

@@ -1,6 +1,8 @@
 package org.raftactors;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /** Required freshness of a read. */
 public sealed interface ReadLevel {
@@ -10,6 +12,14 @@ public sealed interface ReadLevel {
    * majority, not a log entry.
    */
   ReadLevel LINEARIZABLE = new Linearizable();
+
+  /**
+   * Sees the same as {@link #LINEARIZABLE}, provided that clocks keep within {@code
+   * raft-actors.partition.lease-clock-drift}. A leader that holds a lease answers without any
+   * message. Without one, as at a follower or while {@code lease-reads} is off, it is a
+   * linearizable read.
+   */
+  ReadLevel LEASE = new Linearizable(true);
 
   /**
    * Whatever this replica has applied, provided that it has caught up with its leader within the
@@ -26,25 +36,70 @@ public sealed interface ReadLevel {
     return new Stale(maxLag);
   }
 
-  /** See {@link #LINEARIZABLE}. */
-  record Linearizable() implements ReadLevel {}
+  /**
+   * Sees the write or the read that gave the token, and all before it. A replica that knows that
+   * point to be committed answers without any message, however old its state is otherwise. Any
+   * other replica serves a linearizable read, and so does one of another partition than the
+   * token's. A token that proves not to be of the partition's history is rejected as {@link
+   * RejectReason#TOO_LARGE}.
+   *
+   * @param token of an earlier answer
+   * @return the level
+   */
+  static ReadLevel atLeast(Token token) {
+    return new Stale(Stale.ANY_LAG, Optional.of(token));
+  }
 
   /**
-   * See {@link #stale}.
+   * See {@link #LINEARIZABLE} and {@link #LEASE}.
    *
-   * @param maxLag maximum age of the state, at least zero
+   * @param lease true if the leader's lease may stand in for a round of messages
    */
-  record Stale(Duration maxLag) implements ReadLevel {
+  record Linearizable(boolean lease) implements ReadLevel {
+
+    /** Relies on no clock. */
+    public Linearizable() {
+      this(false);
+    }
+  }
+
+  /**
+   * A state that may be old, within a bound: a time ({@link #stale}) or a token ({@link #atLeast}).
+   *
+   * @param maxLag maximum age of the state, at least zero; {@link ChronoUnit#FOREVER} with a token
+   * @param token the oldest state that will do
+   */
+  record Stale(Duration maxLag, Optional<Token> token) implements ReadLevel {
+
+    private static final Duration ANY_LAG = ChronoUnit.FOREVER.getDuration();
 
     /**
-     * Refuses a negative time.
+     * Refuses negative numbers, and two bounds at once.
      *
      * @param maxLag maximum age of the state, at least zero
+     * @param token the oldest state that will do
      */
     public Stale {
       if (maxLag.isNegative()) {
         throw new IllegalArgumentException("max lag " + maxLag + " must not be negative");
       }
+      if (token.isPresent() && !maxLag.equals(ANY_LAG)) {
+        throw new IllegalArgumentException(
+            "max lag " + maxLag + " cannot go with a token: use ReadLevel.atLeast or stale");
+      }
+      if (token.isPresent() && (token.get().term() < 0 || token.get().index() < 0)) {
+        throw new IllegalArgumentException(
+            "token " + token.get().asText() + " must not have a negative term or index");
+      }
+    }
+
+    /**
+     * Bounded by time.
+     *
+     * @param maxLag maximum age of the state, at least zero
+     */
+    public Stale(Duration maxLag) {
+      this(maxLag, Optional.empty());
     }
   }
 }

@@ -1,5 +1,8 @@
 package org.raftactors;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * A point in a partition's history: what happened up to and including this log position.
  *
@@ -9,6 +12,8 @@ package org.raftactors;
  * @param index the log index
  */
 public record Token(PartitionId partition, long generation, long term, long index) {
+
+  private static final Pattern TEXT = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)");
 
   /**
    * The text form, for headers and logs.
@@ -22,19 +27,19 @@ public record Token(PartitionId partition, long generation, long term, long inde
   /**
    * Reads the text form.
    *
-   * @param text as {@link #asText()} writes it
+   * @param text as {@link #asText()} writes it, perhaps with white space around it
    * @return the token
    * @throws IllegalArgumentException naming the text, if it is not of that form
    */
   public static Token parse(String text) {
-    String[] parts = text.split("\\.", -1);
-    if (parts.length == 4) {
+    Matcher parts = TEXT.matcher(text.strip());
+    if (parts.matches()) {
       try {
         return new Token(
-            new PartitionId(Long.parseLong(parts[0])),
-            Long.parseLong(parts[1]),
-            Long.parseLong(parts[2]),
-            Long.parseLong(parts[3]));
+            new PartitionId(Long.parseLong(parts.group(1))),
+            Long.parseLong(parts.group(2)),
+            Long.parseLong(parts.group(3)),
+            Long.parseLong(parts.group(4)));
       } catch (NumberFormatException e) {
         throw new IllegalArgumentException("not a token: '" + text + "'", e);
       }

@@ -4,10 +4,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
+import org.raftactors.Token;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.monitoring.ReplicaMonitor;
 
 /** Decides what becomes of a read that has just come: confirmed first, served at once, refused. */
@@ -36,6 +38,8 @@ final class ReadIntake {
     if (unanswered.openReads() >= blueprint.settings().core().maxPendingReads()) {
       monitor.rejected(RejectReason.OVERLOADED, 1);
       answers.reject(read, Refusal.OVERLOADED, core.leader());
+    } else if (read.level() instanceof ReadLevel.Stale stale && stale.token().isPresent()) {
+      readAtLeast(core, read, stale.token().get(), now);
     } else if (read.level() instanceof ReadLevel.Stale
         && core.machineCondition(now) == MachineCondition.STARTING) {
       monitor.rejected(RejectReason.RESTORING, 1);
@@ -50,9 +54,26 @@ final class ReadIntake {
         monitor.rejected(RejectReason.UNAVAILABLE, 1);
         Answers.reject(read, RejectReason.UNAVAILABLE, core.leader(), answers.afterElection());
       }
+    } else if (read.level().equals(ReadLevel.LEASE) && blueprint.logStore().mayPromise(system)) {
+      LogPosition leased =
+          core.leasedCommit(now, blueprint.environment().clock().wallClockMillis());
+      core.read(read, leased, now);
     } else {
       core.read(read, now);
     }
+  }
+
+  /**
+   * A token of other keys names no entry here. A linearizable read sees all that came before it.
+   */
+  private void readAtLeast(RaftCore core, Read read, Token token, long now) {
+    boolean isOwn =
+        token.partition().equals(blueprint.spec().partition())
+            && token.generation() == core.members().fence().generation();
+    // A state machine that is blocked before it reaches the entry would still answer a stale read.
+    Read strict =
+        new Read(read.query(), ReadLevel.LINEARIZABLE, read.resultEncoded(), read.replyTo());
+    core.read(strict, isOwn ? new LogPosition(token.index(), token.term()) : null, now);
   }
 
   /** A blocked state machine answers from what it has applied; the only voter's reads may wait. */

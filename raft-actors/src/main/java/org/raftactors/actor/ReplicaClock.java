@@ -13,7 +13,7 @@ public interface ReplicaClock {
   long nanos();
 
   /**
-   * The time of day, for the timestamps of entries only.
+   * The time of day, for the timestamps of entries and to notice a suspended machine.
    *
    * @return milliseconds since 1970
    */

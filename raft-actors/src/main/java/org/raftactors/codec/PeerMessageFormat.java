@@ -29,8 +29,9 @@ import org.raftactors.core.message.VoteResponse;
  * fields, CRC32C of all that, and the entries of an append. Behind the checksum, an acknowledged
  * heartbeat and an answer to a vote request may have a wall clock (0 for none) and the sender's
  * level (byte), each with CRC32C of all before it: releases that do not know them read up to the
- * first checksum. Types of later releases end with CRC32C of all before it: so a reader that does
- * not know one knows that it is undamaged.
+ * first checksum. With leases, the promise of an acknowledged heartbeat follows its level in the
+ * same way, and the last index of a TimeoutNow its first checksum. Types of later releases end with
+ * CRC32C of all before it: so a reader that does not know one knows that it is undamaged.
  */
 final class PeerMessageFormat {
 
@@ -40,8 +41,9 @@ final class PeerMessageFormat {
 
   private static final int HEADER_BYTES = 1 + 8 + 8 + 8 + 1 + 8 + 4 + 4 + 4;
   private static final int CLOCK_BYTES = 8 + 4;
+  private static final int LEASE_BYTES = 8 + 4;
   private static final int LEVEL_BYTES = 1 + 4;
-  private static final int MAX_FIELD_BYTES = 4 * 8;
+  private static final int MAX_FIELD_BYTES = 8 + CLOCK_BYTES + LEVEL_BYTES + LEASE_BYTES;
 
   private static final int APPEND_REQUEST = 1;
   private static final int APPEND_ACCEPTED = 2;
@@ -90,16 +92,29 @@ final class PeerMessageFormat {
     } else {
       writeFields(message, out);
       out.putHeaderChecksum();
-      boolean levelled = envelope.level() != 0 && PeerMessage.tellsLevel(message);
-      long clock = clockOf(message);
-      if (clock != 0 || levelled) {
-        out.putLong(clock);
-        out.putHeaderChecksum();
-      }
-      if (levelled) {
-        out.putByte(envelope.level());
-        out.putHeaderChecksum();
-      }
+      writeAdditions(message, envelope.level(), out);
+    }
+  }
+
+  private static void writeAdditions(RaftMessage message, int level, ByteWriter out) {
+    long promise = message instanceof HeartbeatAck ack ? ack.promiseNanos() : 0;
+    boolean levelled = promise != 0 || (level != 0 && PeerMessage.tellsLevel(message));
+    long clock = clockOf(message);
+    if (clock != 0 || levelled) {
+      out.putLong(clock);
+      out.putHeaderChecksum();
+    }
+    if (levelled) {
+      out.putByte(level);
+      out.putHeaderChecksum();
+    }
+    if (promise != 0) {
+      out.putLong(promise);
+      out.putHeaderChecksum();
+    }
+    if (message instanceof TimeoutNow word && word.lastIndex() != TimeoutNow.ANY_LOG) {
+      out.putLong(word.lastIndex());
+      out.putHeaderChecksum();
     }
   }
 
@@ -216,11 +231,26 @@ final class PeerMessageFormat {
     RaftMessage message = type == APPEND_REQUEST ? readAppend(in, term) : readOther(in, type, term);
     ActorRef<RaftPartition.Command> sender = resolve(direct, refs);
     if (!PeerMessage.tellsLevel(message) || in.remaining() < CLOCK_BYTES) {
-      return new PeerMessage(group, from, to, sender, link, message);
+      return new PeerMessage(group, from, to, sender, link, withLease(message, in));
     }
     message = withClock(message, in.getLong());
     in.checkHeader();
-    return new PeerMessage(group, from, to, sender, link, message, readLevel(in));
+    int level = readLevel(in);
+    return new PeerMessage(group, from, to, sender, link, withLease(message, in), level);
+  }
+
+  private static RaftMessage withLease(RaftMessage message, ByteReader in) {
+    boolean mayHaveIt = message instanceof HeartbeatAck || message instanceof TimeoutNow;
+    if (!mayHaveIt || in.remaining() < LEASE_BYTES) {
+      return message;
+    }
+    RaftMessage whole =
+        message instanceof HeartbeatAck ack
+            ? new HeartbeatAck(
+                ack.term(), ack.round(), ack.clockMillis(), in.getLongAtLeast(0, "promise"))
+            : new TimeoutNow(message.term(), getIndex(in));
+    in.checkHeader();
+    return whole;
   }
 
   private static @Nullable ActorRef<RaftPartition.Command> resolve(String text, Refs refs) {

@@ -4,10 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Arrays;
+import org.raftactors.PartitionId;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
+import org.raftactors.Token;
 import org.raftactors.core.log.Payload;
 
 /**
@@ -16,6 +18,10 @@ import org.raftactors.core.log.Payload;
  * payload's own checksum is the one that its proposer computed and goes into the log. A {@link
  * ProposeBatch}: version, id, reference, number of payloads, checksum and length of each, CRC32C of
  * all that, and the payloads.
+ *
+ * <p>A read with a lease or a token is written as a linearizable one, which satisfies both. Its own
+ * level follows the payload, with CRC32C of all before: a release that does not know it never looks
+ * there.
  */
 final class RequestFormat {
 
@@ -26,6 +32,8 @@ final class RequestFormat {
   private static final String READ = "read";
   private static final int LINEARIZABLE = 0;
   private static final int STALE = 1;
+  private static final int LEASE = 2;
+  private static final int AT_LEAST = 3;
   private static final int HEADER_HINT = 160;
   private static final int PAYLOAD_HEADER = 4 + 4;
 
@@ -95,13 +103,48 @@ final class RequestFormat {
     out.putByte(VERSION);
     out.putByte(read.resultEncoded() ? 1 : 0);
     out.putText(refs.toText(read.replyTo()));
-    if (read.level() instanceof ReadLevel.Stale stale) {
+    if (read.level() instanceof ReadLevel.Stale stale && stale.token().isEmpty()) {
       out.putByte(STALE);
       out.putLong(nanos(stale.maxLag()));
     } else {
       out.putByte(LINEARIZABLE);
     }
     putPayload(read.query(), out);
+    putCheaperLevel(read.level(), out);
+  }
+
+  private static void putCheaperLevel(ReadLevel level, ByteWriter out) {
+    if (level.equals(ReadLevel.LEASE)) {
+      out.putByte(LEASE);
+      out.putHeaderChecksum();
+    } else if (level instanceof ReadLevel.Stale stale && stale.token().isPresent()) {
+      Token token = stale.token().get();
+      out.putByte(AT_LEAST);
+      out.putLong(token.partition().value());
+      out.putLong(token.generation());
+      out.putLong(token.term());
+      out.putLong(token.index());
+      out.putHeaderChecksum();
+    }
+  }
+
+  /** Leaves what a later release has put there unread. */
+  private static ReadLevel getCheaperLevel(ByteReader in, ReadLevel otherwise) {
+    int kind = in.remaining() > 0 ? in.getByte() : LINEARIZABLE;
+    if (kind != LEASE && kind != AT_LEAST) {
+      return otherwise;
+    }
+    ReadLevel level =
+        kind == LEASE
+            ? ReadLevel.LEASE
+            : ReadLevel.atLeast(
+                new Token(
+                    new PartitionId(in.getLongAtLeast(0, "partition")),
+                    in.getLong(),
+                    in.getLongAtLeast(0, "term"),
+                    in.getLongAtLeast(0, "index")));
+    in.checkHeader();
+    return level;
   }
 
   static Read readRead(byte[] bytes, Refs refs) {
@@ -110,7 +153,7 @@ final class RequestFormat {
     String replyTo = in.getText("reference");
     ReadLevel level = getLevel(in);
     Payload query = getPayload(in);
-    return new Read(query, level, resultEncoded, refs.resolve(replyTo));
+    return new Read(query, getCheaperLevel(in, level), resultEncoded, refs.resolve(replyTo));
   }
 
   private static ReadLevel getLevel(ByteReader in) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.log.TermRanges;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.replication.Progress;
@@ -187,5 +188,38 @@ public abstract class CoreQueries {
   /** {@return position and configuration that the log stands on, as in memory} */
   public SnapshotBase base() {
     return state.log.base();
+  }
+
+  /** {@return the term of each index, from the base to the end of the log} */
+  public TermRanges terms() {
+    return state.log.terms();
+  }
+
+  /**
+   * Entries from memory.
+   *
+   * @param from index of the first, which is in the log
+   * @param to the highest index that is wanted
+   * @param maxBytes limit of their size, unless the first one is larger
+   * @return contiguous entries; none if the first is only in the journal
+   */
+  public List<LogEntry> entriesInMemory(long from, long to, long maxBytes) {
+    return from < state.log.firstInMemory() ? List.of() : state.log.slice(from, to, maxBytes);
+  }
+
+  /**
+   * Tells what a linearizable read must see, if this replica leads and holds a lease. Both clocks
+   * must have been read after the read arrived; a pause after that does no harm.
+   *
+   * @param now monotonic nanoseconds
+   * @param wallClockMillis reveals a suspension that the monotonic clock has missed
+   * @return the last committed entry, for {@link RaftCore#read(Object, LogPosition, long)}; null
+   *     without a lease
+   */
+  public @Nullable LogPosition leasedCommit(long now, long wallClockMillis) {
+    state.beginStep(now);
+    Replication leading = replica.replication();
+    boolean holds = leading != null && leading.lease.holds(wallClockMillis);
+    return holds ? state.log.positionAt(state.commitIndex()) : null;
   }
 }

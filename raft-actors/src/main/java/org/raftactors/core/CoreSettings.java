@@ -25,6 +25,8 @@ package org.raftactors.core;
  *     large
  * @param applyStallTimeout a state machine that has been in one call for so long does not serve: a
  *     leader hands leadership over
+ * @param leaseDuration electionTimeoutMin less the drift of clocks in that time; 0 for no leases
+ * @param maxQueueTime the longest wait that a leader may expect for a proposal and still accept it
  */
 public record CoreSettings(
     long electionTimeoutMin,
@@ -42,7 +44,9 @@ public record CoreSettings(
     long tailBytes,
     int maxPendingReads,
     int maxUncommittedBatches,
-    long applyStallTimeout) {
+    long applyStallTimeout,
+    long leaseDuration,
+    long maxQueueTime) {
 
   /**
    * Settings with which a state machine may take as long as it likes.
@@ -96,5 +100,96 @@ public record CoreSettings(
         maxPendingReads,
         maxUncommittedBatches,
         Long.MAX_VALUE);
+  }
+
+  /**
+   * Settings without leases, and with a queue time of one second.
+   *
+   * @param electionTimeoutMin as the component of that name
+   * @param electionTimeoutMax as the component of that name
+   * @param heartbeatInterval as the component of that name
+   * @param writeStallTimeout as the component of that name
+   * @param maxAppendBytes as the component of that name
+   * @param maxInflightBytes as the component of that name
+   * @param maxInflightAppends as the component of that name
+   * @param maxWriteBytes as the component of that name
+   * @param maxEntryBytes as the component of that name
+   * @param maxUncommittedBytes as the component of that name
+   * @param maxApplyBatchBytes as the component of that name
+   * @param maxApplyBacklogBytes as the component of that name
+   * @param tailBytes as the component of that name
+   * @param maxPendingReads as the component of that name
+   * @param maxUncommittedBatches as the component of that name
+   * @param applyStallTimeout as the component of that name
+   */
+  public CoreSettings(
+      long electionTimeoutMin,
+      long electionTimeoutMax,
+      long heartbeatInterval,
+      long writeStallTimeout,
+      int maxAppendBytes,
+      int maxInflightBytes,
+      int maxInflightAppends,
+      int maxWriteBytes,
+      int maxEntryBytes,
+      long maxUncommittedBytes,
+      int maxApplyBatchBytes,
+      long maxApplyBacklogBytes,
+      long tailBytes,
+      int maxPendingReads,
+      int maxUncommittedBatches,
+      long applyStallTimeout) {
+    this(
+        electionTimeoutMin,
+        electionTimeoutMax,
+        heartbeatInterval,
+        writeStallTimeout,
+        maxAppendBytes,
+        maxInflightBytes,
+        maxInflightAppends,
+        maxWriteBytes,
+        maxEntryBytes,
+        maxUncommittedBytes,
+        maxApplyBatchBytes,
+        maxApplyBacklogBytes,
+        tailBytes,
+        maxPendingReads,
+        maxUncommittedBatches,
+        applyStallTimeout,
+        0,
+        1_000_000_000);
+  }
+
+  /** {@return true if a follower promises its vote, and a leader relies on such promises} */
+  public boolean hasLeases() {
+    return leaseDuration > 0;
+  }
+
+  /**
+   * The same with another lease.
+   *
+   * @param duration nanoseconds, at most electionTimeoutMin; 0 for no leases
+   * @return the settings
+   */
+  public CoreSettings withLease(long duration) {
+    return new CoreSettings(
+        electionTimeoutMin,
+        electionTimeoutMax,
+        heartbeatInterval,
+        writeStallTimeout,
+        maxAppendBytes,
+        maxInflightBytes,
+        maxInflightAppends,
+        maxWriteBytes,
+        maxEntryBytes,
+        maxUncommittedBytes,
+        maxApplyBatchBytes,
+        maxApplyBacklogBytes,
+        tailBytes,
+        maxPendingReads,
+        maxUncommittedBatches,
+        applyStallTimeout,
+        duration,
+        maxQueueTime);
   }
 }

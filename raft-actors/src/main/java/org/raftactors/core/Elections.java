@@ -3,6 +3,7 @@ package org.raftactors.core;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.PreVoteResponse;
@@ -54,6 +55,9 @@ final class Elections {
     if (!state.caution.allows(state.self, state.log.last())) {
       return;
     }
+    Invariant.check(
+        leadershipTransfer || !state.promise.forbids(state.self, state.now()),
+        () -> "an election timeout ended before the promise to a leader");
     tally.reset();
     state.enterTerm(state.term() + 1, state.self);
     state.become(Role.CANDIDATE, null, false);
@@ -77,6 +81,7 @@ final class Elections {
     boolean granted =
         request.term() > state.term()
             && !leaderIsAlive
+            && !state.promise.forbids(from, state.now())
             && state.caution.allows(from, request.last())
             && !state.isStorageSlow()
             && request.last().isAtLeastAsUpToDateAs(state.log.last());
@@ -89,6 +94,10 @@ final class Elections {
    * (rule 6).
    */
   boolean ignores(ReplicaId from, VoteRequest request) {
+    boolean promised = !request.leadershipTransfer() && state.promise.forbids(from, state.now());
+    if (promised && request.term() >= state.term()) {
+      return true;
+    }
     return request.term() > state.term()
         && !request.leadershipTransfer()
         && state.hasFreshLeader()

@@ -27,7 +27,8 @@ final class Followership {
   void onHeartbeat(ReplicaId from, Heartbeat heartbeat) {
     commitVerified(heartbeat.leaderCommit());
     applying.leaderCommitHeard(heartbeat.leaderCommit(), heartbeat.round());
-    state.outbox.sendAfterTerm(from, new HeartbeatAck(state.term(), heartbeat.round()));
+    long promise = state.promise.give(from, state.now());
+    state.outbox.sendAfterTerm(from, new HeartbeatAck(state.term(), heartbeat.round(), 0, promise));
     if (state.verifiedIndex() < Math.min(heartbeat.leaderCommit(), state.log.lastIndex())) {
       askForProbe(from);
     }

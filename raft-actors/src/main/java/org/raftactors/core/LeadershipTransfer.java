@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.replication.Progress;
 
 /**
@@ -109,7 +108,7 @@ final class LeadershipTransfer {
     boolean committed =
         state.commitIndex() == last || state.isStorageSlow() || isCommitLeftTo(current);
     if (target != null && target.matchIndex() == last && committed) {
-      state.outbox.send(current.target(), new TimeoutNow(state.term()));
+      state.outbox.send(current.target(), replication.lease.surrenderTo(current.target()));
     }
   }
 

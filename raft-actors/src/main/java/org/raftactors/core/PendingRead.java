@@ -1,22 +1,31 @@
 package org.raftactors.core;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * A linearizable read that waits for confirmation at the leader.
+ * A read that waits for its read index.
  *
  * @param waiter the local reader, null for a follower's request
+ * @param atLeast an entry that the local reader claims to be committed
  * @param follower the follower that asked, null for a local reader
  * @param readId the follower's name for it
  */
-record PendingRead(@Nullable Object waiter, @Nullable ReplicaId follower, long readId) {
+record PendingRead(
+    @Nullable Object waiter, LogPosition atLeast, @Nullable ReplicaId follower, long readId) {
 
-  static PendingRead local(Object waiter) {
-    return new PendingRead(waiter, null, 0);
+  static PendingRead local(Object waiter, LogPosition atLeast) {
+    return new PendingRead(waiter, atLeast, null, 0);
   }
 
   static PendingRead remote(ReplicaId follower, long readId) {
-    return new PendingRead(null, follower, readId);
+    return new PendingRead(null, LogPosition.ZERO, follower, readId);
+  }
+
+  /** The waiter of a local read. */
+  Object reader() {
+    return Objects.requireNonNull(waiter);
   }
 }

@@ -159,11 +159,23 @@ public final class RaftCore extends CoreQueries {
    * @param now monotonic nanoseconds
    */
   public void read(Object waiter, long now) {
+    read(waiter, null, now);
+  }
+
+  /**
+   * A read that sees an entry. It needs no message if that is known here to be committed, and is
+   * linearizable otherwise. An entry that proves not to be committed is {@link Refusal#TOO_LARGE}.
+   *
+   * @param waiter the reader, handed back as that of a linearizable read
+   * @param atLeast the entry; null for whatever is committed anywhere
+   * @param now monotonic nanoseconds
+   */
+  public void read(Object waiter, @Nullable LogPosition atLeast, long now) {
     if (stopped) {
       state.effect(new Effect.RejectRead(waiter, Refusal.STOPPED, null));
       return;
     }
-    step(now, () -> replica.reads.read(waiter));
+    step(now, () -> replica.reads.read(waiter, atLeast));
   }
 
   /**

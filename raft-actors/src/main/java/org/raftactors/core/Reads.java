@@ -5,24 +5,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
 
 /**
- * Linearizable reads at a leader and at a follower (thesis 6.4). At the leader a read waits for a
- * round that starts after it; at a follower it waits for the leader to do the same. Everybody who
- * waits is answered: served, or refused when leadership changes or the leader does not answer
- * within an election timeout.
+ * Reads at a leader and at a follower (thesis 6.4). One that names a committed entry waits only for
+ * the state machine. At the leader any other read waits for a round that starts after it; at a
+ * follower it waits for the leader to do the same. Everybody who waits is answered: served, or
+ * refused when leadership changes or the leader does not answer within an election timeout.
  */
 final class Reads {
 
-  private record Forwarded(List<Object> waiters, long deadline) {}
+  private record Forwarded(List<PendingRead> waiters, long deadline) {}
 
   private final ReplicaState state;
   private final ApplyPipeline applying;
   private final ReadRounds rounds = new ReadRounds();
-  private List<Object> gatheredAtFollower = new ArrayList<>();
+  private List<PendingRead> gatheredAtFollower = new ArrayList<>();
   private final Map<Long, Forwarded> forwarded = new LinkedHashMap<>();
   private int forwardedReads;
   private long lastReadId;
@@ -33,15 +35,18 @@ final class Reads {
     this.lastReadId = firstReadId;
   }
 
-  void read(Object waiter) {
+  void read(Object waiter, @Nullable LogPosition atLeast) {
+    PendingRead read = PendingRead.local(waiter, atLeast == null ? LogPosition.ZERO : atLeast);
     if (size() >= state.settings.maxPendingReads()) {
       reject(waiter, Refusal.OVERLOADED);
     } else if (!state.canServe()) {
       reject(waiter, state.refusalWithoutMachine());
+    } else if (atLeast != null && atLeast.index() <= state.commitIndex()) {
+      serve(read, atLeast.index());
     } else if (state.isLeader()) {
-      rounds.add(PendingRead.local(waiter));
+      rounds.add(read);
     } else if (state.leader() != null) {
-      gatheredAtFollower.add(waiter);
+      gatheredAtFollower.add(read);
     } else {
       reject(waiter, Refusal.NOT_LEADER);
     }
@@ -73,7 +78,7 @@ final class Reads {
     for (ReadRounds.Confirmed confirmed : rounds.confirm(replication.confirmedRound())) {
       PendingRead read = confirmed.read();
       if (read.waiter() != null) {
-        applying.serveWhenApplied(read.waiter(), confirmed.readIndex());
+        serve(read, confirmed.readIndex());
       } else {
         respond(Objects.requireNonNull(read.follower()), read.readId(), confirmed.readIndex());
       }
@@ -83,10 +88,10 @@ final class Reads {
   /** At a follower: one request for all reads that gathered. */
   void forward() {
     ReplicaId leader = state.leader();
-    List<Object> waiters = gatheredAtFollower;
+    List<PendingRead> waiters = gatheredAtFollower;
     gatheredAtFollower = new ArrayList<>();
     if (leader == null) {
-      waiters.forEach(waiter -> reject(waiter, Refusal.NOT_LEADER));
+      waiters.forEach(read -> reject(read.reader(), Refusal.NOT_LEADER));
       return;
     }
     long id = ++lastReadId;
@@ -109,11 +114,11 @@ final class Reads {
       return;
     }
     forwardedReads -= answered.waiters().size();
-    for (Object waiter : answered.waiters()) {
+    for (PendingRead read : answered.waiters()) {
       if (response.readIndex() >= 0) {
-        applying.serveWhenApplied(waiter, response.readIndex());
+        serve(read, response.readIndex());
       } else {
-        reject(waiter, Refusal.NOT_LEADER);
+        reject(read.reader(), Refusal.NOT_LEADER);
       }
     }
   }
@@ -130,7 +135,7 @@ final class Reads {
       Map.Entry<Long, Forwarded> oldest = forwarded.entrySet().iterator().next();
       forwarded.remove(oldest.getKey());
       forwardedReads -= oldest.getValue().waiters().size();
-      oldest.getValue().waiters().forEach(waiter -> reject(waiter, Refusal.NOT_LEADER));
+      oldest.getValue().waiters().forEach(read -> reject(read.reader(), Refusal.NOT_LEADER));
     }
   }
 
@@ -138,17 +143,17 @@ final class Reads {
   void abandonUnconfirmed(Refusal refusal) {
     for (PendingRead read : rounds.clear()) {
       if (read.waiter() != null) {
-        reject(read.waiter(), refusal);
+        reject(read.reader(), refusal);
       } else {
         respond(Objects.requireNonNull(read.follower()), read.readId(), -1);
       }
     }
-    List<Object> waiters = new ArrayList<>(gatheredAtFollower);
+    List<PendingRead> waiters = new ArrayList<>(gatheredAtFollower);
     forwarded.values().forEach(one -> waiters.addAll(one.waiters()));
     gatheredAtFollower = new ArrayList<>();
     forwarded.clear();
     forwardedReads = 0;
-    waiters.forEach(waiter -> reject(waiter, refusal));
+    waiters.forEach(read -> reject(read.reader(), refusal));
   }
 
   /** No leader is heard any more: nobody brings the entries that some of the reads must see. */
@@ -161,6 +166,25 @@ final class Reads {
   void abandonAll(Refusal refusal) {
     abandonUnconfirmed(refusal);
     applying.clearReadsAbove(-1).forEach(waiter -> reject(waiter, refusal));
+  }
+
+  /** An entry that the reader has seen was committed before the read, so within its read index. */
+  private void serve(PendingRead read, long readIndex) {
+    LogPosition entry = read.atLeast();
+    if (entry.index() > 0 && (entry.index() > readIndex || isOfAnotherHistory(entry))) {
+      reject(read.reader(), Refusal.TOO_LARGE);
+    } else {
+      applying.serveWhenApplied(read.reader(), readIndex);
+    }
+  }
+
+  /** A restored or recovered cluster gives the indexes of lost entries again. */
+  private boolean isOfAnotherHistory(LogPosition entry) {
+    LogPosition base = state.log.base().position();
+    if (entry.index() < base.index()) {
+      return entry.term() > base.term();
+    }
+    return entry.index() <= state.commitIndex() && !state.log.contains(entry);
   }
 
   private void respond(ReplicaId follower, long readId, long readIndex) {

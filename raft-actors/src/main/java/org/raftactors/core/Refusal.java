@@ -11,7 +11,7 @@ public enum Refusal {
   OVERLOADED,
   /** Leadership is being handed over. */
   TRANSFERRING,
-  /** The entry is larger than the limit. */
+  /** The entry is larger than the limit, or a read asks for an entry that is not committed. */
   TOO_LARGE,
   /** The replica's disk does not answer. */
   STORAGE_STALLED,

@@ -117,8 +117,10 @@ final class Replica {
       if (replication != null && !response.granted()) {
         transfers.declined(from, replication, !proposals.hasGathered());
       }
-    } else if (message instanceof TimeoutNow) {
-      onTimeoutNow(from);
+    } else if (message instanceof TimeoutNow word) {
+      if (state.log.lastIndex() <= word.lastIndex()) {
+        onTimeoutNow(from);
+      }
     } else if (message instanceof ReadIndexRequest request) {
       reads.onRequest(from, request);
     } else if (message instanceof ReadIndexResponse response) {
@@ -189,6 +191,7 @@ final class Replica {
     } else if (message instanceof HeartbeatAck ack) {
       state.clock.heard(from, ack.clockMillis(), state.now());
       leading.onHeartbeatAck(from, ack.round());
+      leading.lease.acknowledged(from, ack);
       reads.confirm(leading);
       refreshOwnFreshness();
     } else if (message instanceof SnapshotRequest request) {

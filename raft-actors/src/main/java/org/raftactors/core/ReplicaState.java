@@ -52,6 +52,7 @@ final class ReplicaState {
   final OwnMachine machine;
   final Replay replay = new Replay();
   final LogClock clock;
+  final VotePromise promise;
   final Caution caution = new Caution(this);
 
   private final RandomGenerator random;
@@ -110,6 +111,7 @@ final class ReplicaState {
     this.pipeline = new WritePipeline(durable);
     this.machine = new OwnMachine(settings);
     this.clock = new LogClock(self, durable.lastTimestampMillis(), now);
+    this.promise = new VotePromise(settings, durable.hardState().term(), now);
     this.outbox =
         new Outbox(pipeline, (to, message) -> effects.add(new Effect.Send(to, withClock(message))));
     this.hardState = durable.hardState();
@@ -319,7 +321,7 @@ final class ReplicaState {
   /** A leader learns the clocks of the others from what they answer anyway. */
   private RaftMessage withClock(RaftMessage message) {
     if (message instanceof HeartbeatAck ack) {
-      return new HeartbeatAck(ack.term(), ack.round(), clock.wallClock(now));
+      return new HeartbeatAck(ack.term(), ack.round(), clock.wallClock(now), ack.promiseNanos());
     } else if (message instanceof VoteResponse vote && vote.granted()) {
       return new VoteResponse(vote.term(), true, clock.wallClock(now));
     }

@@ -31,6 +31,8 @@ final class Replication {
   /** The longest wait after a snapshot that did not get through, in heartbeats. */
   private static final int LONGEST_SNAPSHOT_WAIT = 300;
 
+  final Lease lease;
+
   private final ReplicaState state;
   private final LogCompaction compaction;
   private final Map<ReplicaId, Progress> followers = new LinkedHashMap<>();
@@ -40,6 +42,7 @@ final class Replication {
   Replication(ReplicaState state, LogCompaction compaction) {
     this.state = state;
     this.compaction = compaction;
+    this.lease = new Lease(state);
     this.roundTimes = new RoundTimes(state.now());
     membersChanged();
   }
@@ -66,6 +69,7 @@ final class Replication {
       if (!members.contains(follower)) {
         state.outbox.send(follower, new Heartbeat(state.term(), state.commitIndex(), round));
         followers.remove(follower);
+        lease.forget(follower);
       }
     }
   }
@@ -115,6 +119,7 @@ final class Replication {
   void heartbeat() {
     round++;
     roundTimes.sent(round, state.now());
+    lease.sent(round);
     Heartbeat heartbeat = new Heartbeat(state.term(), state.commitIndex(), round);
     followers.forEach(
         (follower, progress) -> {

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.ReadRounds.Confirmed;
+import org.raftactors.core.log.LogPosition;
 
 /** Rule 12: only a round that began after the read confirms it, with the index of its beginning. */
 class ReadRoundsTest {
 
   private final ReadRounds rounds = new ReadRounds();
-  private final PendingRead a = PendingRead.local("a");
-  private final PendingRead b = PendingRead.local("b");
-  private final PendingRead c = PendingRead.local("c");
+  private final PendingRead a = PendingRead.local("a", LogPosition.ZERO);
+  private final PendingRead b = PendingRead.local("b", LogPosition.ZERO);
+  private final PendingRead c = PendingRead.local("c", LogPosition.ZERO);
 
   @Test
   void confirm_returnsReadsUpToTheConfirmedRound() {

@@ -7,8 +7,11 @@ package org.raftactors.core.message;
  * @param round the round that is acknowledged, {@link #NO_ROUND} if the heartbeat was of an older
  *     term
  * @param clockMillis the follower's wall clock when this left, 0 if it does not tell
+ * @param promiseNanos time from the heartbeat on, by its own clock, in which the follower helps to
+ *     elect no other leader; 0 for no promise
  */
-public record HeartbeatAck(long term, long round, long clockMillis) implements RaftMessage {
+public record HeartbeatAck(long term, long round, long clockMillis, long promiseNanos)
+    implements RaftMessage {
 
   /**
    * Lies before every round. Each leadership counts its rounds from 1, so an answer in a newer term
@@ -24,5 +27,16 @@ public record HeartbeatAck(long term, long round, long clockMillis) implements R
    */
   public HeartbeatAck(long term, long round) {
     this(term, round, 0);
+  }
+
+  /**
+   * Without a promise.
+   *
+   * @param term as the component of that name
+   * @param round as the component of that name
+   * @param clockMillis as the component of that name
+   */
+  public HeartbeatAck(long term, long round, long clockMillis) {
+    this(term, round, clockMillis, 0);
   }
 }

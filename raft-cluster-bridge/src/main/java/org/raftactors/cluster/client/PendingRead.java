@@ -11,6 +11,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.Token;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -80,11 +81,28 @@ final class PendingRead {
         replyTo -> new Read(query, level, true, replyTo),
         timeout,
         environment.scheduler(),
-        this::put,
+        result -> put(checked(result)),
         () -> {
           doubt.accept(to);
           environment.inbox().put(() -> perform(plan.lost(environment.now())));
         });
+  }
+
+  /** A replica of a release without such reads answers whatever the token says. */
+  private ReadResult<byte[]> checked(ReadResult<byte[]> result) {
+    boolean tooOld =
+        result instanceof ReadResult.Answered<byte[]> answered
+            && level instanceof ReadLevel.Stale stale
+            && stale.token().filter(wanted -> isBefore(answered.token(), wanted)).isPresent();
+    return tooOld
+        ? new ReadResult.Rejected<>(RejectReason.TOO_LARGE, Optional.empty(), Duration.ZERO)
+        : result;
+  }
+
+  private static boolean isBefore(Token one, Token other) {
+    return one.partition().equals(other.partition())
+        && one.generation() == other.generation()
+        && one.index() < other.index();
   }
 
   private void put(ReadResult<byte[]> result) {
