@@ -41,6 +41,7 @@ class ArchitectureTest {
                   "java.lang.invoke", // what lambdas and records are compiled to
                   "java.lang.runtime",
                   "java.nio", // buffers only
+                  "java.nio.charset",
                   "java.util",
                   "java.util.function",
                   "java.util.random",

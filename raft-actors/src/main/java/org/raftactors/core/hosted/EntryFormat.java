@@ -1,0 +1,166 @@
+package org.raftactors.core.hosted;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedEntry.CancelTimer;
+import org.raftactors.core.hosted.HostedEntry.Close;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Fire;
+import org.raftactors.core.hosted.HostedEntry.Numbered;
+import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.hosted.HostedEntry.Open;
+import org.raftactors.core.hosted.HostedEntry.Plain;
+import org.raftactors.core.hosted.HostedEntry.Prepare;
+import org.raftactors.core.hosted.HostedEntry.SetTimer;
+import org.raftactors.core.log.Payload;
+
+/**
+ * The bytes of a hosted entry: version, operation and flags (bytes), position and the operation's
+ * fields (longs), body. Anything new needs a new version, since a malformed entry is passed over.
+ */
+final class EntryFormat {
+  static final byte VERSION = 1;
+
+  private static final byte PLAIN = 0;
+  private static final byte OPEN = 1;
+  private static final byte NUMBERED = 2;
+  private static final byte CLOSE = 3;
+  private static final byte ONCE = 4;
+  private static final byte PREPARE = 5;
+  private static final byte DECIDE = 6;
+  private static final byte SET = 7;
+  private static final byte FIRE = 8;
+  private static final byte CANCEL = 9;
+
+  private EntryFormat() {}
+
+  static byte[] write(HostedEntry entry) {
+    if (entry instanceof Numbered e) {
+      return write(
+          e, NUMBERED, e.lane().partition(), e.lane().index(), e.number(), e.after(), e.floor());
+    } else if (entry instanceof Once e) {
+      return write(e, ONCE, e.id().high(), e.id().low(), e.fingerprint(), e.ttlMillis());
+    } else if (entry instanceof Open e) {
+      return write(e, OPEN, e.ttlMillis());
+    } else if (entry instanceof Close e) {
+      return write(e, CLOSE, e.lane().partition(), e.lane().index());
+    } else if (entry instanceof Prepare e) {
+      return write(e, PREPARE, e.ticket().high(), e.ticket().low(), e.ttlMillis(), e.keepMillis());
+    } else if (entry instanceof Decide e) {
+      return write(e, DECIDE, e.ticket().high(), e.ticket().low(), e.commit() ? 1 : 0);
+    } else if (entry instanceof SetTimer e) {
+      return write(
+          e,
+          SET,
+          e.timer().high(),
+          e.timer().low(),
+          e.request().high(),
+          e.request().low(),
+          e.keepMillis(),
+          e.atMillis(),
+          e.delayMillis());
+    } else if (entry instanceof CancelTimer e) {
+      return write(
+          e,
+          CANCEL,
+          e.timer().high(),
+          e.timer().low(),
+          e.request().high(),
+          e.request().low(),
+          e.keepMillis());
+    } else if (entry instanceof Fire e) {
+      return write(e, FIRE, e.timer().high(), e.timer().low(), e.setIndex());
+    }
+    return write(entry, PLAIN);
+  }
+
+  private static byte[] write(HostedEntry entry, byte operation, long... fields) {
+    Body body = entry.body();
+    int flags = BodyFormat.flags(body);
+    int header = 3 + Long.BYTES * (1 + fields.length);
+    ByteBuffer out = ByteBuffer.allocate(header + BodyFormat.size(body, flags));
+    out.put(VERSION).put(operation).put((byte) flags).putLong(entry.position());
+    for (long field : fields) {
+      out.putLong(field);
+    }
+    BodyFormat.write(out, body, flags);
+    return out.array();
+  }
+
+  static HostedEntry read(ByteBuffer in) {
+    try {
+      byte version = in.get();
+      if (version != VERSION) {
+        throw new IllegalArgumentException(
+            "a hosted entry has version "
+                + version
+                + ", but this release reads version "
+                + VERSION);
+      }
+      byte operation = in.get();
+      byte flags = in.get();
+      long position = in.getLong();
+      HostedEntry entry = readFields(in, operation, flags, position);
+      Buffers.requireEnd(in);
+      if (flags != BodyFormat.flags(entry.body()) || position != entry.position()) {
+        throw new IllegalArgumentException(
+            "flags " + flags + " or position " + position + " do not fit operation " + operation);
+      }
+      return entry;
+    } catch (BufferUnderflowException e) {
+      throw new IllegalArgumentException("a hosted entry is cut off", e);
+    }
+  }
+
+  /** Reads a payload, and returns null if it is malformed. */
+  static @Nullable HostedEntry readOrNull(Payload payload) {
+    try {
+      return HostedEntry.decode(payload);
+    } catch (IllegalArgumentException malformed) {
+      return null;
+    }
+  }
+
+  private static HostedEntry readFields(ByteBuffer in, byte operation, int flags, long at) {
+    return switch (operation) {
+      case PLAIN -> new Plain(at, BodyFormat.read(in, flags));
+      case OPEN -> new Open(in.getLong());
+      case NUMBERED ->
+          new Numbered(
+              at, lane(in), in.getLong(), in.getLong(), in.getLong(), BodyFormat.read(in, flags));
+      case CLOSE -> new Close(lane(in));
+      case ONCE -> new Once(at, id(in), in.getLong(), in.getLong(), BodyFormat.read(in, flags));
+      case PREPARE ->
+          new Prepare(at, id(in), in.getLong(), in.getLong(), BodyFormat.read(in, flags));
+      case DECIDE -> new Decide(at, id(in), isCommit(in.getLong()), BodyFormat.read(in, flags));
+      case SET ->
+          new SetTimer(
+              at,
+              id(in),
+              id(in),
+              in.getLong(),
+              in.getLong(),
+              in.getLong(),
+              BodyFormat.read(in, flags));
+      case FIRE -> new Fire(at, id(in), in.getLong(), BodyFormat.read(in, flags));
+      case CANCEL -> new CancelTimer(at, id(in), id(in), in.getLong());
+      default -> throw new IllegalArgumentException("the operation " + operation + " is unknown");
+    };
+  }
+
+  private static LaneId lane(ByteBuffer in) {
+    return new LaneId(in.getLong(), in.getLong());
+  }
+
+  private static Id id(ByteBuffer in) {
+    return new Id(in.getLong(), in.getLong());
+  }
+
+  private static boolean isCommit(long decision) {
+    if (decision != 0 && decision != 1) {
+      throw new IllegalArgumentException("a decision is " + decision + ", but must be 0 or 1");
+    }
+    return decision == 1;
+  }
+}

@@ -1,0 +1,151 @@
+package org.raftactors.core.hosted;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Outcome.Kind;
+
+/** Makes one table from the sections of a {@link HostedImage}. Without any, the table is empty. */
+public final class HostedRestore {
+  private final long partition;
+  private final long keptResultBytes;
+  private final List<KeptResults.Holder> holders = new ArrayList<>();
+  private Ranges skipped = Ranges.EMPTY;
+  private @Nullable TableState state;
+  private @Nullable LaneState lane;
+
+  /**
+   * Begins a table.
+   *
+   * @param partition the partition, as the ids of its lanes name it
+   * @param keptResultBytes memory for results, beyond which the oldest are lost
+   */
+  public HostedRestore(long partition, long keptResultBytes) {
+    this.partition = partition;
+    this.keptResultBytes = keptResultBytes;
+  }
+
+  /**
+   * Reads the next section.
+   *
+   * @param id its id
+   * @param bytes its content
+   * @throws IllegalArgumentException if it is unknown or malformed
+   */
+  public void section(int id, byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    try {
+      do {
+        read(RowKind.of(id, in.get()), in);
+      } while (in.hasRemaining());
+    } catch (BufferUnderflowException e) {
+      throw new IllegalArgumentException("section " + id + " is cut off", e);
+    }
+  }
+
+  /** {@return the table, after the last section} */
+  public HostedTable finish() {
+    holders.sort(Comparator.comparingLong(holder -> holder.outcome().index()));
+    holders.forEach(holder -> state().results.add(holder));
+    holders.clear();
+    return new HostedTable(partition, keptResultBytes, state, new Skipped(skipped));
+  }
+
+  private void read(RowKind kind, ByteBuffer in) {
+    switch (kind) {
+      case TIME -> {
+        require(state == null, "the time is there twice");
+        state = new TableState(partition, keptResultBytes, in.getLong());
+      }
+      case LANE -> readLane(in);
+      case RECORD -> readRecord(in);
+      case ID -> state().ids.add(receipt(in));
+      case OPEN_TICKET -> {
+        Deferred ticket = deferred(in);
+        require(state().tickets.outcomeOf(ticket.key()) == null, "a settled ticket is open");
+        state().tickets.open.put(ticket);
+      }
+      case SETTLED_TICKET -> {
+        Receipts.Receipt receipt = receipt(in);
+        require(state().tickets.open.get(receipt.key) == null, "an open ticket is settled");
+        state().tickets.settled.add(receipt);
+      }
+      case TIMER -> state().timers.pending.put(deferred(in));
+      case SKIPPED -> skipped = skipped.plus(in.getLong(), in.getLong());
+      default -> throw new AssertionError(kind);
+    }
+  }
+
+  private void readLane(ByteBuffer in) {
+    LaneId id = new LaneId(in.getLong(), in.getLong());
+    long ttlMillis = duration(in);
+    long leftMillis = duration(in);
+    long head = in.getLong();
+    long floor = in.getLong();
+    Ranges lost = Ranges.EMPTY;
+    for (int left = in.getInt(); left > 0; left--) {
+      lost = lost.plus(in.getLong(), in.getLong());
+    }
+    require(floor >= 0 && lost.highest() <= head, "a lane's head or floor is too low");
+    LaneState read = new LaneState(id, ttlMillis, leftMillis, head, floor, lost);
+    state().lanes.add(read);
+    lane = read;
+  }
+
+  private void readRecord(ByteBuffer in) {
+    long number = in.getLong();
+    long position = in.getLong();
+    Outcome outcome = Outcome.decode(tail(in));
+    if (lane == null || !lane.fitsNext(number, outcome)) {
+      throw new IllegalArgumentException("the record " + number + " does not fit into a lane");
+    }
+    holders.add(lane.record(number, position, outcome));
+  }
+
+  private Receipts.Receipt receipt(ByteBuffer in) {
+    Receipts.Receipt receipt =
+        new Receipts.Receipt(key(in), in.getLong(), duration(in), Outcome.decode(tail(in)));
+    if (receipt.outcome().kind() == Kind.RESULT) {
+      holders.add(receipt);
+    }
+    return receipt;
+  }
+
+  private static Deferred deferred(ByteBuffer in) {
+    Deferred deferred = new Deferred(key(in), in.getLong(), in.getLong(), duration(in), tail(in));
+    require(!deferred.body().isEmpty(), "a ticket or timer has no command");
+    return deferred;
+  }
+
+  private static Key key(ByteBuffer in) {
+    return new Key(in.getLong(), in.getLong(), in.getLong());
+  }
+
+  private static byte[] tail(ByteBuffer in) {
+    return Buffers.take(in, in.getInt());
+  }
+
+  private static long duration(ByteBuffer in) {
+    long millis = in.getLong();
+    if (millis < 0 || millis > HostedEntry.MAX_DURATION_MILLIS) {
+      throw new IllegalArgumentException(millis + " ms is no duration up to a hundred years");
+    }
+    return millis;
+  }
+
+  private TableState state() {
+    if (state == null) {
+      throw new IllegalArgumentException("a row comes before the time");
+    }
+    return state;
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+}

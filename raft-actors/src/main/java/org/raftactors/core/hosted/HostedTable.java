@@ -1,0 +1,189 @@
+package org.raftactors.core.hosted;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Fire;
+import org.raftactors.core.hosted.HostedEntry.Plain;
+import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * Lanes, request ids, tickets and timers of one replica. It sees every committed entry in the order
+ * of the log, and decides which commands reach the state machine.
+ *
+ * <p>It belongs to the thread that applies entries. It is durable as the {@link HostedImage} in a
+ * snapshot; after a crash, that and the entries behind it give the same decisions again. The bounds
+ * decide outcomes, so they are part of the entry format and no settings.
+ */
+public final class HostedTable {
+
+  /** Greatest distance of a request's number from the floor of its lane. */
+  public static final int WINDOW = 4_096;
+
+  /** Greatest number of lanes. */
+  public static final int MAX_LANES = 16_384;
+
+  /** Greatest number of request ids, with those of calls that set or cancel a timer. */
+  public static final int MAX_IDS = 262_144;
+
+  /** Greatest number of tickets that are open, or whose outcome is kept. */
+  public static final int MAX_TICKETS = 65_536;
+
+  /** Greatest number of pending timers. */
+  public static final int MAX_TIMERS = 65_536;
+
+  /** Greatest size of the commands of all open tickets, and of those of all pending timers. */
+  public static final long MAX_DEFERRED_BYTES = 64L << 20;
+
+  /** Greatest step of the table's clock between two entries: a leap of time ages little. */
+  public static final long MAX_STEP_MILLIS = 10_000;
+
+  /**
+   * The state machine, as the table sees it.
+   *
+   * @param <X> its failure
+   */
+  @FunctionalInterface
+  public interface Machine<X extends Exception> {
+    /**
+     * Applies the commands of an entry.
+     *
+     * @param entry an entry with at least one command
+     * @return the encoded result, which nobody changes afterwards; null if it is lost
+     * @throws X if the commands are not applied; the table must then see no later entry
+     */
+    byte @Nullable [] apply(HostedEntry entry) throws X;
+  }
+
+  private final long partition;
+  private final long keptResultBytes;
+  private Skipped skipped;
+
+  /** Null while there is no lane, id, ticket or timer. */
+  private @Nullable TableState state;
+
+  /**
+   * Makes an empty table.
+   *
+   * @param partition the partition, as the ids of its lanes name it
+   * @param keptResultBytes memory for results, beyond which the oldest are lost
+   */
+  public HostedTable(long partition, long keptResultBytes) {
+    this(partition, keptResultBytes, null, Skipped.NONE);
+  }
+
+  HostedTable(long partition, long keptResultBytes, @Nullable TableState state, Skipped skipped) {
+    this.partition = partition;
+    this.keptResultBytes = keptResultBytes;
+    this.state = state;
+    this.skipped = skipped;
+  }
+
+  /**
+   * Moves the time to an entry that is not hosted. None may be left out.
+   *
+   * @param timestampMillis the time of that entry
+   */
+  public void pass(long timestampMillis) {
+    if (state != null && state.pass(timestampMillis) && state.isEmpty()) {
+      state = null;
+    }
+  }
+
+  /**
+   * Applies a hosted entry. A malformed one only moves the time.
+   *
+   * @param <X> the failure of the machine
+   * @param entry the next entry, which is not {@linkplain HostedEntry#isNewer of a later release}
+   * @param machine called at most once
+   * @return the answer for its proposer
+   * @throws X if the machine does
+   */
+  public <X extends Exception> Outcome apply(LogEntry entry, Machine<X> machine) throws X {
+    pass(entry.timestampMillis());
+    HostedEntry hosted = EntryFormat.readOrNull(entry.payload());
+    if (hosted == null) {
+      return Outcome.of(Kind.MALFORMED);
+    }
+    if (hosted instanceof Plain) {
+      return hosted.body().isEmpty()
+          ? Outcome.of(Kind.ABSENT)
+          : new Step<>(entry, 0, hosted, machine).apply();
+    }
+    TableState used =
+        state != null ? state : new TableState(partition, keptResultBytes, entry.timestampMillis());
+    Step<X> step = new Step<>(entry, used.clock(), hosted, machine);
+    Outcome outcome = used.decide(hosted, step);
+    state = used.isEmpty() ? null : used;
+    if (step.wasSkipped()) {
+      skipped = new Skipped(skipped.indexes().plus(entry.index(), entry.index()));
+    }
+    return outcome;
+  }
+
+  /**
+   * Goes over an entry that a state machine with storage of its own has applied before. The records
+   * are the same as then, and their results are lost.
+   *
+   * @param entry the next entry, of any kind
+   */
+  public void replay(LogEntry entry) {
+    if (entry.kind().code() == 3) {
+      apply(entry, hosted -> null);
+    } else {
+      pass(entry.timestampMillis());
+    }
+  }
+
+  /**
+   * Puts the commands of an open ticket into its commit, before the leader appends that.
+   *
+   * @param decision as the client sent it
+   * @return the decision for the log, which is smaller than the entry that prepared the ticket
+   */
+  public Decide complete(Decide decision) {
+    Key key = new Key(decision.position(), decision.ticket());
+    Deferred ticket = state == null || !decision.commit() ? null : state.tickets.open.get(key);
+    Body body = ticket == null ? Body.NONE : ticket.body();
+    return new Decide(decision.position(), decision.ticket(), decision.commit(), body);
+  }
+
+  /**
+   * {@return time of the log at which the next timer is due, {@link Long#MAX_VALUE} without one}
+   */
+  public long nextDueMillis() {
+    Deferred first = state == null ? null : state.timers.pending.first();
+    return first == null ? Long.MAX_VALUE : first.dueMillis();
+  }
+
+  /**
+   * {@return the entries that fire the timers that are due, earliest first}
+   *
+   * @param logMillis the present time of the log
+   * @param maxCount greatest number of entries
+   * @param maxBytes greatest size of their commands; the first entry may exceed it
+   */
+  public List<Fire> due(long logMillis, int maxCount, long maxBytes) {
+    return state == null ? List.of() : state.timers.due(logMillis, maxCount, maxBytes);
+  }
+
+  /** {@return the entries so far whose commands were not applied} */
+  public Skipped skipped() {
+    return skipped;
+  }
+
+  /**
+   * Forgets skipped entries that have left the log.
+   *
+   * @param throughIndex the highest index that nobody can read at this replica any more
+   */
+  public void forgetSkipped(long throughIndex) {
+    skipped = new Skipped(skipped.indexes().above(throughIndex));
+  }
+
+  /** {@return an immutable copy, which shares the bytes of results and commands} */
+  public HostedImage image() {
+    return new HostedImage(state == null ? HostedImage.Rows.NONE : state.rows(), skipped.indexes());
+  }
+}

@@ -1,0 +1,115 @@
+package org.raftactors.core.hosted;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import org.raftactors.core.hosted.HostedImage.LaneRow;
+import org.raftactors.core.hosted.HostedImage.ReceiptRow;
+import org.raftactors.core.hosted.HostedImage.RecordRow;
+
+/**
+ * Writes an image as sections of whole rows, and holds one section in memory at a time.
+ *
+ * @param <X> the failure of the sink
+ */
+final class ImageWriter<X extends Exception> {
+  private static final int SECTION_BYTES = 64 * 1024;
+
+  private final HostedImage.Sink<X> sink;
+  private ByteBuffer out = ByteBuffer.allocate(256);
+  private int section;
+
+  ImageWriter(HostedImage.Sink<X> sink) {
+    this.sink = sink;
+  }
+
+  void write(HostedImage.Rows rows, Ranges skipped) throws X {
+    if (!rows.isEmpty()) {
+      begin(RowKind.TIME, 0, rows.lastEntryMillis());
+    }
+    for (LaneRow lane : rows.lanes().stream().sorted(Comparator.comparing(LaneRow::id)).toList()) {
+      lane(lane);
+    }
+    receipts(RowKind.ID, rows.ids());
+    deferred(RowKind.OPEN_TICKET, rows.openTickets());
+    receipts(RowKind.SETTLED_TICKET, rows.settledTickets());
+    deferred(RowKind.TIMER, rows.timers());
+    for (int range = 0; range < skipped.count(); range++) {
+      begin(RowKind.SKIPPED, 0, skipped.first(range), skipped.last(range));
+    }
+    flush();
+  }
+
+  private void lane(LaneRow lane) throws X {
+    Ranges lost = lane.lost();
+    begin(
+        RowKind.LANE,
+        Integer.BYTES + 2 * Long.BYTES * lost.count(),
+        lane.id().partition(),
+        lane.id().index(),
+        lane.ttlMillis(),
+        lane.leftMillis(),
+        lane.head(),
+        lane.floor());
+    out.putInt(lost.count());
+    for (int range = 0; range < lost.count(); range++) {
+      out.putLong(lost.first(range)).putLong(lost.last(range));
+    }
+    for (RecordRow record : lane.records()) {
+      row(RowKind.RECORD, record.outcome().encode(), record.number(), record.position());
+    }
+  }
+
+  private void receipts(RowKind kind, List<ReceiptRow> rows) throws X {
+    for (ReceiptRow row : rows.stream().sorted(Comparator.comparing(ReceiptRow::key)).toList()) {
+      Key key = row.key();
+      byte[] tail = row.outcome().encode();
+      row(kind, tail, key.position(), key.high(), key.low(), row.fingerprint(), row.leftMillis());
+    }
+  }
+
+  private void deferred(RowKind kind, List<Deferred> rows) throws X {
+    for (Deferred row : rows) {
+      Key key = row.key();
+      row(
+          kind,
+          row.packed(),
+          key.position(),
+          key.high(),
+          key.low(),
+          row.dueMillis(),
+          row.index(),
+          row.keepMillis());
+    }
+  }
+
+  /** Writes the fields, and behind them the tail with its length. */
+  private void row(RowKind kind, byte[] tail, long... fields) throws X {
+    begin(kind, Integer.BYTES + tail.length, fields);
+    out.putInt(tail.length).put(tail);
+  }
+
+  /** Writes the tag and the fields, and leaves room for the rest of the row. */
+  private void begin(RowKind kind, int restBytes, long... fields) throws X {
+    int size = 1 + Long.BYTES * fields.length + restBytes;
+    if (kind.section != section || out.position() + size > SECTION_BYTES) {
+      flush();
+      section = kind.section;
+    }
+    if (size > out.remaining()) {
+      out = ByteBuffer.allocate(2 * out.position() + size).put(out.flip());
+    }
+    out.put(kind.tag);
+    for (long field : fields) {
+      out.putLong(field);
+    }
+  }
+
+  private void flush() throws X {
+    if (out.position() > 0) {
+      out.flip();
+      sink.section(section, Buffers.take(out, out.remaining()));
+      out.clear();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package org.raftactors.core.hosted;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.raftactors.core.hosted.HostedEntry.Numbered;
+import org.raftactors.core.hosted.HostedEntry.Open;
+import org.raftactors.core.hosted.Outcome.Kind;
+
+/**
+ * The lanes of a table. Using a lane does not reorder the queue of expiry; reaching its head does.
+ */
+final class Lanes {
+  private final long partition;
+  private final KeptResults results;
+  private final Map<LaneId, LaneState> byId = new HashMap<>();
+  private final TreeSet<LaneState> byExpiry =
+      new TreeSet<>(
+          Comparator.<LaneState>comparingLong(lane -> lane.checkAt).thenComparing(lane -> lane.id));
+
+  Lanes(long partition, KeptResults results) {
+    this.partition = partition;
+    this.results = results;
+  }
+
+  boolean isEmpty() {
+    return byId.isEmpty();
+  }
+
+  Outcome open(Open entry, Step<?> step) {
+    if (byId.size() >= HostedTable.MAX_LANES) {
+      return Outcome.of(Kind.FULL);
+    }
+    LaneId id = new LaneId(partition, step.entry.index());
+    add(new LaneState(id, entry.ttlMillis(), step.clock + entry.ttlMillis(), 0, 0, Ranges.EMPTY));
+    return Outcome.at(Kind.OPENED, step.entry);
+  }
+
+  void add(LaneState lane) {
+    if (byId.putIfAbsent(lane.id, lane) != null) {
+      throw new IllegalArgumentException(lane.id + " is there twice");
+    }
+    byExpiry.add(lane);
+  }
+
+  <X extends Exception> Outcome apply(Numbered entry, Step<X> step) throws X {
+    LaneState lane = byId.get(entry.lane());
+    if (lane == null) {
+      return Outcome.of(Kind.EXPIRED);
+    }
+    lane.expiresAt = step.clock + lane.ttlMillis;
+    lane.raiseFloor(entry.floor(), results);
+    Outcome outcome = lane.answer(entry);
+    if (outcome == null) {
+      outcome = step.apply();
+      results.add(lane.record(entry.number(), entry.position(), outcome));
+    }
+    return outcome;
+  }
+
+  void remove(LaneId id) {
+    LaneState lane = byId.remove(id);
+    if (lane != null) {
+      byExpiry.remove(lane);
+      lane.raiseFloor(Long.MAX_VALUE, results);
+    }
+  }
+
+  void expire(long clock) {
+    while (!byExpiry.isEmpty() && byExpiry.first().checkAt <= clock) {
+      LaneState lane = byExpiry.first();
+      if (lane.expiresAt <= clock) {
+        remove(lane.id);
+      } else {
+        byExpiry.remove(lane);
+        lane.checkAt = lane.expiresAt;
+        byExpiry.add(lane);
+      }
+    }
+  }
+
+  List<HostedImage.LaneRow> rows(long clock) {
+    return byId.values().stream().map(lane -> lane.row(clock)).toList();
+  }
+}

@@ -1,0 +1,43 @@
+package org.raftactors.core.hosted;
+
+import java.util.List;
+
+/** The rows of a snapshot's sections. Each begins with its tag (byte); numbers are longs. */
+enum RowKind {
+  /** Time of the last entry. It comes before all rows but those of skipped entries. */
+  TIME(2, 0),
+  /** Id, time to live, time left, head, floor, count (int) and ranges of records without result. */
+  LANE(2, 1),
+  /** Number, position and outcome, in the lane before it. */
+  RECORD(2, 2),
+  /** Key, fingerprint, time left, outcome. */
+  ID(3, 0),
+  /** Key, due time, index, time to keep the outcome, commands. */
+  OPEN_TICKET(4, 0),
+  /** Fields as in {@link #ID}. */
+  SETTLED_TICKET(4, 1),
+  /** Fields as in {@link #OPEN_TICKET}. */
+  TIMER(5, 0),
+  /** First and last index of a range. */
+  SKIPPED(6, 0);
+
+  private static final List<RowKind> ALL = List.of(values());
+
+  final int section;
+  final byte tag;
+
+  RowKind(int section, int tag) {
+    this.section = section;
+    this.tag = (byte) tag;
+  }
+
+  static RowKind of(int section, byte tag) {
+    for (RowKind kind : ALL) {
+      if (kind.section == section && kind.tag == tag) {
+        return kind;
+      }
+    }
+    throw new IllegalArgumentException(
+        "this release knows no row " + tag + " of section " + section);
+  }
+}

@@ -1,0 +1,49 @@
+package org.raftactors.core.hosted;
+
+import org.raftactors.core.hosted.HostedEntry.Prepare;
+import org.raftactors.core.hosted.HostedEntry.SetTimer;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+
+/**
+ * Indexes of the entries whose commands were not applied, such as second copies. Readers of the log
+ * leave them out. Immutable, and safe for any thread.
+ */
+public final class Skipped {
+
+  /** No entry was skipped. */
+  public static final Skipped NONE = new Skipped(Ranges.EMPTY);
+
+  private final Ranges indexes;
+
+  Skipped(Ranges indexes) {
+    this.indexes = indexes;
+  }
+
+  /**
+   * {@return the commands that an entry gave to the state machine, or {@link Body#NONE}}
+   *
+   * @param entry of any kind; applied before this object was taken, and not forgotten
+   */
+  public Body appliedBy(LogEntry entry) {
+    Payload payload = entry.payload();
+    if (entry.kind() == EntryKind.COMMAND) {
+      return Body.of(new Command("", payload.bytes(), payload.offset(), payload.length()));
+    }
+    if (entry.kind().code() != 3 || indexes.contains(entry.index())) {
+      return Body.NONE;
+    }
+    HostedEntry hosted = EntryFormat.readOrNull(payload);
+    return hosted != null && mayApply(hosted) ? hosted.body() : Body.NONE;
+  }
+
+  /** False if the entry itself shows that it applies nothing: its index need not be kept. */
+  static boolean mayApply(HostedEntry entry) {
+    return !entry.body().isEmpty() && !(entry instanceof Prepare || entry instanceof SetTimer);
+  }
+
+  Ranges indexes() {
+    return indexes;
+  }
+}

@@ -1,0 +1,39 @@
+package org.raftactors.core.hosted;
+
+import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * The application of one entry, which notes if the state machine was called.
+ *
+ * @param <X> the failure of the machine
+ */
+final class Step<X extends Exception> {
+  final LogEntry entry;
+
+  /** The table's clock at this entry. */
+  final long clock;
+
+  private final HostedEntry hosted;
+  private final HostedTable.Machine<X> machine;
+  private boolean applied;
+
+  Step(LogEntry entry, long clock, HostedEntry hosted, HostedTable.Machine<X> machine) {
+    this.entry = entry;
+    this.clock = clock;
+    this.hosted = hosted;
+    this.machine = machine;
+  }
+
+  /** Gives the entry's commands to the state machine. */
+  Outcome apply() throws X {
+    byte[] result = machine.apply(hosted);
+    applied = true;
+    return new Outcome(
+        result == null ? Kind.LOST : Kind.RESULT, result, entry.index(), entry.term());
+  }
+
+  boolean wasSkipped() {
+    return !applied && Skipped.mayApply(hosted);
+  }
+}

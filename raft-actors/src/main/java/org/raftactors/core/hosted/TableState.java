@@ -1,0 +1,117 @@
+package org.raftactors.core.hosted;
+
+import org.raftactors.core.hosted.HostedEntry.CancelTimer;
+import org.raftactors.core.hosted.HostedEntry.Close;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Fire;
+import org.raftactors.core.hosted.HostedEntry.Numbered;
+import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.hosted.HostedEntry.Open;
+import org.raftactors.core.hosted.HostedEntry.Prepare;
+import org.raftactors.core.hosted.HostedEntry.SetTimer;
+import org.raftactors.core.hosted.Outcome.Kind;
+
+/**
+ * The content of a table that is in use, with the table's clock. Only differences of that clock
+ * count, so it may begin anew whenever the table is empty or restored.
+ */
+final class TableState {
+  private static final long SET_FINGERPRINT = -7;
+  private static final long CANCEL_FINGERPRINT = -9;
+
+  final KeptResults results;
+  final Lanes lanes;
+  final Receipts ids;
+  final Tickets tickets;
+  final Timers timers = new Timers();
+
+  private long clock;
+  private long lastEntryMillis;
+
+  TableState(long partition, long keptResultBytes, long lastEntryMillis) {
+    this.results = new KeptResults(keptResultBytes);
+    this.lanes = new Lanes(partition, results);
+    this.ids = new Receipts(results);
+    this.tickets = new Tickets(results);
+    this.lastEntryMillis = lastEntryMillis;
+  }
+
+  long clock() {
+    return clock;
+  }
+
+  boolean isEmpty() {
+    return lanes.isEmpty() && ids.size() == 0 && tickets.isEmpty() && timers.pending.size() == 0;
+  }
+
+  /** Moves the clock to an entry, and returns true if something may have expired. */
+  boolean pass(long timestampMillis) {
+    long elapsed = timestampMillis - lastEntryMillis;
+    lastEntryMillis = timestampMillis;
+    if (elapsed <= 0) {
+      return false;
+    }
+    clock += Math.min(elapsed, HostedTable.MAX_STEP_MILLIS);
+    lanes.expire(clock);
+    ids.expire(clock);
+    tickets.expire(clock, timestampMillis);
+    return true;
+  }
+
+  <X extends Exception> Outcome decide(HostedEntry entry, Step<X> step) throws X {
+    if (entry instanceof Numbered e) {
+      return lanes.apply(e, step);
+    } else if (entry instanceof Once e) {
+      return once(e, e.id(), e.fingerprint(), e.ttlMillis(), step);
+    } else if (entry instanceof SetTimer e) {
+      return once(e, e.request(), SET_FINGERPRINT, e.keepMillis(), step);
+    } else if (entry instanceof CancelTimer e) {
+      return once(e, e.request(), CANCEL_FINGERPRINT, e.keepMillis(), step);
+    } else if (entry instanceof Fire e) {
+      return timers.fire(e, step);
+    } else if (entry instanceof Prepare e) {
+      return tickets.prepare(e, step.entry);
+    } else if (entry instanceof Decide e) {
+      return tickets.decide(e, step);
+    } else if (entry instanceof Open e) {
+      return lanes.open(e, step);
+    }
+    lanes.remove(((Close) entry).lane());
+    return Outcome.at(Kind.DONE, step.entry);
+  }
+
+  private <X extends Exception> Outcome once(
+      HostedEntry entry, Id id, long fingerprint, long keepMillis, Step<X> step) throws X {
+    Key key = new Key(entry.position(), id);
+    Outcome first = ids.find(key, fingerprint);
+    if (first != null) {
+      return first;
+    }
+    if (entry instanceof Once && entry.body().isEmpty()) {
+      return Outcome.of(Kind.ABSENT);
+    }
+    Outcome outcome =
+        ids.size() >= HostedTable.MAX_IDS ? Outcome.of(Kind.FULL) : execute(entry, step);
+    if (outcome.kind() != Kind.FULL) {
+      ids.keep(key, fingerprint, clock + keepMillis, outcome);
+    }
+    return outcome;
+  }
+
+  private <X extends Exception> Outcome execute(HostedEntry entry, Step<X> step) throws X {
+    if (entry instanceof SetTimer set) {
+      return timers.set(set, step.entry);
+    }
+    return entry instanceof CancelTimer cancel ? timers.cancel(cancel, step.entry) : step.apply();
+  }
+
+  HostedImage.Rows rows() {
+    return new HostedImage.Rows(
+        lastEntryMillis,
+        lanes.rows(clock),
+        ids.rows(clock),
+        tickets.open.rows(),
+        tickets.settled.rows(clock),
+        timers.pending.rows());
+  }
+}

@@ -1,0 +1,81 @@
+package org.raftactors.core.hosted;
+
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Prepare;
+import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * The tickets of a table. A ticket is open until its first decision or its expiry; then its outcome
+ * is kept for a time.
+ *
+ * <p>Open tickets expire by the time of the log, so also in an idle partition. A leap of that time
+ * only rolls them back early. Outcomes go by the table's clock, which does not leap.
+ */
+final class Tickets {
+  final Schedule open = new Schedule();
+  final Receipts settled;
+
+  Tickets(KeptResults results) {
+    this.settled = new Receipts(results);
+  }
+
+  boolean isEmpty() {
+    return open.size() == 0 && settled.size() == 0;
+  }
+
+  Outcome prepare(Prepare entry, LogEntry at) {
+    Key key = new Key(entry.position(), entry.ticket());
+    Deferred known = open.get(key);
+    if (known != null) {
+      boolean same = entry.body().isEmpty() || entry.body().equals(known.body());
+      return Outcome.of(same ? Kind.DONE : Kind.MISMATCH);
+    }
+    if (outcomeOf(key) != null) {
+      return Outcome.of(Kind.DONE);
+    }
+    if (entry.body().isEmpty()) {
+      return Outcome.of(Kind.ABSENT);
+    }
+    long expiry = at.timestampMillis() + entry.ttlMillis();
+    Deferred ticket =
+        new Deferred(key, expiry, at.index(), entry.keepMillis(), BodyFormat.pack(entry.body()));
+    if (!open.hasRoomFor(ticket, HostedTable.MAX_TICKETS - settled.size())) {
+      return Outcome.of(Kind.FULL);
+    }
+    open.put(ticket);
+    return Outcome.at(Kind.DONE, at);
+  }
+
+  <X extends Exception> Outcome decide(Decide entry, Step<X> step) throws X {
+    Key key = new Key(entry.position(), entry.ticket());
+    Deferred ticket = open.get(key);
+    if (ticket == null) {
+      Outcome first = outcomeOf(key);
+      return first == null ? Outcome.of(Kind.ABSENT) : first;
+    }
+    if (entry.commit() && !entry.body().equals(ticket.body())) {
+      return Outcome.of(Kind.EARLY); // its leader had not applied the ticket yet
+    }
+    Outcome outcome = entry.commit() ? step.apply() : Outcome.at(Kind.ROLLED_BACK, step.entry);
+    settle(ticket, outcome, step.clock);
+    return outcome;
+  }
+
+  void expire(long clock, long logMillis) {
+    settled.expire(clock);
+    for (Deferred t = open.first(); t != null && t.dueMillis() <= logMillis; t = open.first()) {
+      settle(t, Outcome.of(Kind.EXPIRED), clock);
+    }
+  }
+
+  @Nullable Outcome outcomeOf(Key key) {
+    return settled.find(key, 0);
+  }
+
+  private void settle(Deferred ticket, Outcome outcome, long clock) {
+    open.remove(ticket.key());
+    settled.keep(ticket.key(), 0, clock + ticket.keepMillis(), outcome);
+  }
+}
