@@ -4,12 +4,16 @@ package org.raftactors.actor;
 enum SystemClock implements ReplicaClock {
   INSTANCE;
 
+  /** For fault tests: the share by which the monotonic clock runs fast, or slow if negative. */
+  private static final double DRIFT = Long.getLong("raftactors.test.clock-drift-ppm", 0) / 1e6;
+
   /** Which may be negative, as readings of this clock are. */
   private final long base = System.nanoTime();
 
   @Override
   public long nanos() {
-    return System.nanoTime() - base;
+    long passed = System.nanoTime() - base;
+    return DRIFT == 0 ? passed : passed + (long) (passed * DRIFT);
   }
 
   @Override
