@@ -1,0 +1,40 @@
+package org.raftactors.core.hosted.client;
+
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
+
+/**
+ * The open requests of one sender to one partition. A request is open until its listener is told,
+ * which happens exactly once. Each copy may be delivered and answered once at most, at any later
+ * time and in any order. A copy whose fate is unknown is never reported.
+ *
+ * @param <T> the caller's tag of a request
+ */
+public interface Channel<T> {
+
+  /** Adds a request. A lane takes only the position and the body of the entry. */
+  Request<T> submit(T tag, HostedEntry entry);
+
+  /** Returns the next copy, which counts as sent from now on; null if none may leave. */
+  @Nullable Copy<T> next();
+
+  /** Returns the number of open requests that wait to be sent, for the first time or again. */
+  int due();
+
+  /** Takes in the table's answer to a copy. Returns false if its request needs another copy. */
+  boolean answered(Copy<T> copy, Outcome outcome);
+
+  /**
+   * Takes in that a copy was not appended to the log.
+   *
+   * @param forGood true if another copy would fare no better
+   */
+  void refused(Copy<T> copy, boolean forGood);
+
+  /** Makes all open requests due again. Safe at any time. */
+  void rewind();
+
+  /** Ends a request, if it is open. It is never sent again. */
+  void giveUp(Request<T> request);
+}

@@ -1,0 +1,12 @@
+package org.raftactors.core.hosted.client;
+
+import org.raftactors.core.hosted.HostedEntry;
+
+/**
+ * One sending of a request.
+ *
+ * @param request the request
+ * @param entry the entry to propose, with the fields as of this sending
+ * @param <T> the caller's tag of a request
+ */
+public record Copy<T>(Request<T> request, HostedEntry entry) {}

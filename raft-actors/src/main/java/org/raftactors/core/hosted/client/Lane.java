@@ -1,0 +1,273 @@
+package org.raftactors.core.hosted.client;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.LaneId;
+import org.raftactors.core.hosted.Outcome;
+
+/**
+ * One session's commands to one partition, each applied once at most and in the order of the calls.
+ * Owned by one thread at a time. Nothing is durable: after a crash the table lets the lane expire.
+ *
+ * <p>A command gets its number when it is first sent, and keeps it while a copy may be applied.
+ * Only NEVER, which speaks for all copies, moves it to a new lane. That lane is opened after the
+ * old one is closed, so no late copy is applied behind a later command. Expiry is final.
+ *
+ * @param <T> the caller's tag of a request
+ */
+public final class Lane<T> implements Channel<T> {
+  private final long partition;
+  private final long ttlMillis;
+  private final Listener<T> listener;
+
+  /** Open requests that have a number in the present lane. */
+  private final NavigableMap<Long, Request<T>> numbered = new TreeMap<>();
+
+  /** Open requests that were answered NEVER, by their old numbers. */
+  private final NavigableMap<Long, Request<T>> returned = new TreeMap<>();
+
+  /** Open requests without a number, in the order of the calls. */
+  private final Set<Request<T>> waiting = new LinkedHashSet<>();
+
+  private @Nullable LaneId id;
+  private long lastNumber;
+
+  /** The highest number that was sent since the last rewind, and how many open ones are above. */
+  private long sentThrough;
+
+  private int unsent;
+
+  /** The OPEN or CLOSE that the waiting requests need. */
+  private @Nullable Request<T> control;
+
+  private boolean controlSent;
+
+  /** True if the present lane gives no more numbers. */
+  private boolean leaving;
+
+  private boolean expired;
+
+  /** Makes one that is opened with its first command. */
+  public Lane(long partition, long ttlMillis, Listener<T> listener) {
+    this.partition = partition;
+    this.ttlMillis = ttlMillis;
+    this.listener = listener;
+  }
+
+  /** Adds a request behind all others. After expiry it ends at once. */
+  public Request<T> submit(T tag, long position, Body body) {
+    return submit(tag, new HostedEntry.Plain(position, body));
+  }
+
+  @Override
+  public Request<T> submit(T tag, HostedEntry entry) {
+    Request<T> request = new Request<>(tag, entry);
+    if (expired) {
+      request.end(listener, Ending.EXPIRED);
+    } else {
+      waiting.add(request);
+    }
+    return request;
+  }
+
+  /** Has requests without a number sent in a new lane, once all with a number have ended. */
+  public void renew() {
+    leaving = id != null;
+  }
+
+  /** Ends the requests without a number, now and later. The others still get their own answers. */
+  public void expire() {
+    expired = true;
+    endUnnumbered(Ending.EXPIRED);
+  }
+
+  /** Tells whether it takes no more requests. */
+  public boolean isExpired() {
+    return expired;
+  }
+
+  /** Returns the lane that the table holds; null while none is open. */
+  public @Nullable LaneId id() {
+    return id;
+  }
+
+  @Override
+  public @Nullable Copy<T> next() {
+    if (unsent > 0) {
+      unsent--;
+      return copyOf(numbered.higherEntry(sentThrough).getValue());
+    } else if (due() == 0) {
+      return null;
+    } else if (id == null || leaving) {
+      return numbered.isEmpty() ? nextControl() : null;
+    } else if (!numbered.isEmpty() && lastNumber - floor() >= HostedTable.WINDOW) {
+      return null;
+    }
+    Request<T> request = waiting.iterator().next();
+    waiting.remove(request);
+    request.number = ++lastNumber;
+    numbered.put(request.number, request);
+    return copyOf(request);
+  }
+
+  /** The fields name open requests only, so one that was given up blocks nobody. */
+  private Copy<T> copyOf(Request<T> request) {
+    sentThrough = request.number;
+    long after = Objects.requireNonNullElse(numbered.lowerKey(request.number), 0L);
+    return request.send(
+        new HostedEntry.Numbered(
+            request.entry.position(),
+            Objects.requireNonNull(id),
+            request.number,
+            after,
+            floor(),
+            request.entry.body()));
+  }
+
+  private long floor() {
+    return numbered.firstKey() - 1;
+  }
+
+  private @Nullable Copy<T> nextControl() {
+    if (control == null) {
+      control =
+          new Request<>(
+              null, id == null ? new HostedEntry.Open(ttlMillis) : new HostedEntry.Close(id));
+    } else if (controlSent) {
+      return null;
+    }
+    controlSent = true;
+    return control.send(control.entry);
+  }
+
+  @Override
+  public int due() {
+    return unsent + returned.size() + waiting.size();
+  }
+
+  @Override
+  public boolean answered(Copy<T> copy, Outcome outcome) {
+    Request<T> request = copy.request();
+    if (request == control) {
+      return controlAnswered(request, outcome);
+    } else if (!isCurrent(copy)) {
+      return true;
+    }
+    switch (outcome.kind()) {
+      case RESULT, LOST -> {
+        remove(request);
+        request.answer(listener, outcome);
+      }
+      case NEVER -> takeBack(request);
+      case EXPIRED -> {
+        request.unrefused--;
+        remove(request);
+        request.end(listener, Ending.EXPIRED);
+        expire();
+      }
+      case EARLY -> refused(copy, false);
+      case MALFORMED -> refused(copy, true);
+      default -> throw new IllegalArgumentException(outcome.kind() + " answers no command");
+    }
+    return !isCurrent(copy);
+  }
+
+  /** Tells whether a copy is of a request that is open, and still has the copy's number. */
+  private boolean isCurrent(Copy<T> copy) {
+    return copy.entry() instanceof HostedEntry.Numbered sent
+        && sent.lane().equals(id)
+        && numbered.containsKey(sent.number());
+  }
+
+  private void takeBack(Request<T> request) {
+    remove(request);
+    request.unrefused = 0;
+    returned.put(request.number, request);
+    leaving = true;
+    if (expired) {
+      endUnnumbered(Ending.EXPIRED);
+    }
+  }
+
+  private boolean controlAnswered(Request<T> request, Outcome outcome) {
+    switch (outcome.kind()) {
+      case OPENED -> id = new LaneId(partition, outcome.index());
+      case DONE, EXPIRED -> closed();
+      default -> {
+        return false;
+      }
+    }
+    control = null;
+    request.answer(listener, outcome);
+    return true;
+  }
+
+  private void closed() {
+    List<Request<T>> all = takeUnnumbered();
+    all.forEach(request -> request.number = 0);
+    waiting.addAll(all);
+    id = null;
+    leaving = false;
+    lastNumber = 0;
+    sentThrough = 0;
+  }
+
+  @Override
+  public void refused(Copy<T> copy, boolean forGood) {
+    Request<T> request = copy.request();
+    if (request == control && forGood) {
+      controlSent = false;
+      endUnnumbered(Ending.REFUSED);
+    } else if (isCurrent(copy)) {
+      request.unrefused--;
+      if (forGood && !request.isInDoubt()) {
+        giveUp(request);
+      }
+    }
+  }
+
+  @Override
+  public void rewind() {
+    sentThrough = 0;
+    unsent = numbered.size();
+    controlSent = false;
+  }
+
+  @Override
+  public void giveUp(Request<T> request) {
+    if (request.isOpen()) {
+      remove(request);
+      request.end(listener, Ending.REFUSED);
+    }
+  }
+
+  private void remove(Request<T> request) {
+    if (numbered.remove(request.number) == null) {
+      returned.remove(request.number);
+      waiting.remove(request);
+    } else if (request.number > sentThrough) {
+      unsent--;
+    }
+  }
+
+  private void endUnnumbered(Ending ending) {
+    takeUnnumbered().forEach(request -> request.end(listener, ending));
+  }
+
+  private List<Request<T>> takeUnnumbered() {
+    List<Request<T>> all = new ArrayList<>(returned.values());
+    all.addAll(waiting);
+    returned.clear();
+    waiting.clear();
+    return all;
+  }
+}

@@ -1,0 +1,17 @@
+package org.raftactors.core.hosted.client;
+
+import org.raftactors.core.hosted.Outcome;
+
+/**
+ * Receiver of the one end of each request. It must not call the channel.
+ *
+ * @param <T> the caller's tag of a request
+ */
+public interface Listener<T> {
+
+  /** The table has given the final answer. */
+  void answered(T tag, Outcome outcome);
+
+  /** The request has ended without such an answer. */
+  void ended(T tag, Ending ending);
+}

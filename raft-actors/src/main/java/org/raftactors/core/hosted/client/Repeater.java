@@ -1,0 +1,90 @@
+package org.raftactors.core.hosted.client;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
+
+/**
+ * Requests that the table knows again by an id of their own: commands with an id from outside,
+ * tickets and timers. They have no order, and all copies of one are equal. Owned by one thread at a
+ * time; nothing is durable.
+ *
+ * @param <T> the caller's tag of a request
+ */
+public final class Repeater<T> implements Channel<T> {
+  private final Listener<T> listener;
+  private final Set<Request<T>> due = new LinkedHashSet<>();
+  private final Set<Request<T>> sent = new LinkedHashSet<>();
+
+  /** Makes one without requests. */
+  public Repeater(Listener<T> listener) {
+    this.listener = listener;
+  }
+
+  /** Adds a request. The caller gives it up before the table can have forgotten its id. */
+  @Override
+  public Request<T> submit(T tag, HostedEntry entry) {
+    Request<T> request = new Request<>(tag, entry);
+    due.add(request);
+    return request;
+  }
+
+  @Override
+  public @Nullable Copy<T> next() {
+    if (due.isEmpty()) {
+      return null;
+    }
+    Request<T> request = due.iterator().next();
+    due.remove(request);
+    sent.add(request);
+    return request.send(request.entry);
+  }
+
+  @Override
+  public int due() {
+    return due.size();
+  }
+
+  @Override
+  public boolean answered(Copy<T> copy, Outcome outcome) {
+    switch (outcome.kind()) {
+      case EARLY -> refused(copy, false);
+      case FULL, MALFORMED -> refused(copy, true);
+      default -> {
+        if (remove(copy.request())) {
+          copy.request().answer(listener, outcome);
+        }
+      }
+    }
+    return !copy.request().isOpen();
+  }
+
+  @Override
+  public void refused(Copy<T> copy, boolean forGood) {
+    Request<T> request = copy.request();
+    request.unrefused--;
+    if (forGood && !request.isInDoubt()) {
+      giveUp(request);
+    }
+  }
+
+  /** Puts them behind those that wait, so that one that is always refused blocks no other. */
+  @Override
+  public void rewind() {
+    due.addAll(sent);
+    sent.clear();
+  }
+
+  @Override
+  public void giveUp(Request<T> request) {
+    if (remove(request)) {
+      request.end(listener, Ending.REFUSED);
+    }
+  }
+
+  private boolean remove(Request<T> request) {
+    return sent.remove(request) || due.remove(request);
+  }
+}

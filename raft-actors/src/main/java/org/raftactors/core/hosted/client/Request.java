@@ -1,0 +1,62 @@
+package org.raftactors.core.hosted.client;
+
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
+
+/**
+ * A request of a {@link Channel}, which alone changes it.
+ *
+ * @param <T> the caller's tag
+ */
+public final class Request<T> {
+  private final @Nullable T tag;
+  private boolean open = true;
+
+  /** The entry to send. A lane adds its own fields to each copy of a command. */
+  final HostedEntry entry;
+
+  /** Number in the present lane, 0 without one. */
+  long number;
+
+  /** Copies that were sent and not refused. The request is in doubt while there is one. */
+  int unrefused;
+
+  Request(@Nullable T tag, HostedEntry entry) {
+    this.tag = tag;
+    this.entry = entry;
+  }
+
+  /** Returns the caller's tag; null for the requests by which a lane opens and closes. */
+  public @Nullable T tag() {
+    return tag;
+  }
+
+  /** Tells whether it has no outcome yet. */
+  public boolean isOpen() {
+    return open;
+  }
+
+  Copy<T> send(HostedEntry copy) {
+    unrefused++;
+    return new Copy<>(this, copy);
+  }
+
+  boolean isInDoubt() {
+    return unrefused > 0;
+  }
+
+  void answer(Listener<T> listener, Outcome outcome) {
+    open = false;
+    if (tag != null) {
+      listener.answered(tag, outcome);
+    }
+  }
+
+  void end(Listener<T> listener, Ending unlessInDoubt) {
+    open = false;
+    if (tag != null) {
+      listener.ended(tag, isInDoubt() ? Ending.IN_DOUBT : unlessInDoubt);
+    }
+  }
+}

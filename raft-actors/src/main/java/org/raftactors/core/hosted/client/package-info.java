@@ -1,0 +1,8 @@
+/**
+ * The rules by which a client sends hosted entries again without having one applied twice. Pure:
+ * the caller finds the leader, keeps the time and carries the copies.
+ */
+@NullMarked
+package org.raftactors.core.hosted.client;
+
+import org.jspecify.annotations.NullMarked;
