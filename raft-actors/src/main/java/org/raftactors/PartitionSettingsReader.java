@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.MessagePart;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.SavedSnapshot;
 import org.raftactors.core.log.LogEntry;
@@ -151,10 +152,12 @@ final class PartitionSettingsReader {
 
   private void checkSizes(PartitionSettings settings) {
     CoreSettings core = settings.core();
-    long largest = (long) core.maxEntryBytes() + LogEntry.OVERHEAD_BYTES;
-    checkHoldsEntry("max-append-bytes", core.maxAppendBytes(), largest);
-    checkHoldsEntry("max-write-bytes", core.maxWriteBytes(), largest);
-    checkHoldsEntry("max-apply-batch-bytes", core.maxApplyBatchBytes(), largest);
+    check(
+        core.maxEntryBytes()
+            <= Math.max(
+                MessagePart.MAX_PAYLOAD_BYTES, core.maxAppendBytes() - LogEntry.OVERHEAD_BYTES),
+        "max-entry-bytes",
+        "must be at most 16 MiB, or 32 bytes less than max-append-bytes");
     check(
         core.maxInflightBytes() >= core.maxAppendBytes(),
         "max-inflight-bytes",
@@ -193,10 +196,6 @@ final class PartitionSettingsReader {
         snapshots.timeout().compareTo(snapshots.resendAfter().multipliedBy(3)) >= 0,
         "snapshot-timeout",
         "must be at least three times snapshot-resend-after");
-  }
-
-  private void checkHoldsEntry(String key, long bytes, long largestEntry) {
-    check(bytes >= largestEntry, key, "must be at least max-entry-bytes and 32 bytes");
   }
 
   /** Artery does not send what exceeds its frames: that would be a follower that never follows. */

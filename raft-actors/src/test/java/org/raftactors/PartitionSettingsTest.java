@@ -44,7 +44,7 @@ class PartitionSettingsTest {
     assertThat(settings.core().electionTimeoutMax()).isEqualTo(Duration.ofSeconds(2).toNanos());
     assertThat(settings.core().writeStallTimeout()).isEqualTo(Duration.ofSeconds(10).toNanos());
     assertThat(settings.core().maxAppendBytes()).isEqualTo(192 << 10);
-    assertThat(settings.core().maxEntryBytes()).isEqualTo(128 << 10);
+    assertThat(settings.core().maxEntryBytes()).isEqualTo(1536 << 10);
     assertThat(settings.readJournalPluginId()).isEqualTo("some-read-journal");
   }
 
@@ -90,10 +90,8 @@ class PartitionSettingsTest {
     "election-timeout-max, 3000d, at most 365 days",
     "write-stall-timeout, 999ms, at least election-timeout-min",
     "restart-backoff-max, 100ms, at least restart-backoff-min",
-    "max-append-bytes, 128 KiB, at least max-entry-bytes and 32 bytes",
+    "max-entry-bytes, 17 MiB, at most 16 MiB",
     "max-append-bytes, 0, from 1 to",
-    "max-write-bytes, 64 KiB, at least max-entry-bytes and 32 bytes",
-    "max-apply-batch-bytes, 64 KiB, at least max-entry-bytes and 32 bytes",
     "max-inflight-bytes, 191 KiB, at least max-append-bytes",
     "max-inflight-bytes, 4 GiB, from 1 to",
     "max-inflight-appends, 0, at least 1",

@@ -29,9 +29,15 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.link.LargeMessages;
 
 /** Turns what the core says about a request into the answer that its sender gets. */
 final class Answers {
+
+  private static final ReadResult<Object> ANSWER_TOO_LARGE =
+      refused(RejectReason.TOO_LARGE, Duration.ZERO);
+  private static final ReadResult<Object> TOO_MANY_LARGE_ANSWERS =
+      refused(RejectReason.OVERLOADED, Duration.ofMillis(100));
 
   private final Duration soon;
   private final Duration afterElection;
@@ -114,8 +120,11 @@ final class Answers {
     return rejected(RejectReason.TOO_LARGE, null, Duration.ZERO);
   }
 
-  ProposalResult<byte[]> rejected(Refusal refusal, @Nullable ReplicaId leader) {
-    return rejected(reasonOf(refusal), leader, waitAfter(refusal, leader));
+  /** A proposal that the core has refused; {@code untilRoom} is its estimate in nanoseconds. */
+  ProposalResult<byte[]> rejected(Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
+    Duration wait =
+        refusal == Refusal.OVERLOADED ? Duration.ofNanos(untilRoom) : waitAfter(refusal, leader);
+    return rejected(reasonOf(refusal), leader, wait);
   }
 
   void reject(Read read, Refusal refusal, @Nullable ReplicaId leader) {
@@ -174,6 +183,17 @@ final class Answers {
 
   static void transferEnded(TransferLeadership request, TransferOutcome outcome) {
     request.replyTo().tell(outcome);
+  }
+
+  /** Sends the answer to a read, which may be larger than a frame. */
+  static void tellReader(Read read, ReadResult<Object> result, LargeMessages large) {
+    int bytes =
+        result instanceof ReadResult.Answered<Object> answered
+                && answered.result() instanceof byte[] encoded
+            ? encoded.length
+            : 0;
+    large.answerRead(
+        read.replyTo().unsafeUpcast(), result, bytes, ANSWER_TOO_LARGE, TOO_MANY_LARGE_ANSWERS);
   }
 
   /** Sends an answer. The request fixes its type, which the compiler cannot check. */

@@ -23,7 +23,7 @@ record BatchedCommand(ProposeBatch batch, int place, @Nullable Object decoded)
   }
 
   @Override
-  public void answer(List<ProposalResult<byte[]>> results) {
-    batch.replyTo().tell(new BatchResults(batch.id(), place, results));
+  public Object answer(List<ProposalResult<byte[]>> results) {
+    return new BatchResults(batch.id(), place, results);
   }
 }

@@ -143,7 +143,8 @@ final class Effects {
   private void answer(Effect effect) {
     if (effect instanceof Effect.RejectProposal no) {
       monitor.rejected(Answers.reasonOf(no.refusal()), 1);
-      proposalAnswers.tell(no.waiter(), answers.rejected(no.refusal(), no.leader()));
+      proposalAnswers.tell(
+          no.waiter(), answers.rejected(no.refusal(), no.leader(), core.retryAfter()));
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
       proposalAnswers.tell(unknown.waiter(), Answers.unknown(unknown.uncertainty()));
     } else if (effect instanceof Effect.RejectRead no) {

@@ -17,6 +17,7 @@ import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.link.LargeMessages;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
@@ -46,7 +47,8 @@ final class HostAnswers<Q, R> {
   private final Codec<Q> queries;
   private final ResultWriter<R> results;
   private final UnansweredRequests.Progress progress;
-  private final ProposalAnswers proposals = new ProposalAnswers();
+  private final ProposalAnswers proposals;
+  private final LargeMessages large;
 
   HostAnswers(
       ReplicaBlueprint<?, Q, R> blueprint,
@@ -57,6 +59,8 @@ final class HostAnswers<Q, R> {
     this.queries = blueprint.codecs().query();
     this.results = new ResultWriter<>(blueprint.codecs().result(), system, label);
     this.progress = progress;
+    this.large = LargeMessages.get(system);
+    this.proposals = new ProposalAnswers(large);
   }
 
   /**
@@ -111,7 +115,7 @@ final class HostAnswers<Q, R> {
   /** Answers a read. */
   void tellReader(Read read, ReadResult<Object> result) {
     if (progress.mayAnswerRead()) {
-      Answers.tell(read.replyTo(), result);
+      Answers.tellReader(read, result, large);
     }
   }
 

@@ -23,7 +23,7 @@ record HostedRequest(ProposeHosted batch, int place, @Nullable List<Object> deco
   }
 
   @Override
-  public void answer(List<ProposalResult<byte[]>> results) {
-    batch.replyTo().tell(new HostedResult(batch.id(), place, results));
+  public Object answer(List<ProposalResult<byte[]>> results) {
+    return new HostedResult(batch.id(), place, results);
   }
 }

@@ -13,6 +13,6 @@ sealed interface PartOfBatch extends WaitingCommand permits BatchedCommand, Host
   /** Place of this request in it, from 0. */
   int place();
 
-  /** Sends the outcomes of this request and of those that follow it. */
-  void answer(List<ProposalResult<byte[]>> results);
+  /** Makes the message with the outcomes of this request and of those that follow it. */
+  Object answer(List<ProposalResult<byte[]>> results);
 }

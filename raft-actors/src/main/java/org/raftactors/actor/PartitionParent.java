@@ -18,8 +18,10 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.link.LargeMessages;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
@@ -51,6 +53,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   private final Answers answers;
   private final JournalReader journalReader;
   private final StartLimiter starts;
+  private final LargeMessages large;
   private final ReplicaMonitor monitor;
   private final Map<ReplicaId, ActorRef<RaftPartition.Command>> peers;
 
@@ -83,6 +86,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
         JournalReader.of(
             context.getSystem(), blueprint.settings(), blueprint.spec().persistenceId());
     this.starts = StartLimiter.get(context.getSystem());
+    this.large = LargeMessages.get(context.getSystem());
     TailBudget.get(context.getSystem()); // a wrong setting is found here, not by each incarnation
     this.peers = new HashMap<>(peers);
     this.backoff = blueprint.settings().restartBackoffMin();
@@ -182,6 +186,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
         .onMessage(ShellMessage.Turn.class, this::onTurn)
         .onMessage(ShellMessage.Dying.class, this::onDying)
         .onMessage(Connect.class, this::onConnect)
+        .onMessage(MessagePart.class, this::onPart)
         .onMessage(RaftPartition.Command.class, this::onCommand)
         .onSignal(Terminated.class, this::onGone)
         .onSignal(PostStop.class, signal -> onStop())
@@ -230,6 +235,11 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   private Behavior<RaftPartition.Command> onConnect(Connect connect) {
     peers.put(connect.replica(), connect.ref());
     return onCommand(connect);
+  }
+
+  private Behavior<RaftPartition.Command> onPart(MessagePart part) {
+    RaftPartition.Command whole = large.join(part);
+    return whole == null ? this : onCommand(whole);
   }
 
   private Behavior<RaftPartition.Command> onCommand(RaftPartition.Command message) {

@@ -13,8 +13,10 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.link.LargeMessages;
 
 /**
  * One incarnation of a replica: takes every message of ours before the event-sourced {@link
@@ -73,6 +75,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
             incarnation.peers(),
             blueprint.settings().core().electionTimeoutMin(),
             blueprint.environment().links().apply(context.getSystem()),
+            LargeMessages.get(context.getSystem())::fit,
             blueprint.environment().lookup());
     tails.join(); // last: leave() runs only if construction succeeded
   }
@@ -123,6 +126,9 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
       begin(recovered);
     } else if (message instanceof ShellMessage.Deleted deleted) {
       logDeletion.done(deleted);
+    } else if (message instanceof MessagePart part) {
+      RaftPartition.Command whole = LargeMessages.get(context.getSystem()).join(part);
+      return whole == null ? Behaviors.same() : receive(ctx, whole, target);
     } else if (replica == null) {
       whileRestoring(message);
     } else {

@@ -21,6 +21,7 @@ import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
+import org.raftactors.link.LargeMessages;
 import org.raftactors.link.ReplicaLinks;
 
 /**
@@ -40,6 +41,12 @@ import org.raftactors.link.ReplicaLinks;
  * MemberChanges}.
  */
 final class Peers {
+
+  /** Fits a message into the frames of remoting, as {@link LargeMessages#fit} does. */
+  interface Framing {
+    RaftPartition.Command fit(
+        ActorRef<RaftPartition.Command> way, RaftPartition.Command message, long payloadBytes);
+  }
 
   private static final class Peer {
     @Nullable ActorRef<RaftPartition.Command> stable;
@@ -67,6 +74,7 @@ final class Peers {
   private final ActorRef<RaftPartition.Command> selfDirect;
   private final long directFor;
   private final ReplicaLinks links;
+  private final Framing framing;
   private final ReplicaLookup lookup;
   private final Map<ReplicaId, Peer> peers = new HashMap<>();
   private @Nullable Configuration members;
@@ -79,6 +87,7 @@ final class Peers {
    * @param stable the parents of the others
    * @param directFor nanoseconds for which a direct way is trusted without confirmation
    * @param links of this actor system
+   * @param framing for messages that go by remoting
    * @param lookup finds parents that are not among those
    */
   Peers(
@@ -87,12 +96,14 @@ final class Peers {
       Map<ReplicaId, ActorRef<RaftPartition.Command>> stable,
       long directFor,
       ReplicaLinks links,
+      Framing framing,
       ReplicaLookup lookup) {
     this.group = PeerMessage.group(spec);
     this.self = spec.self();
     this.selfDirect = selfDirect;
     this.directFor = directFor;
     this.links = links;
+    this.framing = framing;
     this.lookup = lookup;
     stable.forEach(this::connect);
     links.attach(group, self, selfDirect);
@@ -223,9 +234,14 @@ final class Peers {
         && link.mayAskRemoting(now, directFor / 4);
   }
 
-  private static void tell(@Nullable ActorRef<RaftPartition.Command> way, PeerMessage envelope) {
+  private void tell(@Nullable ActorRef<RaftPartition.Command> way, PeerMessage envelope) {
     if (way != null) {
-      way.tell(envelope);
+      // Only an entry that goes alone can exceed max-append-bytes, and so a frame.
+      int bytes =
+          envelope.message() instanceof AppendRequest append && append.entries().size() == 1
+              ? append.entries().get(0).payload().length()
+              : 0;
+      way.tell(framing.fit(way, envelope, bytes));
     }
   }
 

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.Propose;
+import org.raftactors.UnknownReason;
+import org.raftactors.link.LargeMessages;
 
 /**
  * Tells proposers their outcomes: whoever proposed alone at once, and those of a batch together, as
@@ -19,9 +21,23 @@ final class ProposalAnswers {
 
   private static final int BYTES_BESIDES_RESULT = 64;
 
+  private static final ProposalResult<byte[]> LOST =
+      new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+
+  private final @Nullable LargeMessages large;
   private @Nullable PartOfBatch first;
   private List<ProposalResult<byte[]>> results = new ArrayList<>();
   private long bytes;
+
+  /** For outcomes without a result. */
+  ProposalAnswers() {
+    this.large = null;
+  }
+
+  /** For all outcomes. */
+  ProposalAnswers(LargeMessages large) {
+    this.large = large;
+  }
 
   /**
    * Tells one outcome, or keeps it until the next flush.
@@ -31,13 +47,28 @@ final class ProposalAnswers {
    */
   @SuppressWarnings("unchecked") // a batch expects encoded results
   void tell(Object waiter, ProposalResult<?> result) {
-    if (waiter instanceof Propose propose) {
+    if (large != null
+        && result instanceof Committed<?> committed
+        && committed.result() instanceof byte[] encoded
+        && waiter instanceof WaitingCommand command
+        && large.needsParts(command.replyTo(), encoded.length)) {
+      flush();
+      large.answerCommand(
+          command.replyTo().unsafeUpcast(),
+          alone(command, (ProposalResult<byte[]>) result),
+          encoded.length,
+          alone(command, LOST));
+    } else if (waiter instanceof Propose propose) {
       Answers.tell(propose.replyTo(), result);
     } else if (waiter instanceof SingleCommand single) {
       Answers.tell(single.propose().replyTo(), result);
     } else {
       add((PartOfBatch) waiter, (ProposalResult<byte[]>) result);
     }
+  }
+
+  private static Object alone(WaitingCommand command, ProposalResult<byte[]> result) {
+    return command instanceof PartOfBatch part ? part.answer(List.of(result)) : result;
   }
 
   private void add(PartOfBatch command, ProposalResult<byte[]> result) {
@@ -68,7 +99,7 @@ final class ProposalAnswers {
       first = null;
       results = new ArrayList<>();
       bytes = 0;
-      of.answer(told);
+      Answers.tell(of.replyTo(), of.answer(told));
     }
   }
 }

@@ -1,11 +1,11 @@
 package org.raftactors.actor;
 
-import com.typesafe.config.Config;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
+import org.raftactors.link.LargeMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,18 +37,10 @@ final class ResultWriter<R> {
 
     private TooLarge(int bytes, long most) {
       super(
-          "its result has %d bytes, and %s leaves room for %d: return less, or raise that on all nodes"
-              .formatted(bytes, FRAME_SIZE, most));
+          "its result has %d bytes, and at most %d reach another node: return less"
+              .formatted(bytes, most));
     }
   }
-
-  private static final String ARTERY = "pekko.remote.artery.";
-  private static final String FRAME_SIZE = ARTERY + "advanced.maximum-frame-size";
-  private static final String LARGE_FRAME_SIZE = ARTERY + "advanced.maximum-large-frame-size";
-  private static final String LARGE = ARTERY + "large-message-destinations";
-
-  /** Bytes of a message besides its result, generously. */
-  private static final int FRAME_ROOM = 4096;
 
   private static final Logger logger = LoggerFactory.getLogger(ResultWriter.class);
 
@@ -65,18 +57,10 @@ final class ResultWriter<R> {
   ResultWriter(Codec<R> codec, ActorSystem<?> system, String label) {
     this.codec = codec;
     this.label = label;
-    this.most = most(system.settings().config());
-  }
-
-  private static long most(Config config) {
-    if (config.getString("pekko.actor.provider").equals("local") || !config.hasPath(FRAME_SIZE)) {
-      return Long.MAX_VALUE;
-    }
-    long frame = config.getBytes(FRAME_SIZE);
-    if (!config.getStringList(LARGE).isEmpty()) {
-      frame = Math.max(frame, config.getBytes(LARGE_FRAME_SIZE)); // perhaps for these answers
-    }
-    return frame - FRAME_ROOM;
+    this.most =
+        system.address().hasGlobalScope()
+            ? LargeMessages.get(system).maxResultBytes()
+            : Long.MAX_VALUE;
   }
 
   /**

@@ -48,6 +48,7 @@ public final class RaftSerializer extends SerializerWithStringManifest
   private static final String ANSWERED = "a";
   private static final String READ_REJECTED = "k";
   private static final String SNAPSHOT_MESSAGE = "t";
+  private static final String MESSAGE_PART = "part";
   private static final String PROPOSE_HOSTED = "h";
   private static final String HOSTED_RESULT = "i";
 
@@ -74,6 +75,7 @@ public final class RaftSerializer extends SerializerWithStringManifest
     return Map.ofEntries(
         Map.entry(PEER_MESSAGE, bytes -> PeerMessageFormat.read(bytes, refs)),
         Map.entry(SNAPSHOT_MESSAGE, bytes -> SnapshotMessageFormat.read(bytes, refs)),
+        Map.entry(MESSAGE_PART, bytes -> MessagePart.read(bytes, refs)),
         Map.entry(WRITTEN, JournalFormat::readEvent),
         Map.entry(DURABLE_STATE, JournalFormat::readState),
         Map.entry(PROPOSE, bytes -> RequestFormat.readPropose(bytes, refs)),
@@ -122,6 +124,8 @@ public final class RaftSerializer extends SerializerWithStringManifest
       return DURABLE_STATE;
     } else if (message instanceof SnapshotMessage) {
       return SNAPSHOT_MESSAGE;
+    } else if (message instanceof MessagePart) {
+      return MESSAGE_PART;
     } else if (message instanceof ProposeHosted) {
       return PROPOSE_HOSTED;
     } else if (message instanceof HostedResult) {
@@ -186,6 +190,9 @@ public final class RaftSerializer extends SerializerWithStringManifest
     } else if (message instanceof SnapshotMessage snapshotMessage) {
       out = output(buffer, buffer == null ? SnapshotMessageFormat.sizeHint(snapshotMessage) : 0);
       SnapshotMessageFormat.write(snapshotMessage, out, refs);
+    } else if (message instanceof MessagePart part) {
+      out = output(buffer, part.sizeHint());
+      part.write(out, refs);
     } else if (message instanceof ProposeHosted hosted) {
       out = write(HostedMessages.layoutOf(hosted), buffer);
     } else if (message instanceof HostedResult hosted) {

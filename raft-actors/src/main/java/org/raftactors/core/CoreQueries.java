@@ -55,7 +55,7 @@ public abstract class CoreQueries {
   public boolean refuses(int length, int ahead, long bytesAhead, long now) {
     state.beginStep(now);
     long sizeAhead = bytesAhead + (long) ahead * LogEntry.OVERHEAD_BYTES;
-    return replica.proposals.refuses(length, sizeAhead, replica.transfers.isActive());
+    return replica.proposals.refuses(length, ahead, sizeAhead, replica.transfers.isActive());
   }
 
   /** {@return the members as of the commit index: what is not committed may be undone} */
@@ -221,5 +221,10 @@ public abstract class CoreQueries {
     Replication leading = replica.replication();
     boolean holds = leading != null && leading.lease.holds(wallClockMillis);
     return holds ? state.log.positionAt(state.commitIndex()) : null;
+  }
+
+  /** {@return nanoseconds after which a proposal that was refused as overloaded may find room} */
+  public long retryAfter() {
+    return replica.proposals.retryAfter();
   }
 }

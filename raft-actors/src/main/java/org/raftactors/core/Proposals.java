@@ -34,10 +34,12 @@ final class Proposals {
   private long gatheredSince;
 
   private final ArrayDeque<OpenBatch> openBatches = new ArrayDeque<>();
+  private ProposalQueue queue;
 
   Proposals(ReplicaState state, ApplyPipeline applying) {
     this.state = state;
     this.applying = applying;
+    this.queue = new ProposalQueue(state.settings.maxQueueTime());
   }
 
   int gatheredCount() {
@@ -86,8 +88,8 @@ final class Proposals {
   /**
    * The same for a command that nobody has looked at, behind some that are about to be proposed.
    */
-  boolean refuses(int length, long bytesAhead, boolean transferring) {
-    return refusal(length, bytesAhead, transferring) != null;
+  boolean refuses(int length, int ahead, long bytesAhead, boolean transferring) {
+    return refusal(length, ahead, bytesAhead, transferring) != null;
   }
 
   private void take(Proposal proposal, @Nullable Refusal refusal) {
@@ -103,10 +105,10 @@ final class Proposals {
   }
 
   private @Nullable Refusal refusal(Proposal proposal, boolean transferring) {
-    return refusal(proposal.payload().length(), 0, transferring);
+    return refusal(proposal.payload().length(), 0, 0, transferring);
   }
 
-  private @Nullable Refusal refusal(int length, long bytesAhead, boolean transferring) {
+  private @Nullable Refusal refusal(int length, int ahead, long bytesAhead, boolean transferring) {
     if (length > state.settings.maxEntryBytes()) {
       return Refusal.TOO_LARGE;
     }
@@ -126,7 +128,9 @@ final class Proposals {
     boolean overloaded =
         (underWay > 0 && underWay + size(length) > state.settings.maxUncommittedBytes())
             || applying.backlogBytes() > state.settings.maxApplyBacklogBytes();
-    return overloaded ? Refusal.OVERLOADED : null;
+    return overloaded || queue.isFull(gathered.size() + ahead, state.now())
+        ? Refusal.OVERLOADED
+        : null;
   }
 
   /** Turns everything that gathered into entries. Returns false if nothing had. */
@@ -145,6 +149,7 @@ final class Proposals {
     }
     state.log.append(entries);
     openBatches.add(new OpenBatch(index, entries.size(), gatheredSince));
+    queue.appended(index, entries.size(), gatheredSince, state.now());
     gathered = new ArrayList<>();
     gatheredBytes = 0;
     return true;
@@ -178,9 +183,19 @@ final class Proposals {
     }
   }
 
+  void applied(long index) {
+    queue.applied(index, state.now());
+  }
+
+  /** The pause that a refusal as overloaded suggests, in nanoseconds. */
+  long retryAfter() {
+    return queue.retryAfter(gathered.size(), state.now());
+  }
+
   /** Leadership is lost or the replica stops: what was not appended yet never will be. */
   void abandon(Refusal refusal) {
     openBatches.clear();
+    queue = new ProposalQueue(state.settings.maxQueueTime());
     refuseGathered(refusal);
   }
 

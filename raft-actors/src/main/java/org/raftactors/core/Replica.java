@@ -353,6 +353,7 @@ final class Replica {
 
   void applied(long index) {
     applying.applied(index);
+    proposals.applied(index);
     publishIfApplied();
     evict();
   }

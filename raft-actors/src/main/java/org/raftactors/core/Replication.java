@@ -269,7 +269,8 @@ final class Replication {
     return index;
   }
 
-  private void send(ReplicaId follower, Progress progress, List<LogEntry> entries) {
+  private void send(ReplicaId follower, Progress progress, List<LogEntry> wanted) {
+    List<LogEntry> entries = progress.toSend(wanted);
     LogPosition previous = state.log.positionAt(progress.nextIndex() - 1);
     AppendRequest append = new AppendRequest(state.term(), previous, entries, state.commitIndex());
     long bytes = 0;

@@ -114,8 +114,10 @@ final class InboundLink implements Runnable {
     byte[] bytes = new byte[length];
     int there = Math.min(length, in.remaining());
     in.get(bytes, 0, there);
-    ByteBuffer rest = ByteBuffer.wrap(bytes, there, length - there);
-    while (rest.hasRemaining()) {
+    ByteBuffer rest = ByteBuffer.wrap(bytes).position(there);
+    while (rest.position() < length) {
+      // The JDK reads through a direct buffer of the size that is asked for, and keeps that.
+      rest.limit(Math.min(length, rest.position() + BUFFER_BYTES));
       if (wire.read(rest) < 0) {
         throw new ClosedChannelException();
       }

@@ -12,6 +12,9 @@ public enum Counter {
   COMMANDS_COMMITTED,
   /** Heartbeats sent, also those that confirm reads. */
   HEARTBEATS_SENT,
+
+  /** Reads served under a lease, without a round of heartbeats. */
+  LEASE_READS,
   /** Changes of a replica's term. */
   TERM_CHANGES,
   /** Transfers of leadership after which a new term began. */

@@ -38,6 +38,7 @@ class PeersTest {
   private static final ReplicaId TWO = new ReplicaId(2);
   private static final List<ReplicaId> IDS = List.of(ONE, TWO);
   private static final long TRUSTED = 1000;
+  private static final Peers.Framing WHOLE = (way, message, bytes) -> message;
   private static final LinkAddress OWN = new LinkAddress("one", 1, 11, 12);
   private static final LinkAddress THEIRS = new LinkAddress("two", 2, 21, 22);
   private static final RaftMessage FREQUENT = new AppendAccepted(1, 5);
@@ -52,7 +53,7 @@ class PeersTest {
   private final Map<ReplicaId, ActorRef<RaftPartition.Command>> found = new HashMap<>();
   private final ReplicaLookup lookup = replica -> Optional.ofNullable(found.get(replica));
   private final Peers peers =
-      new Peers(spec, self.getRef(), Map.of(TWO, stable.getRef()), TRUSTED, links, lookup);
+      new Peers(spec, self.getRef(), Map.of(TWO, stable.getRef()), TRUSTED, links, WHOLE, lookup);
 
   /** One link, open or not. */
   private static final class TestLinks implements ReplicaLinks {
@@ -243,7 +244,7 @@ class PeersTest {
 
   @Test
   void replica_isReachedByItsLink_withoutAKnownParent() {
-    Peers lonely = new Peers(spec, self.getRef(), Map.of(), TRUSTED, links, lookup);
+    Peers lonely = new Peers(spec, self.getRef(), Map.of(), TRUSTED, links, WHOLE, lookup);
     links.open = true;
     assertThat(lonely.accepts(fromTwo(), 10)).isTrue();
     lonely.send(TWO, HEARTBEAT, 10 + 5 * TRUSTED); // its incarnation may have changed meanwhile
@@ -262,7 +263,7 @@ class PeersTest {
 
   @Test
   void replica_isAnsweredDirectly_whenKnownByItsMessagesOnly() {
-    Peers lonely = new Peers(spec, self.getRef(), Map.of(), TRUSTED, links, lookup);
+    Peers lonely = new Peers(spec, self.getRef(), Map.of(), TRUSTED, links, WHOLE, lookup);
     lonely.send(TWO, RARE, 0); // nowhere to go
     assertThat(lonely.accepts(fromTwo(), 10)).isTrue();
     lonely.send(TWO, RARE, 10 + 2 * TRUSTED);
@@ -280,7 +281,7 @@ class PeersTest {
 
   @Test
   void member_isFollowedByTheLookup_whenItMoves() {
-    Peers lonely = new Peers(spec, self.getRef(), Map.of(), TRUSTED, links, lookup);
+    Peers lonely = new Peers(spec, self.getRef(), Map.of(), TRUSTED, links, WHOLE, lookup);
     lonely.send(TWO, FREQUENT, 0); // nowhere to go
     found.put(TWO, stable.getRef());
     lonely.send(TWO, FREQUENT, 0);

@@ -43,19 +43,19 @@ class ResultWriterTest {
 
   @Test
   void largeResult_isRefusedToOtherNodesOnly() {
-    byte[] large = new byte[32 << 10];
+    byte[] large = new byte[(16 << 20) + 1];
     for (ResultWriter.Kind kind : ResultWriter.Kind.values()) {
-      assertThat(results.encode(large, kind, HERE)).isEqualTo(large);
+      assertThat(results.encode(large, kind, HERE)).hasSameSizeAs(large);
       assertThatThrownBy(() -> results.encode(large, kind, ELSEWHERE))
           .isInstanceOf(ResultWriter.TooLarge.class)
-          .hasMessageContainingAll("32768 bytes", "maximum-frame-size", "28672");
-      assertThat(results.encode(new byte[28 << 10], kind, ELSEWHERE)).hasSize(28 << 10);
+          .hasMessageContainingAll("16777217 bytes", "16777216");
+      assertThat(results.encode(new byte[16 << 20], kind, ELSEWHERE)).hasSize(16 << 20);
     }
   }
 
   @Test
   void firstLargeResultOfEachKind_isLogged() {
-    byte[] large = new byte[32 << 10];
+    byte[] large = new byte[(16 << 20) + 1];
     LoggingTestKit.warn("the proposer gets RESULT_LOST")
         .withOccurrences(1)
         .expect(

@@ -32,8 +32,11 @@ record KvLimits(
           "max-value-bytes",
           "request-timeout");
 
-  /** Upper bound of the bytes in a compare-and-set besides its key and its two values. */
+  /** Upper bound of the bytes in a command besides its key and its values. */
   private static final int COMMAND_ROOM = 64;
+
+  /** Upper bound of the bytes that an idempotency key adds to an entry. */
+  private static final int HEADER_ROOM = 128;
 
   static KvLimits from(Config config) {
     Config kv = config.getConfig("kv");
@@ -42,28 +45,30 @@ record KvLimits(
         throw bad(kv, key, "is no setting; the settings are " + String.join(", ", KEYS));
       }
     }
-    KvLimits limits =
-        new KvLimits(
-            positive(kv, "max-key-bytes"),
-            positive(kv, "max-value-bytes"),
-            duration(kv, "max-staleness", Duration.ZERO),
-            duration(kv, "body-timeout", Duration.ofMillis(1)),
-            duration(kv, "request-timeout", Duration.ofMillis(1)));
-    long largest = limits.maxKeyBytes() + 2L * limits.maxValueBytes() + COMMAND_ROOM;
-    if (largest > config.getBytes(MAX_ENTRY)) {
+    int maxKeyBytes = positive(kv, "max-key-bytes");
+    return new KvLimits(
+        maxKeyBytes,
+        maxValueBytes(kv, maxKeyBytes, config.getBytes(MAX_ENTRY)),
+        duration(kv, "max-staleness", Duration.ZERO),
+        duration(kv, "body-timeout", Duration.ofMillis(1)),
+        duration(kv, "request-timeout", Duration.ofMillis(1)));
+  }
+
+  private static int maxValueBytes(Config kv, int maxKeyBytes, long maxEntryBytes) {
+    String key = "max-value-bytes";
+    long room = maxEntryBytes - maxKeyBytes - COMMAND_ROOM;
+    int value =
+        kv.getString(key).equals("auto")
+            ? (int) Math.max(1, Math.min(16 << 20, room - HEADER_ROOM))
+            : positive(kv, key);
+    if (value > room) {
       throw bad(
           kv,
-          "max-value-bytes",
-          "two such values, a key and "
-              + COMMAND_ROOM
-              + " bytes are "
-              + largest
-              + " bytes, more than "
-              + MAX_ENTRY
-              + " = "
-              + config.getBytes(MAX_ENTRY));
+          key,
+          "a value of %d bytes, a key of %d and %d bytes are more than %s = %d"
+              .formatted(value, maxKeyBytes, COMMAND_ROOM, MAX_ENTRY, maxEntryBytes));
     }
-    return limits;
+    return value;
   }
 
   private static Duration duration(Config kv, String key, Duration min) {

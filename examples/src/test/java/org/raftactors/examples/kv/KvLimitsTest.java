@@ -22,15 +22,27 @@ class KvLimitsTest {
   @Test
   void defaults_areAccepted() {
     KvLimits limits = KvLimits.from(ConfigFactory.load());
-    assertThat(limits.maxValueBytes()).isEqualTo(60 << 10);
+    assertThat(KvLimits.from(with("max-value-bytes", "auto")).maxValueBytes())
+        .isGreaterThan(1 << 20);
     assertThat(limits.requestTimeout()).isEqualTo(Duration.ofSeconds(10));
     assertThat(KvLimits.from(with("max-staleness", "0s")).maxStaleness()).isZero();
+  }
+
+  @Test
+  void longestValue_followsTheLargestEntry() {
+    for (int entry : new int[] {128 << 10, 8 << 20}) {
+      Config config =
+          with("max-value-bytes", "auto")
+              .withValue(
+                  "raft-actors.partition.max-entry-bytes", ConfigValueFactory.fromAnyRef(entry));
+      assertThat(KvLimits.from(config).maxValueBytes()).isBetween(entry - 2048, entry - 1024);
+    }
   }
 
   @ParameterizedTest
   @CsvSource({
     "max-key-bytes, 0, not between 1 B and 16 MiB",
-    "max-value-bytes, 64 KiB, more than raft-actors.partition.max-entry-bytes = 131072",
+    "max-value-bytes, 3 MiB, more than raft-actors.partition.max-entry-bytes = ",
     "max-key-byte, 1, is no setting; the settings are body-timeout,",
     "max-staleness, -1s, not between 0 ms",
     "body-timeout, 0s, not between 1 ms",

@@ -1,5 +1,8 @@
 package org.raftactors.core.replication;
 
+import java.util.List;
+import org.raftactors.core.log.LogEntry;
+
 /**
  * The leader's view of one follower. {@code 0 <= matchIndex < nextIndex} always holds. While
  * probing, one append at a time looks for the place where the logs agree; while replicating,
@@ -8,6 +11,7 @@ package org.raftactors.core.replication;
 public final class Progress {
 
   private static final long NEVER = Long.MIN_VALUE / 2;
+  private static final int MAX_PROBE_ENTRY_BYTES = 256 << 10;
 
   /** The way in which the follower is being served. */
   public enum State {
@@ -149,6 +153,12 @@ public final class Progress {
 
   public boolean isProbing() {
     return state == State.PROBE;
+  }
+
+  /** Keeps a large entry out of a probe, which is repeated faster than the entry may travel. */
+  public List<LogEntry> toSend(List<LogEntry> entries) {
+    boolean large = !entries.isEmpty() && entries.get(0).sizeBytes() > MAX_PROBE_ENTRY_BYTES;
+    return isProbing() && large ? List.of() : entries;
   }
 
   /**

@@ -54,6 +54,7 @@ final class ProtocolMeters {
         Counter.COMMANDS_COMMITTED);
     count("raft.term.changes", "Changes of a replica's term", Counter.TERM_CHANGES);
     count("raft.heartbeats.sent", "Heartbeats sent, also for reads", Counter.HEARTBEATS_SENT);
+    count("raft.lease.reads", "Reads served under a lease", Counter.LEASE_READS);
     count(
         "raft.replica.crashes",
         "Crashes after which a replica is started again",

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -20,12 +19,10 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.link.LargeMessages;
 
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
 public final class ClientEngine {
-
-  /** Pause that a rejection for want of room suggests: some answers will have come by then. */
-  private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
   private final ClientEnvironment environment;
   private final Routing routing;
@@ -35,7 +32,7 @@ public final class ClientEngine {
 
   private final ClientCounters counters;
   private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final Admission admission;
   private volatile boolean closed;
 
   /**
@@ -51,6 +48,7 @@ public final class ClientEngine {
             routes,
             maxRequestBytes,
             BatchReplies.get(system),
+            LargeMessages.get(system),
             new Inbox(system.executionContext()),
             system.scheduler(),
             system.executionContext(),
@@ -58,7 +56,9 @@ public final class ClientEngine {
     this.routing = new Routing(environment);
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
     this.counters = ClientCounters.get(system);
-    counters.watch(underWay);
+    this.admission =
+        new Admission(settings.maxInFlight(), settings.maxInFlightBytes(), environment::now);
+    counters.watch(admission.underWay());
   }
 
   /**
@@ -105,7 +105,7 @@ public final class ClientEngine {
           if (rounds != null) {
             rounds.answered(proposal);
           }
-          underWay.decrementAndGet();
+          admission.release(proposal.command.length());
           return counted(proposal.partition, result);
         });
   }
@@ -154,7 +154,7 @@ public final class ClientEngine {
         read.answer.thenApply(
             result -> {
               reads.remove(read);
-              underWay.decrementAndGet();
+              admission.release(query.length);
               return counted(partition.id(), result);
             });
     read.start();
@@ -187,14 +187,10 @@ public final class ClientEngine {
     if (bytes > environment.maxRequestBytes()) {
       return Optional.of(RejectReason.TOO_LARGE);
     }
-    if (underWay.incrementAndGet() > environment.settings().maxInFlight()) {
-      underWay.decrementAndGet();
-      return Optional.of(RejectReason.OVERLOADED);
-    }
-    return Optional.empty();
+    return admission.admit(bytes) ? Optional.empty() : Optional.of(RejectReason.OVERLOADED);
   }
 
-  private static Duration retryAfter(RejectReason reason) {
-    return reason == RejectReason.OVERLOADED ? RETRY_AFTER : Duration.ZERO;
+  private Duration retryAfter(RejectReason reason) {
+    return reason == RejectReason.OVERLOADED ? admission.retryAfter() : Duration.ZERO;
   }
 }

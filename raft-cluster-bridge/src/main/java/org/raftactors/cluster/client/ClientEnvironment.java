@@ -6,6 +6,7 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.link.LargeMessages;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
@@ -15,6 +16,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param routes references to the replicas
  * @param maxRequestBytes the largest command or query that a partition accepts
  * @param replies receiver of the answers to batches
+ * @param large sends requests that exceed a frame of remoting
  * @param inbox queue of the answers to be handled
  * @param scheduler for timers
  * @param executor for what timers do
@@ -25,6 +27,7 @@ record ClientEnvironment(
     Routes routes,
     int maxRequestBytes,
     BatchReplies replies,
+    LargeMessages large,
     Inbox inbox,
     Scheduler scheduler,
     ExecutionContextExecutor executor,
@@ -33,6 +36,11 @@ record ClientEnvironment(
   /** Monotonic nanoseconds, from 0. */
   long now() {
     return System.nanoTime() - epoch;
+  }
+
+  /** The most that a message with several commands carries. */
+  int maxBatchBytes() {
+    return WaitingProposals.maxBatchBytes(maxRequestBytes);
   }
 
   /** For back-off. Used by many threads. */

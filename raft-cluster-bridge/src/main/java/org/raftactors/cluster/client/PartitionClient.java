@@ -212,7 +212,8 @@ final class PartitionClient {
         BatchReplies replies = environment.replies();
         batch.id = replies.await(some -> answered(batch, some.first(), some.results()));
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
-        replica.tell(new ProposeBatch(batch.id, commands, replies.actor()));
+        ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor());
+        replica.tell(environment.large().fit(replica, message, environment.maxBatchBytes()));
       }
     }
 
@@ -221,7 +222,13 @@ final class PartitionClient {
       PendingProposal proposal = batch.proposals.get(0);
       DirectAsk.<RaftPartition.Command, ProposalResult<byte[]>>ask(
           replica,
-          replyTo -> new Propose(proposal.command, true, replyTo),
+          replyTo ->
+              environment
+                  .large()
+                  .fit(
+                      replica,
+                      new Propose(proposal.command, true, replyTo),
+                      proposal.command.length()),
           Duration.ofNanos(Math.max(1, proposal.deadline - environment.now())),
           environment.scheduler(),
           result -> answered(batch, 0, List.of(result)),

@@ -78,7 +78,10 @@ final class PendingRead {
     }
     DirectAsk.<RaftPartition.Command, ReadResult<byte[]>>ask(
         replica.get(),
-        replyTo -> new Read(query, level, true, replyTo),
+        replyTo ->
+            environment
+                .large()
+                .fit(replica.get(), new Read(query, level, true, replyTo), query.length()),
         timeout,
         environment.scheduler(),
         result -> put(checked(result)),

@@ -30,7 +30,8 @@ import org.raftactors.core.membership.ReplicaId;
  * nothing is sent until everything in flight is answered; then what was rejected is sent again, in
  * the old order, followed by what came meanwhile. Where it is not sure who leads, it sends one
  * proposal alone, and the rest only after that was committed: if the supposed leader is dead, the
- * outcome of one is unknown and not that of all.
+ * outcome of one is unknown and not that of all. {@link PartitionLoad} holds it back while the
+ * leader is overloaded.
  *
  * <p>Only a rejection is ever followed by another attempt, since only then is it certain that the
  * command has not been appended. Whatever was sent and not answered is reported as unknown: at its
@@ -49,26 +50,13 @@ final class ProposalPipeline {
   /** Rejections by this node's replica without a hint after which the others are asked too. */
   private static final int FAILURES_BEFORE_LOOK = 2;
 
-  /**
-   * Time after its last answer for which a leader is sent the next proposal without asking the
-   * replica on this node first. That one hears of each leader by itself, within about a heartbeat,
-   * and names it at once; a leader that is gone would only let the outcome be unknown.
-   */
-  private static final long FRESH = Duration.ofMillis(100).toNanos();
-
-  /**
-   * Time between two questions to the replica on this node whether a silent leader was replaced. It
-   * hears of that by itself; what it has not heard yet is all that there is to wait for.
-   */
-  private static final long LOOK_HERE = Duration.ofMillis(50).toNanos();
-
   private static final long NEVER = Long.MAX_VALUE;
 
   private final PipelineEffects effects;
   private final long maxBatchBytes;
   private final BackOff backOff;
-  private final long suspectAfter;
-  private final long giveUpGrace;
+  private final LeaderSilence silence;
+  private final PartitionLoad load = new PartitionLoad();
 
   private final WaitingProposals waiting = new WaitingProposals();
   private final Set<PendingProposal> inFlight = new LinkedHashSet<>();
@@ -92,13 +80,9 @@ final class ProposalPipeline {
   private boolean stay;
   private Duration pause = Duration.ZERO;
 
-  private long quietSince;
-  private long lookedAt;
-  private long lookedHereAt;
   private long termOfTarget;
   private boolean probing;
   private long tickedAt;
-  private long replacedSince = NEVER;
 
   /**
    * Makes one that has sent nothing.
@@ -114,13 +98,12 @@ final class ProposalPipeline {
       RandomGenerator random,
       PipelineEffects effects) {
     this.here = here;
-    this.maxBatchBytes = maxRequestBytes / 2;
+    this.maxBatchBytes = WaitingProposals.maxBatchBytes(maxRequestBytes);
     this.local = local;
     this.target = local;
     this.effects = effects;
     this.backOff = new BackOff(settings.backOffMin(), settings.backOffMax(), random);
-    this.suspectAfter = settings.suspectAfter().toNanos();
-    this.giveUpGrace = settings.giveUpGrace().toNanos();
+    this.silence = new LeaderSilence(settings);
   }
 
   /** A new proposal. */
@@ -136,8 +119,15 @@ final class ProposalPipeline {
   /** A new proposal that leaves with the next {@link #flush}. Returns true if it is alone. */
   boolean add(PendingProposal proposal, long now) {
     proposal.number = ++lastNumber;
-    boolean alone = inFlight.isEmpty() && waiting.isEmpty();
-    if (alone && !stopped && !target.equals(local) && now - quietSince >= FRESH) {
+    int queued = inFlight.size() + waiting.size();
+    boolean alone = queued == 0;
+    if (alone) {
+      load.wasIdle(now);
+    } else if (load.refuses(queued, proposal.deadline, now)) {
+      complete(proposal, overloaded(now));
+      return false;
+    }
+    if (alone && !stopped && !target.equals(local) && !silence.isFresh(now)) {
       sure = false; // the leader may have stopped since
       target = local;
     }
@@ -159,7 +149,7 @@ final class ProposalPipeline {
         if (land(proposal)) {
           inflight.answered(batch);
         }
-        answered(proposal, results.get(i));
+        answered(proposal, results.get(i), now);
         any = true;
       }
     }
@@ -169,14 +159,16 @@ final class ProposalPipeline {
     }
   }
 
-  private void answered(PendingProposal proposal, ProposalResult<byte[]> result) {
+  private void answered(PendingProposal proposal, ProposalResult<byte[]> result, long now) {
     if (result instanceof Rejected<byte[]> rejected) {
       rejected(proposal, rejected);
     } else {
       complete(proposal, result);
       if (result instanceof Committed<byte[]> committed) {
+        load.committed(now);
         committed(proposal, committed);
       } else {
+        load.forget();
         stop();
       }
     }
@@ -204,7 +196,7 @@ final class ProposalPipeline {
       }
       if (!leader.equals(target) || term > termOfTarget) {
         hint = leader;
-        replacedSince = Math.min(replacedSince, now);
+        silence.replaced(now);
         probing = false;
       } else if (itself) {
         probing = true;
@@ -232,16 +224,11 @@ final class ProposalPipeline {
     sendWaiting(now);
     tickedAt = now;
     if (!inFlight.isEmpty() && isQuiet(now)) {
-      if (replacedSince != NEVER && now - replacedSince >= giveUpGrace) {
+      if (silence.isGraceOver(now)) {
         giveUp(UnknownReason.LEADERSHIP_LOST);
         goOn(now);
-      } else if (now - lookedAt >= suspectAfter / 2) {
-        lookedAt = now;
-        lookedHereAt = now;
-        effects.look();
-      } else if (replacedSince == NEVER && now - lookedHereAt >= LOOK_HERE) {
-        lookedHereAt = now;
-        effects.lookHere();
+      } else {
+        silence.look(effects, now);
       }
     }
   }
@@ -256,13 +243,7 @@ final class ProposalPipeline {
       next = Math.min(next, inflight.allowAnotherAt());
     }
     if (!here || !target.equals(local)) {
-      long look = lookedAt + suspectAfter / 2;
-      if (replacedSince == NEVER) {
-        look = Math.min(look, lookedHereAt + LOOK_HERE);
-      } else {
-        next = Math.min(next, replacedSince + giveUpGrace);
-      }
-      next = Math.min(next, Math.max(quietSince + suspectAfter, look));
+      next = Math.min(next, silence.nextDeadline());
     }
     return next;
   }
@@ -298,20 +279,19 @@ final class ProposalPipeline {
     if (stopped || inFlight.isEmpty()) {
       return !stopped;
     }
-    return (probing || (sure && !isQuiet(now)))
+    return (probing || (sure && !isQuiet(now) && load.room(inFlight.size()) > 0))
         && (inflight.allowAnother(waiting.size(), now) || waiting.bytes() >= maxBatchBytes);
   }
 
   /** Silent for too long. The replica on this node needs no suspicion: it answers for itself. */
   private boolean isQuiet(long now) {
-    return (!here || !target.equals(local)) && now - quietSince >= suspectAfter;
+    return (!here || !target.equals(local)) && silence.isSuspect(now);
   }
 
   private void listen(long now) {
-    quietSince = now;
+    silence.restart(now);
     probing = false;
     termOfTarget = 0;
-    replacedSince = NEVER;
   }
 
   private static boolean isInFlight(PendingProposal proposal, ProposalBatch batch) {
@@ -356,6 +336,11 @@ final class ProposalPipeline {
       hint = rejected.leader().get();
     }
     stay = rejected.reason() == RejectReason.OVERLOADED;
+    if (stay) {
+      load.overloaded();
+    } else {
+      load.forget();
+    }
     if (rejected.retryAfter().compareTo(pause) > 0) {
       pause = rejected.retryAfter();
     }
@@ -378,7 +363,9 @@ final class ProposalPipeline {
   private void planResume(long now) {
     ReplicaId named = hint;
     hint = null;
-    if (named != null && hops < MAX_HOPS) {
+    if (load.drained() && named == null) {
+      resumeAt = now;
+    } else if (named != null && hops < MAX_HOPS) {
       hops++;
       target = named;
       resumeAt = now + pause.toNanos();
@@ -420,7 +407,7 @@ final class ProposalPipeline {
   private void sendWaiting(long now) {
     expire(now);
     while (!waiting.isEmpty() && maySend(now)) {
-      int most = sure ? Integer.MAX_VALUE : 1;
+      int most = sure ? Math.max(1, load.room(inFlight.size())) : 1;
       send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), target), now);
     }
   }
@@ -445,7 +432,12 @@ final class ProposalPipeline {
       return;
     }
     earliestDeadline = NEVER;
-    waiting.takeIf(proposal -> isDue(proposal, now)).forEach(this::reject);
+    for (PendingProposal due : waiting.takeIf(proposal -> isDue(proposal, now))) {
+      if (due.lastRejection == null && load.holdsBack(inFlight.size())) {
+        due.lastRejection = overloaded(now);
+      }
+      reject(due);
+    }
     List<PendingProposal> sent =
         inFlight.stream().filter(proposal -> isDue(proposal, now)).toList();
     if (!sent.isEmpty()) {
@@ -467,7 +459,7 @@ final class ProposalPipeline {
   }
 
   private void giveUp(UnknownReason reason) {
-    replacedSince = NEVER;
+    load.forget();
     lose(new ArrayList<>(inFlight), reason);
   }
 
@@ -479,6 +471,11 @@ final class ProposalPipeline {
       complete(proposal, new Unknown<>(reason));
     }
     stop();
+  }
+
+  private Rejected<byte[]> overloaded(long now) {
+    Duration retryAfter = load.retryAfter(inFlight.size() + waiting.size(), now);
+    return new Rejected<>(RejectReason.OVERLOADED, Optional.of(target), retryAfter);
   }
 
   private void reject(PendingProposal proposal) {

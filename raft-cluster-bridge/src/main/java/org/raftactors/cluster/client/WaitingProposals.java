@@ -19,6 +19,11 @@ final class WaitingProposals {
   private final ArrayDeque<PendingProposal> fresh = new ArrayDeque<>();
   private long bytes;
 
+  /** The most that a message with several commands carries; a larger command goes alone. */
+  static int maxBatchBytes(int maxRequestBytes) {
+    return Math.min(64 << 10, maxRequestBytes / 2);
+  }
+
   boolean isEmpty() {
     return fresh.isEmpty() && rejected.isEmpty();
   }

@@ -9,6 +9,7 @@ import java.util.Set;
  *
  * @param deadline for a request whose caller gives none
  * @param maxInFlight requests under way or waiting, beyond which more are rejected
+ * @param maxInFlightBytes the same bound for the bytes of their commands and queries
  * @param readAttemptTimeout time limit for one replica to answer a read
  * @param backOffMin the first upper bound of the random pause before a retry
  * @param backOffMax the last one
@@ -19,6 +20,7 @@ import java.util.Set;
 public record ClientSettings(
     Duration deadline,
     int maxInFlight,
+    long maxInFlightBytes,
     Duration readAttemptTimeout,
     Duration backOffMin,
     Duration backOffMax,
@@ -34,6 +36,7 @@ public record ClientSettings(
         Set.of(
             "deadline",
             "max-in-flight",
+            "max-in-flight-bytes",
             "read-attempt-timeout",
             "back-off-min",
             "back-off-max",
@@ -58,6 +61,8 @@ public record ClientSettings(
     return new ClientSettings(
         reader.duration("deadline", milli, Duration.ofHours(1)),
         reader.number("max-in-flight", 1, 10_000_000),
+        reader.sizeOrAuto(
+            "max-in-flight-bytes", Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8)),
         reader.duration("read-attempt-timeout", milli, minute),
         backOffMin,
         backOffMax,

@@ -60,6 +60,16 @@ final class ConfigReader {
     return within(name, value, value >= min && value <= max, rule);
   }
 
+  long sizeOrAuto(String name, long auto) {
+    String rule = "auto, or a size of at least 1 byte";
+    long value =
+        read(
+            name,
+            rule,
+            () -> section.getString(name).equals("auto") ? auto : section.getBytes(name));
+    return within(name, value, value >= 1, rule);
+  }
+
   Duration duration(String name, Duration min, Duration max) {
     String rule = "a duration from " + min.toMillis() + " ms to " + max.toMillis() + " ms";
     Duration value = read(name, rule, () -> section.getDuration(name));

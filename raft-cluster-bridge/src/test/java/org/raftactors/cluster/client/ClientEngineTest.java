@@ -120,6 +120,7 @@ class ClientEngineTest {
         new ClientSettings(
             Duration.ofSeconds(5),
             maxInFlight,
+            1 << 20,
             Duration.ofMillis(100),
             Duration.ofMillis(1),
             Duration.ofMillis(20),

@@ -90,6 +90,7 @@ abstract class PipelineFixture {
     return new ClientSettings(
         Duration.ofSeconds(5),
         100,
+        1 << 20,
         Duration.ofSeconds(1),
         Duration.ofMillis(10),
         Duration.ofMillis(200),

@@ -86,9 +86,10 @@ class RoundSenderTest {
             new Class<?>[] {Scheduler.class},
             (proxy, method, arguments) -> Cancellable.alreadyCancelled());
     return new ClientEnvironment(
-        new ClientSettings(LONG, 100, LONG, LONG, LONG, LONG, LONG, LONG),
+        new ClientSettings(LONG, 100, 1 << 20, LONG, LONG, LONG, LONG, LONG, LONG),
         new NoReplicas(new ClusterMap(0, 1, List.of(), PartitionTable.of(PARTITIONS), 2)),
         100,
+        null,
         null,
         new Inbox(task -> {}),
         (Scheduler) scheduler,

@@ -1,0 +1,78 @@
+package org.raftactors.codec;
+
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.RaftPartition;
+
+/**
+ * A part of a serialized message that is larger than a frame of remoting. As bytes: version, the
+ * components in their order, and CRC32C of all that.
+ *
+ * @param id of the whole message, drawn at random
+ * @param serializer identifier of the serializer of the whole message
+ * @param manifest of the whole message
+ * @param recipient of the whole message; null if that is the receiver of the parts
+ * @param total length of the whole message
+ * @param offset of this part in it
+ * @param bytes of this part
+ */
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
+public record MessagePart(
+    long id,
+    int serializer,
+    String manifest,
+    @Nullable ActorRef<Object> recipient,
+    int total,
+    int offset,
+    byte[] bytes)
+    implements RaftPartition.Command {
+
+  /** The largest command, query or result that travels in parts. */
+  public static final int MAX_PAYLOAD_BYTES = 16 << 20;
+
+  /** Bytes of a message besides its payload, generously. */
+  public static final int ENVELOPE_BYTES = 4096;
+
+  private static final int VERSION = 1;
+
+  /** Checks that the part lies within a message of a possible size. */
+  public MessagePart {
+    if (total > MAX_PAYLOAD_BYTES + ENVELOPE_BYTES
+        || offset < 0
+        || bytes.length == 0
+        || (long) offset + bytes.length > total) {
+      throw new IllegalArgumentException(
+          "no message of %d bytes has a part of %d at %d".formatted(total, bytes.length, offset));
+    }
+  }
+
+  int sizeHint() {
+    return bytes.length + ENVELOPE_BYTES;
+  }
+
+  void write(ByteWriter out, Refs refs) {
+    out.putByte(VERSION);
+    out.putLong(id);
+    out.putInt(serializer);
+    out.putText(manifest);
+    out.putText(recipient == null ? "" : refs.toText(recipient));
+    out.putInt(total);
+    out.putInt(offset);
+    out.putBytes(bytes);
+    out.putHeaderChecksum();
+  }
+
+  static MessagePart read(byte[] encoded, Refs refs) {
+    ByteReader in = new ByteReader("part of a message", encoded, VERSION, VERSION);
+    long id = in.getLong();
+    int serializer = in.getInt();
+    String manifest = in.getText("manifest");
+    String reference = in.getText("recipient");
+    int total = in.getInt();
+    int offset = in.getInt();
+    byte[] bytes = in.getBytes("part");
+    in.checkHeader();
+    ActorRef<Object> recipient = reference.isEmpty() ? null : refs.resolve(reference);
+    return new MessagePart(id, serializer, manifest, recipient, total, offset, bytes);
+  }
+}

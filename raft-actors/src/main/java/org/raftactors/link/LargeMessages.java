@@ -1,0 +1,263 @@
+package org.raftactors.link;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.RaftPartition;
+import org.raftactors.codec.MessagePart;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+import scala.util.Try;
+
+/**
+ * Sends messages that exceed a frame of remoting in parts, and joins them. Larger frames would cost
+ * idle memory, since each of remoting's buffers has their size. One for an actor system;
+ * thread-safe. Nothing is durable: a message arrives whole, at most once, or not at all.
+ *
+ * <p>Parts for a replica go to the replica itself, so that later messages do not overtake them.
+ * Parts of an answer go to an actor of the asker's system, since an ask takes only one message.
+ */
+public final class LargeMessages implements Extension {
+
+  private static final class Id extends ExtensionId<LargeMessages> {
+    @Override
+    public LargeMessages createExtension(ActorSystem<?> system) {
+      return new LargeMessages(system);
+    }
+  }
+
+  private static final Id ID = new Id();
+  private static final String RECEIVER = "raft-large-answers";
+  private static final String ARTERY = "pekko.remote.artery.";
+
+  /** Fits Pekko's default frame, which the other side may have. */
+  private static final int MAX_PART_BYTES = 248 << 10;
+
+  /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
+  private static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  /** Time after which a message counts as lost, and its memory as free. */
+  private static final Duration LOST_AFTER = Duration.ofSeconds(20);
+
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(LargeMessages.class));
+  private final ActorSystem<?> system;
+  private final long frameRoom;
+  private final long largeFrameRoom;
+  private final Reassembly arriving = new Reassembly(MAX_BYTES);
+  private final AtomicLong leavingBytes = new AtomicLong();
+
+  private LargeMessages(ActorSystem<?> system) {
+    this.system = system;
+    Config config = system.settings().config();
+    boolean remoting = system.address().hasGlobalScope();
+    this.frameRoom = remoting ? room(config, "maximum-frame-size") : Long.MAX_VALUE;
+    this.largeFrameRoom =
+        remoting && !config.getStringList(ARTERY + "large-message-destinations").isEmpty()
+            ? room(config, "maximum-large-frame-size")
+            : frameRoom;
+    if (remoting) {
+      system.systemActorOf(
+          Behaviors.<MessagePart>receiveMessage(
+              part -> {
+                deliver(part);
+                return Behaviors.same();
+              }),
+          RECEIVER,
+          Props.empty());
+    }
+  }
+
+  private static long room(Config config, String frame) {
+    return config.getBytes(ARTERY + "advanced." + frame) - MessagePart.ENVELOPE_BYTES;
+  }
+
+  /** Returns that of an actor system, which takes large answers from the first call on. */
+  public static LargeMessages get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns the size of the largest result that can reach another actor system. */
+  public long maxResultBytes() {
+    return Math.max(MessagePart.MAX_PAYLOAD_BYTES, Math.max(frameRoom, largeFrameRoom));
+  }
+
+  /** Tells whether a message with a payload of this size goes to an actor in parts. */
+  public boolean needsParts(ActorRef<?> to, long payloadBytes) {
+    return payloadBytes > frameRoom
+        && payloadBytes <= MessagePart.MAX_PAYLOAD_BYTES
+        && to.path().address().hasGlobalScope();
+  }
+
+  /**
+   * Prepares a message for a replica: if it needs parts, sends all but the last.
+   *
+   * @return the message or its last part, which the caller sends next, by a tell or an ask
+   */
+  public RaftPartition.Command fit(
+      ActorRef<RaftPartition.Command> replica, RaftPartition.Command message, long payloadBytes) {
+    return needsParts(replica, payloadBytes)
+        ? sendAllButLast(replica.narrow(), message, null)
+        : message;
+  }
+
+  /** Takes a part that a replica has got; returns the whole message with its last part. */
+  public RaftPartition.@Nullable Command join(MessagePart part) {
+    return whole(part) instanceof RaftPartition.Command command ? command : null;
+  }
+
+  /**
+   * Sends the outcome of a command. Later answers may overtake a large one.
+   *
+   * @param lost sent instead if the other side takes no parts, or too much is on its way
+   */
+  public <T> void answerCommand(ActorRef<T> to, T answer, long payloadBytes, T lost) {
+    if (!answer(to, answer, payloadBytes, lost, MAX_BYTES)) {
+      log.warn(
+          "a result of {} bytes for {} is lost: too many large ones are on their way",
+          payloadBytes,
+          to.path().address());
+      to.tell(lost);
+    }
+  }
+
+  /**
+   * Sends the answer to a read. Reads can be repeated, so they leave most of the room to commands.
+   *
+   * @param tooLarge sent instead if the other side takes no parts
+   * @param busy sent instead if too much is on its way
+   */
+  public <T> void answerRead(ActorRef<T> to, T answer, long payloadBytes, T tooLarge, T busy) {
+    if (!answer(to, answer, payloadBytes, tooLarge, MAX_BYTES / 4)) {
+      to.tell(busy);
+    }
+  }
+
+  /** Returns false if nothing is sent for want of room. One answer alone always has room. */
+  private <T> boolean answer(ActorRef<T> to, T answer, long bytes, T tooLarge, long room) {
+    if (!needsParts(to, bytes)) {
+      to.tell(answer);
+      return true;
+    }
+    long before = leavingBytes.getAndAdd(bytes);
+    if (before > 0 && before + bytes > room) {
+      leavingBytes.addAndGet(-bytes);
+      return false;
+    }
+    var unused =
+        receiverBeside(to)
+            .thenComposeAsync(
+                receiver -> {
+                  if (receiver.isPresent()) {
+                    receiver.get().tell(sendAllButLast(receiver.get(), answer, to.unsafeUpcast()));
+                    return receiverBeside(to); // answers once it has taken all parts
+                  }
+                  if (bytes <= largeFrameRoom) {
+                    to.tell(answer); // perhaps one of the large-message-destinations
+                  } else {
+                    log.warn(
+                        "an answer of {} bytes exceeds a frame of remoting, and {} takes no parts:"
+                            + " it runs an older release, or neither a node nor a replica",
+                        bytes,
+                        to.path().address());
+                    to.tell(tooLarge);
+                  }
+                  return CompletableFuture.completedFuture(receiver);
+                },
+                system.executionContext())
+            .whenCompleteAsync(
+                (receiver, failure) -> {
+                  leavingBytes.addAndGet(-bytes);
+                  if (failure != null) {
+                    log.warn(
+                        "an answer of {} bytes may not have reached {}: {}",
+                        bytes,
+                        to.path().address(),
+                        failure.toString());
+                  }
+                },
+                system.executionContext());
+    return true;
+  }
+
+  private CompletionStage<Optional<ActorRef<MessagePart>>> receiverBeside(ActorRef<?> asker) {
+    String path = asker.path().address() + "/system/" + RECEIVER;
+    return Patterns.ask(
+            Adapter.toClassic(system).actorSelection(path), new Identify(RECEIVER), LOST_AFTER)
+        .thenApplyAsync(
+            identity -> ((ActorIdentity) identity).getActorRef().map(Adapter::toTyped),
+            system.executionContext());
+  }
+
+  private MessagePart sendAllButLast(
+      ActorRef<MessagePart> way, Object message, @Nullable ActorRef<Object> recipient) {
+    Serialization serialization = SerializationExtension.get(system);
+    Serializer serializer = serialization.findSerializerFor(message);
+    String manifest = Serializers.manifestFor(serializer, message);
+    byte[] whole = serialization.serialize(message).get();
+    long id = UUID.randomUUID().getLeastSignificantBits();
+    int size = (int) Math.min(frameRoom, MAX_PART_BYTES);
+    for (int offset = 0; ; offset += size) {
+      int end = Math.min(whole.length, offset + size);
+      byte[] bytes = Arrays.copyOfRange(whole, offset, end);
+      MessagePart part =
+          new MessagePart(
+              id, serializer.identifier(), manifest, recipient, whole.length, offset, bytes);
+      if (end == whole.length) {
+        return part;
+      }
+      way.tell(part);
+    }
+  }
+
+  private void deliver(MessagePart part) {
+    Object answer = whole(part);
+    ActorRef<Object> recipient = part.recipient();
+    if (answer != null && recipient != null) {
+      recipient.tell(answer);
+    }
+  }
+
+  private @Nullable Object whole(MessagePart part) {
+    long id = part.id();
+    if (part.offset() == 0) {
+      system
+          .scheduler()
+          .scheduleOnce(LOST_AFTER, () -> arriving.forget(id), system.executionContext());
+    }
+    byte[] bytes = arriving.add(part);
+    if (bytes == null) {
+      return null;
+    }
+    Try<Object> message =
+        SerializationExtension.get(system).deserialize(bytes, part.serializer(), part.manifest());
+    if (message.isFailure()) { // lost, as it is if remoting cannot read a message
+      log.error(
+          "a message of {} bytes cannot be read",
+          bytes.length,
+          LogText.redact(message.failed().get()));
+      return null;
+    }
+    return message.get();
+  }
+}

@@ -1,0 +1,91 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import org.raftactors.core.replication.DrainRate;
+
+/**
+ * Congestion control of one sender to one partition, without I/O, clock or threads. It limits
+ * nothing until the leader says that it is overloaded. Then a window keeps less in flight than the
+ * leader took, and grows with each commit until the leader refuses again.
+ *
+ * <p>A proposal that would wait too long behind the window is refused at once. Otherwise the leader
+ * would get only proposals whose deadlines are near, and do all its work in vain.
+ */
+final class PartitionLoad {
+
+  private static final double OPEN = Integer.MAX_VALUE;
+  private static final int MIN_WINDOW = 8;
+  private static final double DECREASE = 0.75;
+  private static final double INCREASE_PER_COMMIT = 0.125;
+
+  /** A proposal may be expected to wait for one in so many parts of its time. */
+  private static final int PARTS_OF_DEADLINE = 4;
+
+  private final DrainRate rate = new DrainRate();
+  private double window = OPEN;
+  private boolean draining;
+  private int committedSinceRefusal;
+
+  /** Notes that nothing was waiting or in flight until now. */
+  void wasIdle(long now) {
+    rate.filled(now);
+    forget();
+  }
+
+  /** Lifts the limits: they say nothing about another leader. */
+  void forget() {
+    window = OPEN;
+    draining = false;
+  }
+
+  /** Notes a refusal as overloaded. The sender sends nothing until it has {@link #drained}. */
+  void overloaded() {
+    if (!draining) {
+      draining = true;
+      committedSinceRefusal = 0;
+    }
+  }
+
+  void committed(long now) {
+    rate.drained(1, now);
+    if (draining) {
+      committedSinceRefusal++;
+    } else {
+      window = Math.min(OPEN, window + INCREASE_PER_COMMIT);
+    }
+  }
+
+  /**
+   * Notes that nothing is in flight any more.
+   *
+   * @return true if commits since a refusal have made room, so that a pause would idle the leader
+   */
+  boolean drained() {
+    if (!draining) {
+      return false;
+    }
+    draining = false;
+    window = Math.max(MIN_WINDOW, DECREASE * committedSinceRefusal);
+    return committedSinceRefusal > 0;
+  }
+
+  /** Number of proposals that may leave behind those in flight. */
+  int room(int inFlight) {
+    return Math.max(0, (int) window - inFlight);
+  }
+
+  /** Tells whether proposals wait because of the load. */
+  boolean holdsBack(int inFlight) {
+    return draining || room(inFlight) == 0;
+  }
+
+  /** Tells whether a new proposal is refused, behind so many that wait or are in flight. */
+  boolean refuses(int queued, long deadline, long now) {
+    return queued >= (draining ? MIN_WINDOW : window)
+        && rate.timeFor(queued, now) > (deadline - now) / PARTS_OF_DEADLINE;
+  }
+
+  Duration retryAfter(int queued, long now) {
+    return Duration.ofNanos(rate.retryAfter(queued, now));
+  }
+}
