@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import java.time.Instant;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Log position, time and randomness of a command: the same on every replica. */
@@ -9,7 +10,8 @@ public interface ApplyContext {
   /**
    * The log index.
    *
-   * @return from 1, growing, with gaps where the log holds entries of its own
+   * @return from 1, growing, with gaps where the log holds entries of its own; the commands of an
+   *     atomic batch share one
    */
   long index();
 
@@ -36,4 +38,33 @@ public interface ApplyContext {
    * @return a generator for this call
    */
   RandomGenerator random();
+
+  /**
+   * The type name that the proposer gave beside the command.
+   *
+   * @return empty if it gave none
+   */
+  default Optional<String> typeName() {
+    return Optional.empty();
+  }
+
+  /**
+   * The number of commands in this entry. Those of an atomic batch are applied one after the other,
+   * with no other call between them.
+   *
+   * @return 1 for a command that was proposed alone
+   */
+  default int commandsInEntry() {
+    return 1;
+  }
+
+  /**
+   * The place of the command in its entry. A state machine with storage of its own must not make
+   * the state of an entry durable before its last command.
+   *
+   * @return from 0, below {@link #commandsInEntry()}
+   */
+  default int placeInEntry() {
+    return 0;
+  }
 }

@@ -1,7 +1,12 @@
 package org.raftactors.actor;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -37,6 +42,50 @@ final class CommandCheck {
    * @return the command, or null if it must not enter the log
    */
   @Nullable Object decode(Payload command, Object from) {
+    return isIntact(command, from)
+        ? decode(command.bytes(), command.offset(), command.length(), from)
+        : null;
+  }
+
+  /** Decodes the commands of a hosted entry; null if any of them must not enter the log. */
+  @Nullable List<Object> decode(Body body, Object from) {
+    List<Object> commands = new ArrayList<>(body.commands().size());
+    for (Command command : body.commands()) {
+      Object decoded = decode(command.bytes(), command.offset(), command.length(), from);
+      if (decoded == null) {
+        return null;
+      }
+      commands.add(decoded);
+    }
+    return commands;
+  }
+
+  /** Reads a hosted request; null if it must not enter the log. */
+  @Nullable HostedEntry readHosted(Payload request, Object from) {
+    if (!isIntact(request, from)) {
+      return null;
+    }
+    try {
+      HostedEntry entry = HostedEntry.decode(request);
+      boolean ofLeader =
+          entry instanceof HostedEntry.Fire
+              || (entry instanceof HostedEntry.Decide && !entry.body().isEmpty());
+      if (!ofLeader) {
+        return entry;
+      }
+      log.error(
+          "{} refuses a request from {}: only a leader names the command of a timer or ticket that"
+              + " is applied",
+          label,
+          from);
+    } catch (IllegalArgumentException e) {
+      log.error(
+          "{} refuses a request from {}, which it cannot read: {}", label, from, e.getMessage());
+    }
+    return null;
+  }
+
+  private boolean isIntact(Payload command, Object from) {
     if (!command.isIntact()) {
       log.error(
           "{} refuses a command of {} bytes from {}: they are not those that were proposed. Its"
@@ -44,10 +93,14 @@ final class CommandCheck {
           label,
           command.length(),
           from);
-      return null;
+      return false;
     }
+    return true;
+  }
+
+  private @Nullable Object decode(byte[] bytes, int offset, int length, Object from) {
     try {
-      Object decoded = codec.decode(command.bytes(), command.offset(), command.length());
+      Object decoded = codec.decode(bytes, offset, length);
       if (decoded != null) {
         return decoded;
       }
@@ -57,7 +110,7 @@ final class CommandCheck {
           "{} refuses a command of {} bytes from {}, which its codec cannot read. A newer release"
               + " may have written it: upgrade this node",
           label,
-          command.length(),
+          length,
           from,
           LogText.redact(e));
     }

@@ -168,7 +168,7 @@ final class DurableLog {
    */
   static boolean hasCommands(List<LogEntry> entries) {
     for (LogEntry entry : entries) {
-      if (entry.kind() == EntryKind.COMMAND) {
+      if (entry.kind() == EntryKind.COMMAND || entry.kind() == EntryKind.HOSTED) {
         return true;
       }
     }

@@ -70,6 +70,9 @@ final class Effects {
   /** The journal has got further. */
   private void advance(DurableState newDurable) {
     boolean baseMoved = !newDurable.base().equals(durable.base());
+    if (baseMoved && durable.lastHostedIndex() > 0) {
+      host.tell(new HostMessage.Compacted(newDurable.base().position().index()));
+    }
     durable = newDurable;
     if (baseMoved) {
       snapshots.baseMoved();

@@ -5,6 +5,7 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
+import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
 
 /** The {@link ApplyContext} of one entry after the other. */
@@ -50,8 +51,16 @@ public final class EntryContext implements ApplyContext {
    */
   @Override
   public RandomGenerator random() {
-    long seed = mix(mix(mix(partition) ^ entry.term()) ^ entry.index());
-    return new Random(seed);
+    return new Random(seed());
+  }
+
+  /** The context of one command of a hosted entry. */
+  public ApplyContext of(Body body, int place) {
+    return new HostedContext(entry, body, place, place == 0 ? seed() : mix(seed() ^ place));
+  }
+
+  private long seed() {
+    return mix(mix(mix(partition) ^ entry.term()) ^ entry.index());
   }
 
   private static long mix(long value) {

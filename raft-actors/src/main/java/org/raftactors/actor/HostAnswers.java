@@ -14,6 +14,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
@@ -94,7 +95,9 @@ final class HostAnswers<Q, R> {
   @SuppressWarnings({"unchecked", "NullAway"})
   private ProposalResult<?> outcome(Object waiter, @Nullable Object result, LogEntry entry) {
     Object value = result;
-    if (!(waiter instanceof SingleCommand single) || single.propose().resultEncoded()) {
+    if (waiter instanceof HostedRequest) {
+      value = ((Outcome) result).encode();
+    } else if (!(waiter instanceof SingleCommand single) || single.propose().resultEncoded()) {
       try {
         ActorRef<?> replyTo = ((WaitingCommand) waiter).replyTo();
         value = results.encode((R) result, ResultWriter.Kind.COMMAND, replyTo);
@@ -106,6 +109,17 @@ final class HostAnswers<Q, R> {
       }
     }
     return new ProposalResult.Committed<>(value, tokenOf(entry.position()));
+  }
+
+  /** Encodes a result of a hosted entry, behind so many bytes of others; null if it is lost. */
+  byte @Nullable [] encodeToKeep(R result, long bytesBefore, LogEntry entry) {
+    try {
+      return results.encodeToKeep(result, bytesBefore);
+    } catch (RuntimeException | StackOverflowError e) {
+      repeated.error(
+          "{} cannot encode the result of entry {}", label, entry.position(), LogText.redact(e));
+      return null;
+    }
   }
 
   private Token tokenOf(LogPosition position) {

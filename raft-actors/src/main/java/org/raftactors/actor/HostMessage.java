@@ -6,6 +6,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.StateMachine;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.snapshot.RestoreOutcome;
 import org.raftactors.snapshot.SnapshotPolicy;
@@ -81,4 +82,28 @@ sealed interface HostMessage {
       @Nullable RestoreOutcome<StateMachine<C, Q, R>> outcome,
       @Nullable Throwable failure)
       implements HostMessage {}
+
+  /**
+   * Put the command of a ticket into its commit, and answer with {@link ShellMessage.Completed}.
+   *
+   * @param number goes with the answer
+   * @param decision as its proposer sent it
+   */
+  record Complete(long number, HostedEntry.Decide decision) implements HostMessage {}
+
+  /**
+   * Answer with {@link ShellMessage.Due}.
+   *
+   * @param logMillis the present time of the log
+   * @param maxCount bound on the number of timers
+   * @param maxBytes bound on their commands, which the first may exceed
+   */
+  record FindDue(long logMillis, int maxCount, long maxBytes) implements HostMessage {}
+
+  /**
+   * A log with hosted entries stands durably on a later base.
+   *
+   * @param index of that base
+   */
+  record Compacted(long index) implements HostMessage {}
 }

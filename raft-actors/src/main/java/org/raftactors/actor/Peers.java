@@ -37,8 +37,8 @@ import org.raftactors.link.ReplicaLinks;
  * and also names the sender's direct reference and link: so a replica that was started again is
  * found in any case.
  *
- * <p>Members in the log are for those who have said that their release can read them: see {@link
- * MemberChanges}.
+ * <p>Members in the log, and hosted entries, are for those who have said that their release can
+ * read them: see {@link MemberChanges}.
  */
 final class Peers {
 
@@ -149,10 +149,23 @@ final class Peers {
     return peer != null && peer.level == 0;
   }
 
+  /** True if a replica has said that its release reads hosted entries and their state. */
+  boolean readsHosted(ReplicaId replica) {
+    return peer(replica).level >= PeerMessage.HOSTED_LEVEL;
+  }
+
   private static boolean canRead(Peer peer, RaftMessage message) {
-    return peer.level > 0
+    return peer.level >= PeerMessage.LEVEL
         || !(message instanceof AppendRequest append)
-        || append.entries().stream().noneMatch(e -> e.kind() == EntryKind.CONFIGURATION);
+        || append.entries().stream().allMatch(entry -> canRead(peer, entry.kind()));
+  }
+
+  private static boolean canRead(Peer peer, EntryKind kind) {
+    return switch (kind) {
+      case NO_OP, COMMAND -> true;
+      case CONFIGURATION -> peer.level > 0;
+      case HOSTED -> peer.level >= PeerMessage.HOSTED_LEVEL;
+    };
   }
 
   /** Tells whether a message is for this replica; also learns the way back from it. */

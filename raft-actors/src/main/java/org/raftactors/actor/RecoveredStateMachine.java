@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
@@ -12,6 +13,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.snapshot.AppliedDigest;
+import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.RestoreFailedException;
 import org.raftactors.snapshot.RestoreOutcome;
 import org.raftactors.snapshot.Restoring;
@@ -27,13 +29,15 @@ import org.raftactors.snapshot.UnusableSnapshotException;
  * @param stateMachine fresh, restored from a snapshot, or with storage of its own
  * @param position position of the last entry that it has applied
  * @param origin configuration, time and digest at that position
+ * @param hosted sessions, request ids, tickets and timers
  */
 record RecoveredStateMachine<C, Q, R>(
     ReplicaBlueprint<C, Q, R> blueprint,
     Tenancy tenancy,
     StateMachine<C, Q, R> stateMachine,
     LogPosition position,
-    SnapshotSource.Origin origin) {
+    SnapshotSource.Origin origin,
+    HostedState hosted) {
 
   /**
    * Result of a start from snapshot and log.
@@ -47,13 +51,15 @@ record RecoveredStateMachine<C, Q, R>(
    * @param timestampMillis of the last entry in the newest snapshot within the log, 0 without one:
    *     after a restored backup, no entry of the log has it
    * @param damaged snapshots that cannot be used, to be reported by name
+   * @param hostedIndex of the last entry in the hosted state; {@link HostedReplay} adds the rest
    */
   record Outcome<C, Q, R>(
       RecoveredStateMachine<C, Q, R> start,
       @Nullable SnapshotInfo snapshot,
       long oldestKept,
       long timestampMillis,
-      List<UnusableSnapshotException> damaged) {}
+      List<UnusableSnapshotException> damaged,
+      long hostedIndex) {}
 
   /**
    * Makes the state machine, and checks what it claims to have applied.
@@ -67,7 +73,8 @@ record RecoveredStateMachine<C, Q, R>(
 
   /**
    * Makes the state machine and gives it the newest good snapshot that lies within the log, unless
-   * its own storage is as far as the log's base. Blocks.
+   * its own storage is as far as the log's base and the hosted state there can be made again.
+   * Blocks.
    *
    * @param tenancy of the incarnation
    * @param durable durable state of the log
@@ -94,8 +101,10 @@ record RecoveredStateMachine<C, Q, R>(
     RecoveredStateMachine<C, Q, R> own = withOwnState(blueprint, tenancy, durable);
     long base = durable.base().position().index();
     if (own.position().index() > 0 && own.position().index() >= base) {
-      long timestamp = newestTimestamp(blueprint, durable, snapshots);
-      return new Outcome<>(own.notBefore(timestamp), null, 0, timestamp, List.of());
+      Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
+      if (kept != null) {
+        return kept;
+      }
     }
     RestoreOutcome<StateMachine<C, Q, R>> outcome =
         restore(
@@ -108,31 +117,50 @@ record RecoveredStateMachine<C, Q, R>(
               tenancy,
               usable.machine(),
               snapshot.position(),
-              SnapshotSource.Origin.of(snapshot)),
+              SnapshotSource.Origin.of(snapshot),
+              usable.hosted()),
           snapshot,
           oldestKept(blueprint, snapshots, snapshot),
           snapshot.header().timestampMillis(),
-          outcome.damaged());
+          outcome.damaged(),
+          snapshot.position().index());
     }
     // The first instance was closed if another one has tried to restore.
     RecoveredStateMachine<C, Q, R> without =
         outcome.damaged().isEmpty() ? own : withOwnState(blueprint, tenancy, durable);
-    return new Outcome<>(without, null, 0, 0, outcome.damaged());
+    // Storage of its own is of no use without the hosted state that belongs to it.
+    return new Outcome<>(
+        base == 0 ? without : without.withoutState(), null, 0, 0, outcome.damaged(), 0);
   }
 
-  private RecoveredStateMachine<C, Q, R> notBefore(long timestampMillis) {
+  private RecoveredStateMachine<C, Q, R> withoutState() {
     return new RecoveredStateMachine<>(
-        blueprint, tenancy, stateMachine, position, origin.notBefore(timestampMillis));
+        blueprint, tenancy, stateMachine, LogPosition.ZERO, origin, hosted);
   }
 
-  private static long newestTimestamp(
-      ReplicaBlueprint<?, ?, ?> blueprint, DurableState durable, Snapshots snapshots) {
+  /** Goes on with storage of its own; null if no hosted state leads up to that. */
+  private @Nullable Outcome<C, Q, R> keepingOwnState(DurableState durable, Snapshots snapshots) {
     try {
-      return snapshots.list().usable().stream()
-          .filter(info -> isWithin(durable, info.position()))
-          .mapToLong(info -> info.header().timestampMillis())
-          .max()
-          .orElse(0);
+      List<SnapshotInfo> within =
+          snapshots.list().usable().stream()
+              .filter(info -> isWithin(durable, info.position()))
+              .toList();
+      List<UnusableSnapshotException> damaged = new ArrayList<>();
+      HostedReplay.Origin from = HostedReplay.origin(this, durable, snapshots, within, damaged);
+      if (from == null) {
+        return null;
+      }
+      long timestamp =
+          within.stream().mapToLong(info -> info.header().timestampMillis()).max().orElse(0);
+      RecoveredStateMachine<C, Q, R> start =
+          new RecoveredStateMachine<>(
+              blueprint,
+              tenancy,
+              stateMachine,
+              position,
+              origin.notBefore(timestamp),
+              from.state());
+      return new Outcome<>(start, null, 0, timestamp, damaged, from.index());
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
     }
@@ -275,6 +303,8 @@ record RecoveredStateMachine<C, Q, R>(
         tenancy,
         stateMachine,
         position,
-        new SnapshotSource.Origin(configuration, timestamp, digest, 0));
+        new SnapshotSource.Origin(configuration, timestamp, digest, 0),
+        HostedState.empty(
+            blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0));
   }
 }

@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -88,6 +89,21 @@ final class ResultWriter<R> {
             tooLarge.getMessage(),
             kind.consequence);
       }
+    }
+    return bytes;
+  }
+
+  /**
+   * Encodes a result that any node may ask for later.
+   *
+   * @param bytesBefore of other results in the same message
+   * @throws TooLarge if it does not fit that message
+   * @throws RuntimeException if the codec refuses it
+   */
+  byte[] encodeToKeep(R result, long bytesBefore) {
+    byte[] bytes = Objects.requireNonNull(codec.encode(result), "the result codec gave null");
+    if (bytes.length > most - bytesBefore) {
+      throw new TooLarge(bytes.length, most - bytesBefore);
     }
     return bytes;
   }

@@ -10,6 +10,7 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLog;
@@ -54,6 +55,7 @@ final class RunningReplica<C, Q, R> {
   private final Digests digests;
   private final PeerMessageGate peerMessageGate;
   private final ProposalIntake proposalIntake;
+  private final HostedWork hosted;
   private final ReadIntake readIntake;
   private final MemberChanges memberChanges;
   private final LogReaders logReaders;
@@ -92,6 +94,7 @@ final class RunningReplica<C, Q, R> {
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
     this.proposalIntake = new ProposalIntake(context.getSystem(), blueprint, answers, monitor);
+    this.hosted = new HostedWork(context, incarnation, core, answers, proposalIntake, unanswered);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
     this.memberChanges = new MemberChanges(peers);
     this.logReaders =
@@ -111,13 +114,8 @@ final class RunningReplica<C, Q, R> {
             answers,
             watch,
             recovered.durable());
-    this.recovery =
-        StateMachineRecovery.begin(
-            context,
-            blueprint,
-            incarnation.tenancy(),
-            incarnation.start(),
-            recovered.durable()); // last: it must be abandoned
+    // Last: it must be abandoned.
+    this.recovery = StateMachineRecovery.begin(context, incarnation, recovered.durable());
   }
 
   private static RaftCore core(
@@ -161,7 +159,7 @@ final class RunningReplica<C, Q, R> {
       watch.count(Counter.PEER_MESSAGES);
     } else if (fromClient(message, now)) {
       watch.count(Counter.CLIENT_MESSAGES);
-    } else if (fromWithin(message, now)) {
+    } else if (fromWithin(message, now) || hosted.receive(message, now)) {
       watch.count(Counter.INTERNAL_MESSAGES);
     } else {
       throw new IllegalArgumentException("not a message of a replica: " + message.getClass());
@@ -203,6 +201,8 @@ final class RunningReplica<C, Q, R> {
       proposalIntake.propose(core, propose, now);
     } else if (message instanceof ProposeBatch batch) {
       proposalIntake.propose(core, batch, now);
+    } else if (message instanceof ProposeHosted batch) {
+      hosted.propose(batch, now);
     } else if (message instanceof Read read) {
       readIntake.read(core, effects, read, now);
     } else if (message instanceof Describe describe) {
@@ -270,6 +270,7 @@ final class RunningReplica<C, Q, R> {
     RecoveredStateMachine.Outcome<?, ?, ?> outcome = recovery.finish(done);
     awaitsDiscard = false;
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
+    unanswered.progress().hosted(machine.hosted().progress());
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     incarnation
@@ -309,6 +310,7 @@ final class RunningReplica<C, Q, R> {
 
   /** After each input: does what the core wants, asks for the next write, sets the timer. */
   private void settle(long now) {
+    hosted.stepEnded(now);
     effects.execute(now);
     core.limitTail(tails.share());
     if (watch.stepEnded(now)) {
@@ -332,6 +334,7 @@ final class RunningReplica<C, Q, R> {
   /** Answers those who wait in the core, and does nothing else any more. May be repeated. */
   void stop() {
     logReaders.stop();
+    hosted.stop();
     timer.cancel();
     core.stop(clock.nanos());
     effects.answerOnly(Refusal.STOPPED);

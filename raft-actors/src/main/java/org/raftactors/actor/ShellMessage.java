@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.Effect;
+import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
@@ -141,6 +142,26 @@ sealed interface ShellMessage extends RaftPartition.Command {
 
   /** To the parent, by itself: the back-off is over. */
   enum Respawn implements ShellMessage {
+    INSTANCE
+  }
+
+  /**
+   * From the state machine's host: a commit is ready for the log.
+   *
+   * @param number of the {@link HostMessage.Complete}
+   * @param decision with the command of its ticket, if that is open
+   */
+  record Completed(long number, HostedEntry.Decide decision) implements ShellMessage {}
+
+  /**
+   * From the state machine's host: timers to be fired.
+   *
+   * @param timers their entries, perhaps none
+   */
+  record Due(List<HostedEntry.Fire> timers) implements ShellMessage {}
+
+  /** Time to look at the next timer in the log. One that comes for nothing is harmless. */
+  enum TimerTick implements ShellMessage {
     INSTANCE
   }
 }

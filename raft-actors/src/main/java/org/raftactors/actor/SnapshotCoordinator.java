@@ -97,7 +97,12 @@ final class SnapshotCoordinator {
     } else if (children == null) {
       notSent(effect, "the snapshots here are not open yet");
     } else if (!children.send(
-        new SnapshotSender.Order(effect.to(), way, effect.atLeastIndex(), effect.term()))) {
+        new SnapshotSender.Order(
+            effect.to(),
+            way,
+            effect.atLeastIndex(),
+            effect.term(),
+            peers.readsHosted(effect.to())))) {
       notSent(effect, "that of an earlier term has not ended yet");
     }
   }

@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Codec;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -58,6 +57,8 @@ final class StateMachineHost<C, Q, R> {
   private final UnansweredRequests.Progress progress;
   private final HostAnswers<Q, R> answers;
   private final SnapshotSource source;
+  private final CommandCalls<C, R> calls;
+  private final HostedApplier<C, R> hosted;
 
   /** Position of the last entry that is applied. */
   private LogPosition position;
@@ -83,6 +84,8 @@ final class StateMachineHost<C, Q, R> {
     this.progress = progress;
     this.answers = new HostAnswers<>(blueprint, actor.getSystem(), progress);
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
+    this.calls = new CommandCalls<>(blueprint, progress);
+    this.hosted = new HostedApplier<>(start, calls, answers, progress);
     this.position = start.position();
     this.stateMachine = start.stateMachine();
   }
@@ -116,6 +119,9 @@ final class StateMachineHost<C, Q, R> {
         .onMessage(HostMessage.Saved.class, message -> onSaved(message.sizeBytes()))
         .onMessage(HostMessage.Install.class, this::onInstall)
         .onMessage(HostMessage.Restored.class, this::onRestored)
+        .onMessage(HostMessage.Complete.class, this::onComplete)
+        .onMessage(HostMessage.FindDue.class, this::onFindDue)
+        .onMessage(HostMessage.Compacted.class, this::onCompacted)
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
@@ -159,24 +165,13 @@ final class StateMachineHost<C, Q, R> {
       throw new StateMachineFailure(
           label + ": the bytes of entry " + entry.position() + " are damaged: not applied");
     }
-    if (entry.kind() != EntryKind.COMMAND) {
-      return null;
+    if (entry.kind() == EntryKind.HOSTED) {
+      return hosted.apply(machine, at, entry, waiter);
     }
-    C command = command(entry, waiter);
-    try {
-      R result = machine.apply(at, command);
-      progress.returned();
-      return result;
-    } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-      // The last two would end the process, for an entry that is in the log of every replica.
-      throw StateMachineFailure.redacted(
-          label
-              + " cannot apply entry "
-              + entry.position()
-              + ", which every replica has to apply: deploy a state machine that can, and start"
-              + " again. It threw",
-          e);
-    }
+    hosted.state().pass(entry);
+    return entry.kind() == EntryKind.COMMAND
+        ? calls.apply(machine, at, entry, command(entry, waiter))
+        : null;
   }
 
   /** Decoded from the bytes of the entry: here, or when this replica took them into the log. */
@@ -185,13 +180,8 @@ final class StateMachineHost<C, Q, R> {
     if (waiter instanceof WaitingCommand waiting && waiting.decoded() != null) {
       return (C) waiting.decoded();
     }
-    try {
-      Payload payload = entry.payload();
-      Codec<C> codec = blueprint.codecs().command();
-      return codec.decode(payload.bytes(), payload.offset(), payload.length());
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
-      throw new Undecodable(blueprint, entry, e);
-    }
+    Payload payload = entry.payload();
+    return calls.decode(entry, payload.bytes(), payload.offset(), payload.length());
   }
 
   private void tellDigestIfDue(long index) {
@@ -214,6 +204,7 @@ final class StateMachineHost<C, Q, R> {
       throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
     }
     progress.returned();
+    hosted.publish();
     answers.tellProposers(batch, results, count);
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
   }
@@ -228,6 +219,24 @@ final class StateMachineHost<C, Q, R> {
     } else {
       answers.tellReader(read, answers.query(read, machine, position));
     }
+    return Behaviors.same();
+  }
+
+  private Behavior<HostMessage> onComplete(HostMessage.Complete message) {
+    shell.tell(
+        new ShellMessage.Completed(message.number(), hosted.state().complete(message.decision())));
+    return Behaviors.same();
+  }
+
+  private Behavior<HostMessage> onFindDue(HostMessage.FindDue message) {
+    shell.tell(
+        new ShellMessage.Due(
+            hosted.state().due(message.logMillis(), message.maxCount(), message.maxBytes())));
+    return Behaviors.same();
+  }
+
+  private Behavior<HostMessage> onCompacted(HostMessage.Compacted message) {
+    hosted.compactedTo(message.index());
     return Behaviors.same();
   }
 
@@ -248,7 +257,7 @@ final class StateMachineHost<C, Q, R> {
     }
     progress.otherCall(true);
     try {
-      OfferedView view = new OfferedView(tenancy.view(machine));
+      OfferedView view = new OfferedView(hosted.state().addTo(tenancy.view(machine)));
       offered = view;
       replyTo.tell(new SnapshotTaker.Taken(source.label(position), view));
     } catch (RuntimeException e) {
@@ -314,6 +323,7 @@ final class StateMachineHost<C, Q, R> {
       stateMachine = state.machine();
       position = state.snapshot().position();
       blocked = false;
+      hosted.installed(state.hosted(), position.index());
       source.restored(state.snapshot());
       shell.tell(new SnapshotEvent.Installed(state.snapshot()));
     } else {

@@ -58,13 +58,11 @@ final class StateMachineRecovery<C, Q, R> {
 
   private StateMachineRecovery(
       ActorContext<RaftPartition.Command> context,
-      ReplicaBlueprint<C, Q, R> blueprint,
-      Tenancy tenancy,
-      StartLimiter.Start start,
+      Incarnation<C, Q, R> incarnation,
       DurableState durable) {
-    this.blueprint = blueprint;
-    this.tenancy = tenancy;
-    this.start = start;
+    this.blueprint = incarnation.blueprint();
+    this.tenancy = incarnation.tenancy();
+    this.start = incarnation.start();
     this.self = context.getSelf();
     this.reminder =
         tenancy.waitsFor() == null
@@ -83,17 +81,16 @@ final class StateMachineRecovery<C, Q, R> {
                 snapshots ->
                     start
                         .machineTurn()
-                        .thenApplyAsync(none -> restore(durable, snapshots), blocking));
+                        .thenApplyAsync(none -> restore(durable, snapshots), blocking))
+            .thenCompose(outcome -> HostedReplay.run(incarnation, durable, outcome, blocking));
     context.pipeToSelf(prepared, Done<C, Q, R>::new);
   }
 
   static <C, Q, R> StateMachineRecovery<C, Q, R> begin(
       ActorContext<RaftPartition.Command> context,
-      ReplicaBlueprint<C, Q, R> blueprint,
-      Tenancy tenancy,
-      StartLimiter.Start start,
+      Incarnation<C, Q, R> incarnation,
       DurableState durable) {
-    return new StateMachineRecovery<>(context, blueprint, tenancy, start, durable);
+    return new StateMachineRecovery<>(context, incarnation, durable);
   }
 
   /** Describes the present step. */

@@ -10,6 +10,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Uncertainty;
+import org.raftactors.snapshot.HostedProgress;
 
 /**
  * Requests that the state machine's host has not answered. Each client gets exactly one answer,
@@ -27,6 +28,16 @@ final class UnansweredRequests {
     private final AtomicLong servedReads = new AtomicLong();
     private final AtomicLong returnedCalls = new AtomicLong();
     private final AtomicBoolean inOtherCall = new AtomicBoolean();
+    private volatile HostedProgress hosted = HostedProgress.NONE;
+
+    /** At least as new as all that the host has told the shell. */
+    HostedProgress hosted() {
+      return hosted;
+    }
+
+    void hosted(HostedProgress newer) {
+      hosted = newer;
+    }
 
     /**
      * The host is about to answer the waiter of an entry, and will before it ends.

@@ -26,6 +26,12 @@ final class Undecodable extends Exception {
     this.index = entry.index();
   }
 
+  /** For a hosted entry in a format that this release does not know. */
+  Undecodable(LogEntry entry) {
+    super("a later release of Raft Actors wrote it");
+    this.index = entry.index();
+  }
+
   ShellMessage.MachineBlocked told() {
     return new ShellMessage.MachineBlocked(index, String.valueOf(getMessage()));
   }

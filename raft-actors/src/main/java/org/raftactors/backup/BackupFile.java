@@ -94,6 +94,11 @@ public final class BackupFile {
   }
 
   static BackupContents read(BackupWalk walk, Visitor visitor) throws IOException {
+    return readSnapshots(walk, snapshot -> visitor.visit(snapshot.header(), snapshot.state()));
+  }
+
+  static BackupContents readSnapshots(BackupWalk walk, BackupSnapshots.Visitor visitor)
+      throws IOException {
     List<BackupContents.Part> parts = new ArrayList<>();
     while (walk.next()) {
       parts.add(readPart(walk, visitor));
@@ -101,7 +106,8 @@ public final class BackupFile {
     return new BackupContents(walk.label(), parts);
   }
 
-  private static BackupContents.Part readPart(BackupWalk walk, Visitor visitor) throws IOException {
+  private static BackupContents.Part readPart(BackupWalk walk, BackupSnapshots.Visitor visitor)
+      throws IOException {
     SnapshotStore.Content section = walk.section();
     long start = walk.position();
     ForeignSnapshot snapshot = null;
@@ -122,7 +128,7 @@ public final class BackupFile {
                 + walk.partition()
                 + " should be");
       }
-      visitor.visit(header, snapshot.state());
+      visitor.visit(snapshot);
       snapshot.verify();
       walk.endSection();
       return new BackupContents.Part(header.partition(), header.base().position(), section.size());

@@ -21,6 +21,7 @@ import org.raftactors.core.write.Written;
  * whole configuration there; the event has flags (byte, 1 = ended) behind its version, and the
  * state ends with the configurations above the base (int count; index and configuration each). They
  * are written only if a first version could not say it, so that an earlier release can still start.
+ * The state of a log with hosted entries has version 4, and ends with the index of the last one.
  */
 final class JournalFormat {
 
@@ -28,6 +29,7 @@ final class JournalFormat {
   static final int VERSION_OF_MEMBERS = 2;
   static final int STATE_VERSION = 2;
   static final int STATE_VERSION_OF_MEMBERS = 3;
+  static final int STATE_VERSION_OF_HOSTED = 4;
 
   private static final int NO_FLAGS = 0;
   private static final int ENDED = 1;
@@ -91,8 +93,10 @@ final class JournalFormat {
 
   static void write(DurableState state, ByteWriter out) {
     long[] changes = state.configurations().indexesAboveBase();
-    boolean plain = changes.length == 0 && state.base().configuration().isPlain();
-    out.putByte(plain ? STATE_VERSION : STATE_VERSION_OF_MEMBERS);
+    boolean hosted = state.lastHostedIndex() > 0;
+    boolean plain = !hosted && changes.length == 0 && state.base().configuration().isPlain();
+    int version = plain ? STATE_VERSION : STATE_VERSION_OF_MEMBERS;
+    out.putByte(hosted ? STATE_VERSION_OF_HOSTED : version);
     Fields.putHardState(out, state.hardState());
     if (plain) {
       Fields.putPlainBase(out, state.base());
@@ -115,11 +119,14 @@ final class JournalFormat {
         Fields.putConfiguration(out, state.configurations().at(index));
       }
     }
+    if (hosted) {
+      out.putLong(state.lastHostedIndex());
+    }
     out.putHeaderChecksum();
   }
 
   static DurableState readState(byte[] bytes) {
-    ByteReader in = new ByteReader(STATE, bytes, STATE_VERSION, STATE_VERSION_OF_MEMBERS);
+    ByteReader in = new ByteReader(STATE, bytes, STATE_VERSION, STATE_VERSION_OF_HOSTED);
     boolean plain = in.version() == STATE_VERSION;
     HardState hardState = Fields.getHardState(in);
     SnapshotBase base = plain ? Fields.getPlainBase(in) : Fields.getBase(in);
@@ -137,6 +144,8 @@ final class JournalFormat {
     for (int i = 0; i < changes; i++) {
       configurations = configurations.with(in.getLong(), Fields.getConfiguration(in));
     }
+    long lastHosted =
+        in.version() == STATE_VERSION_OF_HOSTED ? in.getLongAtLeast(1, "last hosted entry") : 0;
     in.checkHeader();
     return new DurableState(
         hardState,
@@ -146,6 +155,7 @@ final class JournalFormat {
         SequenceIndex.of(indexes, sequenceNumbers, bytesBefore),
         commitHint,
         lastTimestamp,
-        writtenBytes);
+        writtenBytes,
+        lastHosted);
   }
 }

@@ -25,7 +25,8 @@ import org.raftactors.core.message.VoteResponse;
  *     and if it takes none
  * @param message content of the envelope
  * @param level of formats that the sender's release can read, on answers to heartbeats and vote
- *     requests: 0 as the first release, which does not say it; 1 also members in the log
+ *     requests: 0 as the first release, which does not say it; 1 also members in the log; 3 also
+ *     hosted entries
  */
 public record PeerMessage(
     long group,
@@ -37,8 +38,11 @@ public record PeerMessage(
     int level)
     implements RaftPartition.Command {
 
+  /** The level from which hosted entries, and snapshots with their state, can be read. */
+  public static final int HOSTED_LEVEL = 3;
+
   /** The level of this release. */
-  public static final int LEVEL = 1;
+  public static final int LEVEL = HOSTED_LEVEL;
 
   /**
    * A message that does not tell the sender's level.

@@ -63,6 +63,22 @@ public abstract class CoreQueries {
     return state.log.configurations().at(state.commitIndex());
   }
 
+  /** {@return the index at which the log ends once all that was taken is appended} */
+  public long lastProposedIndex() {
+    return state.log.lastIndex() + replica.proposals.gatheredCount();
+  }
+
+  /**
+   * Reads the time of the log, at a leader.
+   *
+   * @param now monotonic nanoseconds
+   * @return milliseconds; no entry that is proposed from now on gets an earlier time
+   */
+  public long logTimeMillis(long now) {
+    state.beginStep(now);
+    return state.nextTimestamp();
+  }
+
   /** {@return the highest index known to be committed} */
   public long commitIndex() {
     return state.commitIndex();

@@ -6,13 +6,18 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.EntryContext;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.RestoreFailedException;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -31,6 +36,7 @@ final class Rebuild<C, Q, R> {
   private final ReadOnlySnapshots files;
   private final Codec<C> commands;
   private final StateMachine<C, Q, R> machine;
+  private HostedState hosted;
   private LogPosition position = LogPosition.ZERO;
   private long timestampMillis;
   private long batchBytes;
@@ -44,6 +50,7 @@ final class Rebuild<C, Q, R> {
     this.files = files;
     this.commands = commands;
     this.machine = machine;
+    this.hosted = HostedState.empty(replica.partition(), 0, 0);
   }
 
   PastState<Q, R> run(Optional<SnapshotInfo> start, long index) throws IOException {
@@ -72,7 +79,7 @@ final class Rebuild<C, Q, R> {
     }
     try {
       if (start.isPresent()) {
-        files.restore(start.get(), machine);
+        hosted = files.restore(start.get(), machine);
         position = start.get().position();
         timestampMillis = start.get().header().timestampMillis();
       }
@@ -85,17 +92,23 @@ final class Rebuild<C, Q, R> {
   }
 
   private void apply(LogEntry entry, boolean isLast) {
+    if (entry.kind() == EntryKind.HOSTED) {
+      if (HostedEntry.isNewer(entry.payload())) {
+        throw new UncheckedIOException(
+            failure("a later release wrote the entry at index " + entry.index(), null));
+      }
+      hosted.apply(
+          entry,
+          admitted -> {
+            apply(entry, admitted.body());
+            return null;
+          });
+    } else {
+      hosted.pass(entry);
+    }
     if (entry.kind() == EntryKind.COMMAND) {
       Payload payload = entry.payload();
-      C command =
-          call(
-              "the codec cannot read",
-              entry,
-              () -> commands.decode(payload.bytes(), payload.offset(), payload.length()));
-      call(
-          "the state machine cannot apply",
-          entry,
-          () -> machine.apply(new EntryContext(replica.partition(), entry), command));
+      apply(entry, Body.of(new Command("", payload.bytes(), payload.offset(), payload.length())));
     }
     position = entry.position();
     timestampMillis = entry.timestampMillis();
@@ -103,6 +116,19 @@ final class Rebuild<C, Q, R> {
     if (isLast || batchBytes >= BATCH_BYTES) {
       batchBytes = 0;
       machine.endBatch(entry.index());
+    }
+  }
+
+  private void apply(LogEntry entry, Body body) {
+    for (int i = 0; i < body.commands().size(); i++) {
+      Command bytes = body.commands().get(i);
+      ApplyContext context = new EntryContext(replica.partition(), entry).of(body, i);
+      C command =
+          call(
+              "the codec cannot read",
+              entry,
+              () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
+      call("the state machine cannot apply", entry, () -> machine.apply(context, command));
     }
   }
 

@@ -72,17 +72,17 @@ public final class EntrySpool implements Closeable {
   }
 
   private void add(LogEntry entry) {
-    boolean isCommand =
+    EntryKind kind =
         switch (entry.kind()) {
-          case COMMAND -> true;
-          case NO_OP, CONFIGURATION -> false;
+          case COMMAND, HOSTED -> entry.kind();
+          case NO_OP, CONFIGURATION -> EntryKind.NO_OP;
         };
-    Payload payload = isCommand ? entry.payload() : Payload.EMPTY;
+    Payload payload = kind == EntryKind.NO_OP ? Payload.EMPTY : entry.payload();
     try {
       out.writeLong(entry.index());
       out.writeLong(entry.term());
       out.writeLong(entry.timestampMillis());
-      out.writeBoolean(isCommand);
+      out.writeUTF(kind.name());
       out.writeInt(payload.length());
       out.write(payload.bytes(), payload.offset(), payload.length());
       out.writeInt(payload.crc32c());
@@ -100,7 +100,7 @@ public final class EntrySpool implements Closeable {
     long index = in.readLong();
     long term = in.readLong();
     long millis = in.readLong();
-    EntryKind kind = in.readBoolean() ? EntryKind.COMMAND : EntryKind.NO_OP;
+    EntryKind kind = EntryKind.valueOf(in.readUTF());
     Payload payload = Payload.of(in.readNBytes(in.readInt()));
     if (index != expected || payload.crc32c() != in.readInt()) {
       throw new IOException("entry " + expected + " was damaged in a temporary file");

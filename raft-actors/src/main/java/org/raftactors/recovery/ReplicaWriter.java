@@ -84,11 +84,7 @@ public final class ReplicaWriter {
       String name = log.snapshot().get().name();
       try (SnapshotStore.Content content = Snapshots.openOne(system, settings, source, name)) {
         ForeignSnapshot old = ForeignSnapshot.open(name, content);
-        writeSnapshot(
-            base,
-            old.header().timestampMillis(),
-            old.header().digest(),
-            out -> old.state().transferTo(out));
+        writeSnapshot(base, old.header().timestampMillis(), old.header().digest(), old.copy());
       }
     }
   }

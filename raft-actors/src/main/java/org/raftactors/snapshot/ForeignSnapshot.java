@@ -2,6 +2,7 @@ package org.raftactors.snapshot;
 
 import java.io.IOException;
 import java.io.InputStream;
+import org.raftactors.SnapshotView;
 
 /**
  * A snapshot whose bytes are somewhere else than in the store of a replica, such as in a backup.
@@ -55,5 +56,26 @@ public final class ForeignSnapshot {
    */
   public void verify() throws IOException {
     input.drain();
+  }
+
+  /**
+   * Gives all of it to {@link Snapshots#write}, for a replica that goes on with the same log.
+   *
+   * @return the view; nothing else must have been read before
+   * @throws IOException if the hosted state is damaged or cannot be read
+   */
+  public SnapshotView copy() throws IOException {
+    return HostedSections.read(frames, Long.MAX_VALUE).addTo(input::transferTo);
+  }
+
+  /**
+   * The same for a new cluster: request ids, tickets and timers stay, sessions do not.
+   *
+   * @return the view; nothing else must have been read before
+   * @throws IOException if the hosted state is damaged or cannot be read
+   */
+  public SnapshotView copyWithoutSessions() throws IOException {
+    return HostedSections.read(frames, Long.MAX_VALUE)
+        .addWithoutSessionsTo(input::transferTo, header().base().position().index());
   }
 }

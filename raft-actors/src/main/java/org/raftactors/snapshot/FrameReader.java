@@ -22,11 +22,13 @@ final class FrameReader {
   private final long size;
   private final SnapshotHeader header;
   private final int headerCheck;
+  private final boolean hosted;
   private final MessageDigest hash = SnapshotFormat.newHash();
   private ByteBuffer data = SnapshotFormat.allocate(0);
   private long position;
   private long chunks;
   private long stateBytes;
+  private boolean inState;
   private String sum = "";
 
   FrameReader(String name, SnapshotStore.Content content) throws IOException {
@@ -46,6 +48,21 @@ final class FrameReader {
     hash.update(preamble.rewind());
     hash.update(rest.duplicate());
     header = SnapshotFormat.readHeader(name, preamble, rest.limit(length));
+    hosted = SnapshotFormat.hasHostedState(preamble);
+  }
+
+  boolean hasHostedState() {
+    return hosted;
+  }
+
+  /** Tells whether the last frame is of the state machine's state, and not of the hosted one. */
+  boolean isInState() {
+    return inState;
+  }
+
+  /** Number of bytes behind the last frame. */
+  long remaining() {
+    return size - position;
   }
 
   SnapshotHeader header() {
@@ -91,7 +108,7 @@ final class FrameReader {
   /**
    * Reads the next frame.
    *
-   * @return true if {@link #data()} is a part of the state, false if that was the end and all of
+   * @return true if {@link #data()} is a part of either state, false if that was the end and all of
    *     the snapshot is good
    */
   boolean next() throws IOException {
@@ -99,8 +116,9 @@ final class FrameReader {
     try {
       ByteBuffer head = read(1, "a frame");
       byte kind = head.get(0);
-      if (kind == SnapshotFormat.STATE) {
+      if (kind == SnapshotFormat.STATE || (kind == SnapshotFormat.HOSTED && hosted && !inState)) {
         readChunk(head);
+        inState = kind == SnapshotFormat.STATE;
         return true;
       } else if (kind == SnapshotFormat.TRAILER) {
         readTrailer(head);
@@ -187,7 +205,7 @@ final class FrameReader {
     into.position(start);
   }
 
-  private UnusableSnapshotException unusable(String problem) {
+  UnusableSnapshotException unusable(String problem) {
     return new UnusableSnapshotException(name, problem);
   }
 }

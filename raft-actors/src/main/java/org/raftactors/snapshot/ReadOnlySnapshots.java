@@ -74,10 +74,11 @@ public final class ReadOnlySnapshots {
    *
    * @param info the snapshot
    * @param machine one that has applied nothing
+   * @return the hosted state at the same index, without results
    * @throws IOException if the snapshot is damaged or cannot be read
    * @throws RestoreFailedException if the state machine fails
    */
-  public void restore(SnapshotInfo info, StateMachine<?, ?, ?> machine) throws IOException {
-    Restoring.feed(snapshots, info, machine, bytes -> {}, () -> false);
+  public HostedState restore(SnapshotInfo info, StateMachine<?, ?, ?> machine) throws IOException {
+    return Restoring.feed(snapshots, info, machine, bytes -> {}, () -> false);
   }
 }

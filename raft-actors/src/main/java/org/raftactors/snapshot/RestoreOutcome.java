@@ -21,12 +21,13 @@ public sealed interface RestoreOutcome<M extends StateMachine<?, ?, ?>> {
    * It has the state of a snapshot.
    *
    * @param machine has restored it
+   * @param hosted the hosted state at the same index
    * @param snapshot which one
    * @param damaged newer ones that were not usable, and others
    * @param <M> the state machine
    */
   record Restored<M extends StateMachine<?, ?, ?>>(
-      M machine, SnapshotInfo snapshot, List<UnusableSnapshotException> damaged)
+      M machine, HostedState hosted, SnapshotInfo snapshot, List<UnusableSnapshotException> damaged)
       implements RestoreOutcome<M> {}
 
   /**

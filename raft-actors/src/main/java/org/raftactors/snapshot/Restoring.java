@@ -47,8 +47,8 @@ public final class Restoring {
       if (wanted.test(info)) {
         M machine = machines.get();
         try {
-          feed(snapshots, info, machine, progress, abandoned);
-          return new RestoreOutcome.Restored<>(machine, info, List.copyOf(damaged));
+          HostedState hosted = feed(snapshots, info, machine, progress, abandoned);
+          return new RestoreOutcome.Restored<>(machine, hosted, info, List.copyOf(damaged));
         } catch (UnusableSnapshotException e) {
           snapshots.foundDamaged(info, e);
           damaged.add(e);
@@ -60,7 +60,7 @@ public final class Restoring {
     return new RestoreOutcome.NoneUsable<>(List.copyOf(damaged));
   }
 
-  static void feed(
+  static HostedState feed(
       Snapshots snapshots,
       SnapshotInfo info,
       StateMachine<?, ?, ?> machine,
@@ -68,8 +68,9 @@ public final class Restoring {
       BooleanSupplier abandoned)
       throws IOException {
     try (SnapshotStore.Content content = snapshots.content(info)) {
-      SnapshotInput input =
-          new SnapshotInput(new FrameReader(info.name(), content), progress, abandoned);
+      FrameReader frames = new FrameReader(info.name(), content);
+      HostedState hosted = snapshots.hostedState(frames);
+      SnapshotInput input = new SnapshotInput(frames, progress, abandoned);
       Throwable thrown = null;
       try {
         machine.restore(input);
@@ -85,6 +86,7 @@ public final class Restoring {
       if (thrown != null) {
         throw new RestoreFailedException(info, thrown);
       }
+      return hosted;
     }
   }
 

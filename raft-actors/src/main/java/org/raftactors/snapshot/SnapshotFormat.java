@@ -24,10 +24,11 @@ import org.raftactors.core.membership.ReplicaId;
  * preamble  magic (8 bytes), version (int), length of the header (int)
  * header    cluster id (int length, UTF-8), partition, index, term, timestamp (longs),
  *           flag and value of the digest (byte, long), voters and learners (int count, longs);
- *           in version 2 the whole configuration; what may follow in it is skipped
+ *           from version 2 the whole configuration; what may follow in it is skipped
  * check     CRC32C of preamble and header (int)
+ * hosted    in version 3: kind 2 (byte), length (int), CRC32C (int), bytes of HostedSections
  * chunks    kind 1 (byte), length (int), CRC32C (int), bytes of the state
- * trailer   kind 127 (byte), number of chunks, bytes of state, bytes of the whole file (longs),
+ * trailer   kind 127 (byte), number of chunks, bytes in them, bytes of the whole file (longs),
  *           SHA-256 of everything up to here (32 bytes), CRC32C of the trailer (int)
  * </pre>
  *
@@ -35,12 +36,14 @@ import org.raftactors.core.membership.ReplicaId;
  * a chunk in another place, or in another file, does not pass. Other kinds of chunks are refused.
  *
  * <p>Version 2 is written only if voters and learners do not say everything about the members, so
- * that an earlier release can restore all others.
+ * that an earlier release can restore all others. Version 3 is written only if there is hosted
+ * state.
  */
 final class SnapshotFormat {
 
   private static final int VERSION = 1;
   private static final int VERSION_OF_MEMBERS = 2;
+  private static final int VERSION_OF_HOSTED = 3;
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;
   static final int CHECK_BYTES = 4;
@@ -48,6 +51,7 @@ final class SnapshotFormat {
   static final int TRAILER_BYTES = 1 + 8 + 8 + 8 + 32 + 4;
 
   static final byte STATE = 1;
+  static final byte HOSTED = 2;
   static final byte TRAILER = 127;
 
   /**
@@ -70,15 +74,16 @@ final class SnapshotFormat {
   }
 
   /** Preamble, header and check. */
-  static ByteBuffer headerBytes(SnapshotHeader header) {
+  static ByteBuffer headerBytes(SnapshotHeader header, boolean hosted) {
     byte[] cluster = header.clusterId().getBytes(StandardCharsets.UTF_8);
     Configuration configuration = header.base().configuration();
     int members = configuration.voters().size() + configuration.learners().size();
-    boolean plain = configuration.isPlain();
+    boolean plain = configuration.isPlain() && !hosted;
     byte[] more = plain ? new byte[0] : ConfigurationFormat.write(configuration);
     int length = 4 + cluster.length + 4 * 8 + 1 + 8 + 4 + 4 + 8 * members + more.length;
     ByteBuffer out = allocate(PREAMBLE_BYTES + length + CHECK_BYTES);
-    out.put(MAGIC).putInt(plain ? VERSION : VERSION_OF_MEMBERS).putInt(length);
+    int version = plain ? VERSION : VERSION_OF_MEMBERS;
+    out.put(MAGIC).putInt(hosted ? VERSION_OF_HOSTED : version).putInt(length);
     out.putInt(cluster.length).put(cluster);
     out.putLong(header.partition().value());
     out.putLong(header.base().position().index()).putLong(header.base().position().term());
@@ -111,15 +116,15 @@ final class SnapshotFormat {
       throw new UnusableSnapshotException(name, "it does not begin as a snapshot does");
     }
     int version = in.getInt();
-    if (version != VERSION && version != VERSION_OF_MEMBERS) {
+    if (version < VERSION || version > VERSION_OF_HOSTED) {
       throw new UnusableSnapshotException(
           name,
           "it has format version "
               + version
               + ", this release reads versions "
               + VERSION
-              + " and "
-              + VERSION_OF_MEMBERS);
+              + " to "
+              + VERSION_OF_HOSTED);
     }
     int length = in.getInt();
     if (length < 0 || length > MAX_HEADER_BYTES) {
@@ -145,7 +150,7 @@ final class SnapshotFormat {
       boolean known = in.get() == 1;
       long digest = in.getLong();
       Configuration configuration = new Configuration(readReplicas(in), readReplicas(in));
-      if (preamble.getInt(MAGIC.length) == VERSION_OF_MEMBERS) {
+      if (preamble.getInt(MAGIC.length) >= VERSION_OF_MEMBERS) {
         configuration = ConfigurationFormat.read(in);
       }
       return new SnapshotHeader(
@@ -157,6 +162,10 @@ final class SnapshotFormat {
     } catch (RuntimeException e) { // buffer underflow, or what the records refuse
       throw new UnusableSnapshotException(name, "its header makes no sense: " + e);
     }
+  }
+
+  static boolean hasHostedState(ByteBuffer preamble) {
+    return preamble.getInt(MAGIC.length) == VERSION_OF_HOSTED;
   }
 
   private static int count(ByteBuffer in, int bytesEach) {

@@ -9,8 +9,10 @@ import org.raftactors.core.log.LogPosition;
  * @param header header of the snapshot
  * @param sizeBytes of the whole file
  * @param hash of everything in it, as hexadecimal digits: what identifies it for good
+ * @param hosted true if it has a {@link HostedState}, which older releases cannot read
  */
-public record SnapshotInfo(String name, SnapshotHeader header, long sizeBytes, String hash) {
+public record SnapshotInfo(
+    String name, SnapshotHeader header, long sizeBytes, String hash, boolean hosted) {
 
   /** {@return the last position that it includes} */
   public LogPosition position() {

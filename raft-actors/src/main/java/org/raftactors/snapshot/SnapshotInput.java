@@ -94,7 +94,9 @@ final class SnapshotInput extends InputStream implements SnapshotReader {
       if (abandoned.getAsBoolean()) {
         throw new InterruptedIOException("the replica that restores this snapshot has ended");
       }
-      atEnd = !frames.next();
+      do {
+        atEnd = !frames.next();
+      } while (!atEnd && !frames.isInState());
     } catch (IOException e) {
       failure = e;
       throw e;

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a state and writes it as chunks into a draft. Holds one chunk; what is before it is on its
@@ -28,6 +29,7 @@ final class SnapshotOutput extends OutputStream {
   private final ByteBuffer frame =
       SnapshotFormat.allocate(SnapshotFormat.FRAME_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES);
 
+  private byte kind = SnapshotFormat.STATE;
   private long chunks;
   private long stateBytes;
   private long written;
@@ -38,16 +40,27 @@ final class SnapshotOutput extends OutputStream {
    * Begins a snapshot.
    *
    * @param draft is empty
+   * @param hosted written at once, before the state; null if there is none
    * @param cancelled asked for each chunk; once true, writing fails
    */
-  SnapshotOutput(SnapshotStore.Draft draft, SnapshotHeader header, BooleanSupplier cancelled)
+  SnapshotOutput(
+      SnapshotStore.Draft draft,
+      SnapshotHeader header,
+      @Nullable HostedView hosted,
+      BooleanSupplier cancelled)
       throws IOException {
     this.draft = draft;
     this.cancelled = cancelled;
-    ByteBuffer bytes = SnapshotFormat.headerBytes(header);
+    ByteBuffer bytes = SnapshotFormat.headerBytes(header, hosted != null);
     this.headerCheck = bytes.getInt(bytes.limit() - SnapshotFormat.CHECK_BYTES);
     append(bytes);
     frame.position(SnapshotFormat.FRAME_HEADER_BYTES);
+    if (hosted != null) {
+      kind = SnapshotFormat.HOSTED;
+      HostedSections.write(hosted, this);
+      writeChunk();
+      kind = SnapshotFormat.STATE;
+    }
   }
 
   private void append(ByteBuffer bytes) throws IOException {
@@ -99,7 +112,7 @@ final class SnapshotOutput extends OutputStream {
     }
     frame.flip();
     CRC32C crc = SnapshotFormat.checkAt(headerCheck, chunks);
-    frame.put(0, SnapshotFormat.STATE).putInt(1, length);
+    frame.put(0, kind).putInt(1, length);
     crc.update(frame.duplicate().limit(5));
     crc.update(frame.duplicate().position(SnapshotFormat.FRAME_HEADER_BYTES));
     frame.putInt(5, (int) crc.getValue());

@@ -37,9 +37,14 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
    * @param by the receiver's stable reference
    * @param atLeastIndex the lowest index that is of use to it
    * @param term of this leader
+   * @param readsHosted true if the receiver has said that its release reads hosted state
    */
   public record Order(
-      ReplicaId to, ActorRef<RaftPartition.Command> by, long atLeastIndex, long term) {}
+      ReplicaId to,
+      ActorRef<RaftPartition.Command> by,
+      long atLeastIndex,
+      long term,
+      boolean readsHosted) {}
 
   private enum Granted implements RaftPartition.Command {
     INSTANCE
@@ -157,6 +162,9 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
         shell.tell(new SnapshotEvent.NoneToSend(order.to(), order.term()));
       }
       return end(false, failure == null ? "there is no snapshot to send" : failure.toString());
+    }
+    if (prepared.info().hosted() && !order.readsHosted()) {
+      return end(false, "it has not said that its release reads sessions, tickets and timers");
     }
     info = prepared.info();
     outgoing = new Outgoing(prepared.info().sizeBytes());

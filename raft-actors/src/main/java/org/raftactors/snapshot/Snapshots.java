@@ -45,11 +45,18 @@ public final class Snapshots implements Closeable {
 
   private final ReplicaSpec spec;
   private final SnapshotStore store;
+  private final long keptResultsBytes;
   private final Map<String, UnusableSnapshotException> foundDamaged = new ConcurrentHashMap<>();
 
+  /** For readers that answer no requests, and so need no kept results. */
   Snapshots(ReplicaSpec spec, SnapshotStore store) {
+    this(spec, store, 0);
+  }
+
+  private Snapshots(ReplicaSpec spec, SnapshotStore store, long keptResultsBytes) {
     this.spec = spec;
     this.store = store;
+    this.keptResultsBytes = keptResultsBytes;
   }
 
   /**
@@ -65,7 +72,8 @@ public final class Snapshots implements Closeable {
   public static Snapshots open(ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec)
       throws IOException {
     SnapshotStoreFactory factory = StoreFactories.create(settings.snapshots().store());
-    Snapshots snapshots = new Snapshots(spec, factory.open(system, settings, spec));
+    Snapshots snapshots =
+        new Snapshots(spec, factory.open(system, settings, spec), settings.keptResultsBytes());
     snapshots.cleanUp();
     return snapshots;
   }
@@ -191,7 +199,8 @@ public final class Snapshots implements Closeable {
   private SnapshotInfo look(String name, SnapshotStore.Content content) throws IOException {
     FrameReader frames = new FrameReader(name, content);
     String hash = frames.hashInTrailer();
-    return checked(new SnapshotInfo(name, frames.header(), content.size(), hash));
+    return checked(
+        new SnapshotInfo(name, frames.header(), content.size(), hash, frames.hasHostedState()));
   }
 
   /** Refuses what is whole, but somebody else's, or stands under another's name. */
@@ -224,7 +233,8 @@ public final class Snapshots implements Closeable {
    * Writes a snapshot, durably.
    *
    * @param header its label
-   * @param view the state; closed in any case
+   * @param view the state, perhaps with {@linkplain HostedState#addTo the hosted one}; closed in
+   *     any case
    * @param cancelled asked again and again; once true, writing ends with an exception
    * @return the snapshot
    * @throws IOException if the store or the view fails; then there is nothing left of it
@@ -237,12 +247,13 @@ public final class Snapshots implements Closeable {
       SnapshotStore.Draft draft = store.draft(name + WRITING);
       try {
         draft.truncate(0);
-        SnapshotOutput out = new SnapshotOutput(draft, header, cancelled);
+        HostedView hosted = view instanceof HostedView both ? both : null;
+        SnapshotOutput out = new SnapshotOutput(draft, header, hosted, cancelled);
         view.writeTo(out);
         String hash = out.finish();
         draft.publish(name);
         foundDamaged.remove(name);
-        return new SnapshotInfo(name, header, out.sizeBytes(), hash);
+        return new SnapshotInfo(name, header, out.sizeBytes(), hash, hosted != null);
       } catch (IOException | RuntimeException | Error e) {
         discard(draft, e);
         throw e;
@@ -278,6 +289,27 @@ public final class Snapshots implements Closeable {
       foundDamaged(info, e);
       throw e;
     }
+  }
+
+  /**
+   * Reads the hosted state of a snapshot, and nothing behind it.
+   *
+   * @param info of the snapshot
+   * @return the state, an empty one if the snapshot has none
+   * @throws UnusableSnapshotException if that part is not what was written
+   * @throws IOException if the store fails
+   */
+  public HostedState hostedState(SnapshotInfo info) throws IOException {
+    try (SnapshotStore.Content content = content(info)) {
+      return hostedState(new FrameReader(info.name(), content));
+    } catch (UnusableSnapshotException e) {
+      foundDamaged(info, e);
+      throw e;
+    }
+  }
+
+  HostedState hostedState(FrameReader frames) throws IOException {
+    return HostedSections.read(frames, keptResultsBytes);
   }
 
   /** Opens the bytes of a snapshot, as they stand in the store. */

@@ -113,7 +113,8 @@ final class Staging implements Closeable {
       if (!frames.hash().equals(hash) || draft.size() != sizeBytes) {
         throw new UnusableSnapshotException(name, "it is not the one that was announced");
       }
-      SnapshotInfo info = new SnapshotInfo(name, frames.header(), sizeBytes, hash);
+      SnapshotInfo info =
+          new SnapshotInfo(name, frames.header(), sizeBytes, hash, frames.hasHostedState());
       if (!Snapshots.nameOf(info.position()).equals(name)) {
         throw new UnusableSnapshotException(name, "it is the one at " + info.position());
       }

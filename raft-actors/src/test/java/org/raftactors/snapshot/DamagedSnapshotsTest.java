@@ -135,7 +135,7 @@ class DamagedSnapshotsTest {
     SnapshotInfo info = Fixtures.write(snapshots, 10, state);
     SnapshotInfo other = Fixtures.write(snapshots, 11, state);
     byte[] mixed = Files.readAllBytes(file(other));
-    int header = SnapshotFormat.headerBytes(info.header()).remaining();
+    int header = SnapshotFormat.headerBytes(info.header(), false).remaining();
     System.arraycopy(Files.readAllBytes(file(info)), 0, mixed, 0, header);
     Files.write(file(info), mixed);
     assertThat(snapshots.list().usable()).containsExactly(other);
@@ -150,11 +150,11 @@ class DamagedSnapshotsTest {
       ModelFiles elsewhere = new ModelFiles();
       SnapshotStore store =
           LocalSnapshotStore.open(Path.of("/other"), Fixtures.spec(Fixtures.ONE), elsewhere, 0);
-      SnapshotOutput out = new SnapshotOutput(store.draft("0"), header, () -> false);
+      SnapshotOutput out = new SnapshotOutput(store.draft("0"), header, null, () -> false);
       out.write(state);
       out.finish();
       SnapshotStore.Draft draft = store.draft("1");
-      SnapshotOutput again = new SnapshotOutput(draft, header, () -> false);
+      SnapshotOutput again = new SnapshotOutput(draft, header, null, () -> false);
       again.write(state);
       again.finish();
       Files.write(file(info), Snapshots.read(draft, 0, (int) draft.size()));
@@ -185,7 +185,7 @@ class DamagedSnapshotsTest {
     assertThat(snapshots.list().damaged())
         .singleElement()
         .asString()
-        .contains(info.name(), "format version 9, this release reads versions 1 and 2");
+        .contains(info.name(), "format version 9, this release reads versions 1 to 3");
   }
 
   @Test

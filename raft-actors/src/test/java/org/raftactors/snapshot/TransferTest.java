@@ -114,7 +114,7 @@ class TransferTest {
             settings(timeout),
             source,
             SnapshotLimits.get(kit.system()),
-            new SnapshotSender.Order(TWO, by, atLeast, TERM),
+            new SnapshotSender.Order(TWO, by, atLeast, TERM, true),
             System::nanoTime,
             sending.ref()));
   }

@@ -9,7 +9,9 @@ public enum EntryKind {
   /**
    * The members from this entry on. It counts when appended, and never reaches the state machine.
    */
-  CONFIGURATION(2);
+  CONFIGURATION(2),
+  /** An operation on sessions, request ids, tickets or timers, which may carry commands. */
+  HOSTED(3);
 
   private final byte code;
 

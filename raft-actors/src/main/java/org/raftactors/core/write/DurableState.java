@@ -21,6 +21,7 @@ import org.raftactors.core.membership.Configurations;
  * @param lastTimestampMillis the timestamp of the last entry that was ever written, 0 before the
  *     first
  * @param writtenBytes payload bytes of all events so far
+ * @param lastHostedIndex no hosted entry of the log is above it; 0 if the log has none
  */
 public record DurableState(
     HardState hardState,
@@ -30,7 +31,8 @@ public record DurableState(
     SequenceIndex sequence,
     long commitHint,
     long lastTimestampMillis,
-    long writtenBytes) {
+    long writtenBytes,
+    long lastHostedIndex) {
 
   /**
    * The state before the first event. Of a partition that begins with the state of another one, the
@@ -48,6 +50,7 @@ public record DurableState(
         base.configurations(),
         SequenceIndex.empty(),
         base.position().index(),
+        0,
         0,
         0);
   }
@@ -70,7 +73,8 @@ public record DurableState(
             sequence,
             commitHint,
             timestampMillis,
-            writtenBytes);
+            writtenBytes,
+            lastHostedIndex);
   }
 
   /**
@@ -104,11 +108,14 @@ public record DurableState(
     Configurations newConfigurations = standing.configurations.keepUpTo(previous.index());
     long timestamp = lastTimestampMillis;
     long bytes = writtenBytes;
+    long lastHosted = standing.lastHostedIndex;
     for (LogEntry entry : event.entries()) {
       timestamp = Math.max(timestamp, entry.timestampMillis());
       bytes += entry.sizeBytes();
       if (entry.kind() == EntryKind.CONFIGURATION) {
         newConfigurations = newConfigurations.with(entry.index(), entry.configuration());
+      } else if (entry.kind() == EntryKind.HOSTED) {
+        lastHosted = entry.index();
       }
     }
     return new DurableState(
@@ -120,7 +127,8 @@ public record DurableState(
             previous.index(), !event.entries().isEmpty(), sequenceNumber, writtenBytes),
         Math.max(standing.commitHint, event.commitHint()),
         timestamp,
-        bytes);
+        bytes,
+        lastHosted);
   }
 
   /**
@@ -154,7 +162,8 @@ public record DurableState(
         compacted ? sequence.startingAfter(index) : SequenceIndex.empty(),
         Math.max(commitHint, index),
         lastTimestampMillis,
-        writtenBytes);
+        writtenBytes,
+        lastHostedIndex > index ? lastHostedIndex : 0);
   }
 
   private void checkSuccession(Written event) {

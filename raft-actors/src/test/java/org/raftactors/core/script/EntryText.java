@@ -34,7 +34,7 @@ final class EntryText {
   static String content(LogEntry entry) {
     return switch (entry.kind()) {
       case NO_OP -> NO_OP;
-      case COMMAND -> content(entry.payload());
+      case COMMAND, HOSTED -> content(entry.payload());
       case CONFIGURATION -> MEMBERS + MembersText.format(entry.configuration());
     };
   }

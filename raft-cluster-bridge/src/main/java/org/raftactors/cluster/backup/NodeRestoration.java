@@ -1,7 +1,6 @@
 package org.raftactors.cluster.backup;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,9 +15,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotView;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupLabel;
+import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -194,10 +195,11 @@ public final class NodeRestoration implements Restoration {
     ClusterMap map = ClusterMap.initial(cluster, settings.roster());
     Map<Long, RestoredAt> positions = new TreeMap<>();
     BackupContents contents =
-        BackupFile.read(
+        BackupSnapshots.read(
             area.file(),
-            (header, state) -> {
-              write(cluster, map, header, state);
+            snapshot -> {
+              SnapshotHeader header = snapshot.header();
+              write(cluster, map, header, snapshot.copyWithoutSessions());
               positions.put(
                   header.partition().value(),
                   new RestoredAt(
@@ -215,7 +217,7 @@ public final class NodeRestoration implements Restoration {
     return positions;
   }
 
-  private void write(NodeRecord cluster, ClusterMap map, SnapshotHeader of, InputStream state)
+  private void write(NodeRecord cluster, ClusterMap map, SnapshotHeader of, SnapshotView state)
       throws IOException {
     ReplicaSpec spec =
         Optional.ofNullable(map.partitions().get(of.partition()))
@@ -228,7 +230,7 @@ public final class NodeRestoration implements Restoration {
         new SnapshotHeader(
             cluster.clusterId(), of.partition(), base, of.timestampMillis(), of.digest());
     try (Snapshots snapshots = Snapshots.open(system, partitionSettings.get(), spec)) {
-      var unused = snapshots.write(header, out -> state.transferTo(out), stopping);
+      var unused = snapshots.write(header, state, stopping);
     }
   }
 

@@ -236,7 +236,8 @@ final class Disk {
               state.sequence(),
               state.commitHint(),
               state.lastTimestampMillis(),
-              state.writtenBytes());
+              state.writtenBytes(),
+              state.lastHostedIndex());
     }
   }
 

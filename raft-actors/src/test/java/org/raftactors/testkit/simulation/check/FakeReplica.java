@@ -67,6 +67,7 @@ final class FakeReplica implements ReplicaView {
             none.sequence(),
             0,
             0,
+            0,
             0);
     return new RaftCore(SETTINGS, id, state, log, 0, new SplittableRandom(1), now);
   }

@@ -1,0 +1,47 @@
+package org.raftactors.actor;
+
+import org.raftactors.ApplyContext;
+import org.raftactors.StateMachine;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * Calls the application's codec and state machine for a committed command, and says what their
+ * failures mean. Belongs to the {@link StateMachineHost}.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+final class CommandCalls<C, R> {
+  private final ReplicaBlueprint<C, ?, R> blueprint;
+  private final UnansweredRequests.Progress progress;
+
+  CommandCalls(ReplicaBlueprint<C, ?, R> blueprint, UnansweredRequests.Progress progress) {
+    this.blueprint = blueprint;
+    this.progress = progress;
+  }
+
+  C decode(LogEntry entry, byte[] bytes, int offset, int length) throws Undecodable {
+    try {
+      return blueprint.codecs().command().decode(bytes, offset, length);
+    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+      throw new Undecodable(blueprint, entry, e);
+    }
+  }
+
+  R apply(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+    try {
+      R result = machine.apply(context, command);
+      progress.returned();
+      return result;
+    } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+      // The last two would end the process, for an entry that is in the log of every replica.
+      throw StateMachineFailure.redacted(
+          blueprint.label()
+              + " cannot apply entry "
+              + entry.position()
+              + ", which every replica has to apply: deploy a state machine that can, and start"
+              + " again. It threw",
+          e);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package org.raftactors.actor;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ReplicaLookup;
+import org.raftactors.StateMachine;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.ResultList;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.snapshot.HostedState;
+
+/**
+ * Applies hosted entries: the table decides, and the state machine gets what it lets through.
+ * Belongs to the {@link StateMachineHost}, and owns the {@link HostedState}.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+final class HostedApplier<C, R> {
+  private final CommandCalls<C, R> calls;
+  private final HostAnswers<?, R> answers;
+  private final UnansweredRequests.Progress progress;
+  private final ReplicaLookup lookup;
+  private HostedState state;
+  private boolean changed = true;
+  private boolean lookupTold;
+
+  HostedApplier(
+      RecoveredStateMachine<C, ?, R> start,
+      CommandCalls<C, R> calls,
+      HostAnswers<?, R> answers,
+      UnansweredRequests.Progress progress) {
+    this.calls = calls;
+    this.answers = answers;
+    this.progress = progress;
+    this.lookup = start.blueprint().environment().lookup();
+    this.state = start.hosted();
+    publish();
+  }
+
+  HostedState state() {
+    return state;
+  }
+
+  /** Takes over the state of a received snapshot, on which the log stands now. */
+  void installed(HostedState other, long index) {
+    state = other;
+    compactedTo(index);
+  }
+
+  void compactedTo(long index) {
+    state.compactedTo(index);
+    changed = true;
+    publish();
+  }
+
+  /** Shows the state to the shell. Called before the shell hears of what has changed it. */
+  void publish() {
+    if (changed) {
+      changed = false;
+      progress.hosted(state.progress());
+      if (!lookupTold && state.isUsed()) {
+        lookupTold = true;
+        lookup.holdsHostedState();
+      }
+    }
+  }
+
+  Outcome apply(
+      StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
+      throws Undecodable {
+    if (HostedEntry.isNewer(entry.payload())) {
+      throw new Undecodable(entry);
+    }
+    changed = true;
+    return state.apply(entry, hosted -> apply(machine, at, entry, hosted, waiter));
+  }
+
+  /** Encodes each result at once: the next command may change the object. */
+  private byte @Nullable [] apply(
+      StateMachine<C, ?, R> machine,
+      EntryContext at,
+      LogEntry entry,
+      HostedEntry hosted,
+      @Nullable Object waiter)
+      throws Undecodable {
+    Body body = hosted.body();
+    List<C> commands = commands(entry, body, waiter);
+    boolean wanted =
+        hosted instanceof HostedEntry.Plain
+            ? waiter != null
+            : !(hosted instanceof HostedEntry.Fire);
+    List<byte[]> results = new ArrayList<>(commands.size());
+    long bytes = 0;
+    for (int i = 0; i < commands.size(); i++) {
+      R result = calls.apply(machine, at.of(body, i), entry, commands.get(i));
+      byte[] encoded = wanted ? answers.encodeToKeep(result, bytes, entry) : null;
+      wanted = encoded != null;
+      if (encoded != null) {
+        results.add(encoded);
+        bytes += Integer.BYTES + encoded.length;
+      }
+    }
+    if (!wanted) {
+      return null;
+    }
+    return body.list() ? ResultList.encode(results) : results.get(0);
+  }
+
+  /** Decodes all before any is applied, so that a replica never stops within an entry. */
+  @SuppressWarnings("unchecked") // by the same codec
+  private List<C> commands(LogEntry entry, Body body, @Nullable Object waiter) throws Undecodable {
+    if (waiter instanceof HostedRequest request && request.decoded() != null) {
+      return (List<C>) request.decoded();
+    }
+    List<C> commands = new ArrayList<>(body.commands().size());
+    for (Command command : body.commands()) {
+      commands.add(calls.decode(entry, command.bytes(), command.offset(), command.length()));
+    }
+    return commands;
+  }
+}

@@ -1,0 +1,51 @@
+package org.raftactors.actor;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Random;
+import java.util.random.RandomGenerator;
+import org.raftactors.ApplyContext;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * The {@link ApplyContext} of one command of a hosted entry.
+ *
+ * @param entry the entry
+ * @param body its commands
+ * @param placeInEntry of the command, from 0
+ * @param seed of its randomness, another for each command
+ */
+record HostedContext(LogEntry entry, Body body, int placeInEntry, long seed)
+    implements ApplyContext {
+
+  @Override
+  public long index() {
+    return entry.index();
+  }
+
+  @Override
+  public long term() {
+    return entry.term();
+  }
+
+  @Override
+  public Instant timestamp() {
+    return Instant.ofEpochMilli(entry.timestampMillis());
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return new Random(seed);
+  }
+
+  @Override
+  public Optional<String> typeName() {
+    return Optional.of(body.commands().get(placeInEntry).type()).filter(name -> !name.isEmpty());
+  }
+
+  @Override
+  public int commandsInEntry() {
+    return body.commands().size();
+  }
+}

@@ -1,0 +1,165 @@
+package org.raftactors.actor;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RejectReason;
+import org.raftactors.core.Proposal;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Refusal;
+import org.raftactors.core.Role;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.Payload;
+import org.raftactors.monitoring.ReplicaMonitor;
+
+/**
+ * Takes hosted requests in. A leader looks at each first: what no replica could apply, or what
+ * would have no effect, stays out of the log. Belongs to one incarnation; keeps nothing durable.
+ */
+final class HostedIntake {
+  private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final ReplicaMonitor monitor;
+  private final RaftCore core;
+  private final Answers answers;
+  private final ProposalIntake plain;
+  private final TicketCommits commits;
+  private final CommandCheck check;
+
+  /** Null while no session writes here. */
+  private @Nullable TakenNumbers numbers;
+
+  private long numbersUsedAt;
+
+  HostedIntake(
+      Incarnation<?, ?, ?> incarnation,
+      RaftCore core,
+      Answers answers,
+      ProposalIntake plain,
+      TicketCommits commits) {
+    this.blueprint = incarnation.blueprint();
+    this.monitor = incarnation.monitor();
+    this.core = core;
+    this.answers = answers;
+    this.plain = plain;
+    this.commits = commits;
+    this.check = new CommandCheck(blueprint, monitor.failures());
+  }
+
+  void propose(ProposeHosted batch, long now) {
+    if (core.role() == Role.LEADER && !isAdmitted()) {
+      monitor
+          .failures()
+          .warn(
+              "{} refuses sessions, request ids, tickets and timers until all replicas are known to"
+                  + " read them. Without a node, say so by raft-actors.partition.hosted-entries ="
+                  + " on",
+              blueprint.label());
+      monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
+      Answers.rejectAll(batch, answers.rejected(Refusal.STOPPED, null, 0));
+    } else if (!plain.refusesForSpace(core, batch, now)) {
+      new Sorting(batch, now).run();
+    }
+  }
+
+  private boolean isAdmitted() {
+    return blueprint.settings().hostedEntries()
+        || blueprint.environment().lookup().admitsHostedEntries();
+  }
+
+  /** Forgets the lanes when leadership ends, and when sessions have fallen silent. */
+  void stepEnded(long now) {
+    TakenNumbers taken = numbers;
+    if (taken != null) {
+      taken.keepBetween(core.appliedIndex(), core.lastProposedIndex());
+      boolean silent = now - numbersUsedAt > blueprint.settings().core().electionTimeoutMax();
+      if (core.role() != Role.LEADER || (silent && taken.isIdle())) {
+        numbers = null;
+      }
+    }
+  }
+
+  private TakenNumbers numbers(long now) {
+    numbersUsedAt = now;
+    if (numbers == null) {
+      numbers = new TakenNumbers();
+    }
+    return numbers;
+  }
+
+  /** Sorts the requests of one message into those for the core and those refused here. */
+  private final class Sorting {
+    private final ProposeHosted batch;
+    private final long now;
+    private final List<Proposal> proposals = new ArrayList<>();
+    private final ProposalAnswers refusals = new ProposalAnswers();
+    private long bytes;
+
+    Sorting(ProposeHosted batch, long now) {
+      this.batch = batch;
+      this.now = now;
+    }
+
+    void run() {
+      boolean refusesAll = false;
+      for (int place = 0; place < batch.requests().size(); place++) {
+        Payload request = batch.requests().get(place);
+        if (check.isTooLarge(request)) {
+          refuse(place, Refusal.TOO_LARGE);
+        } else if (refusesAll || core.refuses(request.length(), proposals.size(), bytes, now)) {
+          refusesAll = true;
+          add(place, null); // the core tells why
+        } else {
+          lookAt(place, request);
+        }
+      }
+      refusals.flush();
+      core.proposeAll(proposals, now);
+    }
+
+    private void lookAt(int place, Payload request) {
+      HostedEntry entry = check.readHosted(request, batch.replyTo());
+      if (entry == null) {
+        refuse(place, Refusal.TOO_LARGE);
+      } else if (entry instanceof HostedEntry.Decide decision && decision.commit()) {
+        if (!commits.begin(new HostedRequest(batch, place, null), decision)) {
+          refuse(place, Refusal.OVERLOADED);
+        }
+      } else if (entry instanceof HostedEntry.Numbered numbered && !entry.body().isEmpty()) {
+        TakenNumbers taken = numbers(now);
+        if (!taken.admits(numbered)) {
+          refuse(place, Refusal.OVERLOADED);
+        } else if (addIfReadable(place, entry)) {
+          taken.took(numbered, core.lastProposedIndex() + proposals.size());
+        }
+      } else {
+        addIfReadable(place, entry);
+      }
+    }
+
+    private boolean addIfReadable(int place, HostedEntry entry) {
+      List<Object> commands = check.decode(entry.body(), batch.replyTo());
+      if (commands == null) {
+        refuse(place, Refusal.TOO_LARGE);
+      } else {
+        add(place, commands);
+      }
+      return commands != null;
+    }
+
+    private void add(int place, @Nullable List<Object> commands) {
+      Payload request = batch.requests().get(place);
+      proposals.add(
+          new Proposal(request, new HostedRequest(batch, place, commands), EntryKind.HOSTED));
+      bytes += request.length();
+    }
+
+    private void refuse(int place, Refusal refusal) {
+      monitor.rejected(Answers.reasonOf(refusal), 1);
+      refusals.tell(
+          new HostedRequest(batch, place, null),
+          answers.rejected(refusal, core.leader(), core.retryAfter()));
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package org.raftactors.actor;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.Effect;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.write.DurableState;
+import org.raftactors.snapshot.HostedState;
+import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.snapshot.Snapshots;
+import org.raftactors.snapshot.UnusableSnapshotException;
+
+/**
+ * Brings the {@link HostedState} to the index of a state machine with storage of its own, which is
+ * ahead of its snapshots: the table goes over the entries in between once more, without the state
+ * machine. Part of a start; holds one page of entries, on one thread at a time.
+ */
+final class HostedReplay<C, Q, R> {
+  private static final int PAGE_BYTES = 4 << 20;
+
+  /**
+   * A state to begin with.
+   *
+   * @param state the state
+   * @param index of the last entry that it includes
+   */
+  record Origin(HostedState state, long index) {}
+
+  private final Incarnation<C, Q, R> incarnation;
+  private final DurableState durable;
+  private final RecoveredStateMachine.Outcome<C, Q, R> outcome;
+  private final Executor blocking;
+  private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> done =
+      new CompletableFuture<>();
+
+  private HostedReplay(
+      Incarnation<C, Q, R> incarnation,
+      DurableState durable,
+      RecoveredStateMachine.Outcome<C, Q, R> outcome,
+      Executor blocking) {
+    this.incarnation = incarnation;
+    this.durable = durable;
+    this.outcome = outcome;
+    this.blocking = blocking;
+  }
+
+  /**
+   * Finds the newest state that is not ahead of the state machine. Blocks.
+   *
+   * @param own the state machine, with an empty hosted state
+   * @param withinLog the snapshots that the log goes on from, the newest first
+   * @param damaged gets those that cannot be read
+   * @return null if there is none
+   */
+  static @Nullable Origin origin(
+      RecoveredStateMachine<?, ?, ?> own,
+      DurableState durable,
+      Snapshots snapshots,
+      List<SnapshotInfo> withinLog,
+      List<UnusableSnapshotException> damaged)
+      throws IOException {
+    long goal = own.position().index();
+    boolean wholeLog = durable.base().position().index() == 0;
+    if (durable.lastHostedIndex() == 0
+        && (wholeLog || withinLog.stream().anyMatch(info -> !info.hosted()))) {
+      // The table is empty somewhere in a log in which nothing fills or asks it.
+      return new Origin(own.hosted(), goal);
+    }
+    for (SnapshotInfo info : withinLog) {
+      if (info.position().index() <= goal) {
+        try {
+          return new Origin(snapshots.hostedState(info), info.position().index());
+        } catch (UnusableSnapshotException e) {
+          damaged.add(e);
+        }
+      }
+    }
+    return wholeLog ? new Origin(own.hosted(), 0) : null;
+  }
+
+  /** Completes with the outcome once its hosted state is as far as its state machine. */
+  static <C, Q, R> CompletionStage<RecoveredStateMachine.Outcome<C, Q, R>> run(
+      Incarnation<C, Q, R> incarnation,
+      DurableState durable,
+      RecoveredStateMachine.Outcome<C, Q, R> outcome,
+      Executor blocking) {
+    HostedReplay<C, Q, R> replay = new HostedReplay<>(incarnation, durable, outcome, blocking);
+    replay.readFrom(outcome.hostedIndex() + 1);
+    return replay.done;
+  }
+
+  private void readFrom(long index) {
+    long goal = outcome.start().position().index();
+    if (index > goal) {
+      outcome.start().hosted().compactedTo(durable.base().position().index());
+      done.complete(outcome);
+      return;
+    }
+    var unused =
+        incarnation
+            .journalReader()
+            .read(new Effect.Fetch(null, index, goal, PAGE_BYTES), durable)
+            .thenAcceptAsync(entries -> replay(index, entries), blocking)
+            .whenComplete(
+                (none, failure) -> {
+                  if (failure != null) {
+                    done.completeExceptionally(failed(index, failure));
+                  }
+                });
+  }
+
+  private void replay(long from, List<LogEntry> entries) {
+    if (incarnation.tenancy().isLeft()) {
+      throw new IllegalStateException("the replica has ended");
+    }
+    if (entries.isEmpty()) {
+      throw new IllegalStateException("the journal does not have them");
+    }
+    long bytes = 0;
+    for (LogEntry entry : entries) {
+      if (entry.kind() == EntryKind.HOSTED && HostedEntry.isNewer(entry.payload())) {
+        throw new LogDamaged("a later release wrote entry " + entry.position());
+      }
+      outcome.start().hosted().replay(entry);
+      bytes += entry.sizeBytes();
+    }
+    incarnation.start().restored(bytes);
+    readFrom(from + entries.size());
+  }
+
+  /** The replica starts again, unless the cause is damage. */
+  private IllegalStateException failed(long index, Throwable cause) {
+    return new IllegalStateException(
+        incarnation.blueprint().label() + " cannot read entries from " + index + " back", cause);
+  }
+}

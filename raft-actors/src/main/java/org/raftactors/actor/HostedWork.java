@@ -1,0 +1,74 @@
+package org.raftactors.actor;
+
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Refusal;
+import org.raftactors.core.Role;
+import org.raftactors.snapshot.HostedProgress;
+
+/**
+ * The shell's part in sessions, request ids, tickets and timers: all that comes before the log.
+ * {@link HostedApplier} has what comes behind it. Belongs to one incarnation; nothing is durable.
+ */
+final class HostedWork {
+  private final RaftCore core;
+  private final Answers answers;
+  private final UnansweredRequests.Progress host;
+  private final TicketCommits commits;
+  private final HostedIntake intake;
+  private final TimerFiring timers;
+
+  HostedWork(
+      ActorContext<RaftPartition.Command> context,
+      Incarnation<?, ?, ?> incarnation,
+      RaftCore core,
+      Answers answers,
+      ProposalIntake plain,
+      UnansweredRequests unanswered) {
+    this.core = core;
+    this.answers = answers;
+    this.host = unanswered.progress();
+    this.commits = new TicketCommits(core, incarnation.host());
+    this.intake = new HostedIntake(incarnation, core, answers, plain, commits);
+    this.timers = new TimerFiring(context, incarnation, core);
+  }
+
+  /** At least as new as the applied index of the core. */
+  HostedProgress progress() {
+    return host.hosted();
+  }
+
+  void propose(ProposeHosted batch, long now) {
+    intake.propose(batch, now);
+  }
+
+  /** Handles a message of the host or the timer; false if it is none of these. */
+  boolean receive(RaftPartition.Command message, long now) {
+    if (message instanceof ShellMessage.Completed completed) {
+      commits.completed(completed, now);
+    } else if (message instanceof ShellMessage.Due due) {
+      timers.found(due.timers());
+    } else if (message instanceof ShellMessage.TimerTick) {
+      timers.ticked();
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Called after each input of the core, before its effects are executed. */
+  void stepEnded(long now) {
+    intake.stepEnded(now);
+    timers.advance(progress().nextDueMillis(), now);
+    if (commits.areWaiting() && core.role() != Role.LEADER) {
+      commits.refuse(answers.rejected(Refusal.NOT_LEADER, core.leader(), 0));
+    }
+  }
+
+  void stop() {
+    timers.stop();
+    commits.refuse(answers.rejected(Refusal.STOPPED, null, 0));
+  }
+}

@@ -1,0 +1,60 @@
+package org.raftactors.actor;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.ProposalResult;
+import org.raftactors.core.Proposal;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.Payload;
+
+/**
+ * Commits of tickets on their way into a leader's log. The host puts the ticket's command into
+ * each, so that readers of the log find it where it is applied. Belongs to the shell, which keeps
+ * the waiters meanwhile: they are answered also if the host hangs. Nothing is durable.
+ */
+final class TicketCommits {
+  private static final int MAX_WAITING = 4_096;
+
+  private final RaftCore core;
+  private final ActorRef<HostMessage> host;
+  private final Map<Long, HostedRequest> waiting = new LinkedHashMap<>();
+  private long lastNumber;
+
+  TicketCommits(RaftCore core, ActorRef<HostMessage> host) {
+    this.core = core;
+    this.host = host;
+  }
+
+  /** Asks the host for the command; false if too many wait for it. */
+  boolean begin(HostedRequest request, HostedEntry.Decide decision) {
+    if (waiting.size() >= MAX_WAITING) {
+      return false;
+    }
+    waiting.put(++lastNumber, request);
+    host.tell(new HostMessage.Complete(lastNumber, decision));
+    return true;
+  }
+
+  void completed(ShellMessage.Completed completed, long now) {
+    HostedRequest request = waiting.remove(completed.number());
+    if (request != null) {
+      core.propose(
+          new Proposal(Payload.of(completed.decision().encode()), request, EntryKind.HOSTED), now);
+    }
+  }
+
+  boolean areWaiting() {
+    return !waiting.isEmpty();
+  }
+
+  /** Refuses all that wait: none of them is in the log. */
+  void refuse(ProposalResult<byte[]> rejection) {
+    ProposalAnswers answers = new ProposalAnswers();
+    waiting.values().forEach(request -> answers.tell(request, rejection));
+    waiting.clear();
+    answers.flush();
+  }
+}

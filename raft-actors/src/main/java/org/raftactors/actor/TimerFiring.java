@@ -1,0 +1,132 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.Proposal;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Role;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.Payload;
+
+/**
+ * Proposes, at a leader, the entries that fire the timers in the log. One round at a time: wait
+ * until the first is due, ask the host for those that are, propose them as the core has room, wait
+ * until they are applied. Belongs to the shell. Nothing is durable: each leader begins with what it
+ * has applied, and the table lets only one entry fire a timer.
+ */
+final class TimerFiring {
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final int ROUND_TIMERS = 1_024;
+  private static final long ROUND_BYTES = 1 << 20;
+
+  /** The time of the log may leap ahead of the monotonic one. */
+  private static final long LONGEST_WAIT_MILLIS = 60_000;
+
+  private final ActorContext<RaftPartition.Command> context;
+  private final Incarnation<?, ?, ?> incarnation;
+  private final RaftCore core;
+  private final ArrayDeque<Payload> due = new ArrayDeque<>(0);
+  private Cancellable timer = Cancellable.alreadyCancelled();
+  private long timerFor = NEVER;
+  private boolean asking;
+
+  /** Index of the last entry that was proposed here. */
+  private long proposedIndex;
+
+  TimerFiring(
+      ActorContext<RaftPartition.Command> context,
+      Incarnation<?, ?, ?> incarnation,
+      RaftCore core) {
+    this.context = context;
+    this.incarnation = incarnation;
+    this.core = core;
+  }
+
+  /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
+  void advance(long nextDueMillis, long now) {
+    if (nextDueMillis == NEVER || core.role() != Role.LEADER) {
+      stop();
+    } else if (!due.isEmpty()) {
+      propose(now);
+    } else if (nextDueMillis < timerFor
+        && isRoundOver()
+        && core.machineCondition(now) == MachineCondition.SERVING) {
+      long logMillis = core.logTimeMillis(now);
+      if (nextDueMillis <= logMillis) {
+        asking = true;
+        incarnation.host().tell(new HostMessage.FindDue(logMillis, ROUND_TIMERS, ROUND_BYTES));
+      } else {
+        schedule(nextDueMillis, Math.min(nextDueMillis - logMillis, LONGEST_WAIT_MILLIS));
+      }
+    }
+  }
+
+  /** The core may refuse what it has taken and not appended yet: then the log ends earlier. */
+  private boolean isRoundOver() {
+    return !asking && core.appliedIndex() >= Math.min(proposedIndex, core.lastProposedIndex());
+  }
+
+  private void schedule(long dueMillis, long waitMillis) {
+    timer.cancel();
+    timerFor = dueMillis;
+    timer =
+        context.scheduleOnce(
+            Duration.ofMillis(waitMillis), context.getSelf(), ShellMessage.TimerTick.INSTANCE);
+  }
+
+  void ticked() {
+    timer.cancel();
+    timerFor = NEVER;
+  }
+
+  void found(List<HostedEntry.Fire> timers) {
+    asking = false;
+    int maxBytes = incarnation.blueprint().settings().core().maxEntryBytes();
+    for (HostedEntry.Fire fire : timers) {
+      Payload entry = Payload.of(fire.encode());
+      if (entry.length() > maxBytes) {
+        incarnation
+            .monitor()
+            .failures()
+            .error(
+                "{} cannot fire a timer of {} bytes, nor those behind it: raise"
+                    + " raft-actors.partition.max-entry-bytes, which is {}, or cancel the timer set"
+                    + " at index {}",
+                incarnation.blueprint().label(),
+                entry.length(),
+                maxBytes,
+                fire.setIndex());
+        schedule(Long.MIN_VALUE, LONGEST_WAIT_MILLIS);
+        return;
+      }
+      due.add(entry);
+    }
+  }
+
+  private void propose(long now) {
+    while (!due.isEmpty()
+        && !core.refuses(due.getFirst().length(), 0, 0, now)
+        && incarnation.blueprint().logStore().hasRoom(context.getSystem())) {
+      Payload entry = due.removeFirst();
+      ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
+      core.propose(new Proposal(entry, new HostedRequest(own, 0, null), EntryKind.HOSTED), now);
+      proposedIndex = core.lastProposedIndex();
+    }
+  }
+
+  /** Drops the round: there is no timer, or this replica does not lead. */
+  void stop() {
+    if (timerFor != NEVER) {
+      ticked();
+    }
+    due.clear();
+    proposedIndex = 0;
+  }
+}

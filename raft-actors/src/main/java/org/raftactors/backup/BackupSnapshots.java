@@ -1,0 +1,37 @@
+package org.raftactors.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.raftactors.snapshot.ForeignSnapshot;
+
+/** Reads the whole snapshots of a backup, with their hosted state. Internal. */
+public final class BackupSnapshots {
+
+  /** Takes the snapshots of a backup, one after the other. */
+  @FunctionalInterface
+  public interface Visitor {
+    /**
+     * Takes one. What it leaves unread is checked afterwards.
+     *
+     * @param snapshot of which only the header was read
+     * @throws IOException if it cannot be taken
+     */
+    void visit(ForeignSnapshot snapshot) throws IOException;
+  }
+
+  private BackupSnapshots() {}
+
+  /**
+   * Reads a backup by the rules of {@link BackupFile#read(Path, BackupFile.Visitor)}.
+   *
+   * @param file the backup
+   * @param visitor takes the snapshots in the order of partitions
+   * @return contents of the backup
+   * @throws IOException if it is damaged or cannot be read, or from the visitor
+   */
+  public static BackupContents read(Path file, Visitor visitor) throws IOException {
+    try (BackupWalk walk = BackupWalk.open(file)) {
+      return BackupFile.readSnapshots(walk, visitor);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package org.raftactors.snapshot;
+
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Skipped;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * The part of a replica's {@link HostedState} that other threads may see. Immutable.
+ *
+ * @param skipped the hosted entries that had no effect
+ * @param knownAfter the index above which that is complete
+ * @param nextDueMillis log time of the next timer, {@link Long#MAX_VALUE} without one
+ */
+public record HostedProgress(Skipped skipped, long knownAfter, long nextDueMillis) {
+  /** Before anything is applied. */
+  public static final HostedProgress NONE = new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE);
+
+  /**
+   * Finds the commands that an entry gave to the state machine.
+   *
+   * @param entry of any kind, applied here
+   * @return {@link Body#NONE} if there were none; null if that is not known, since the state came
+   *     from a replica whose log began later
+   */
+  public @Nullable Body appliedBy(LogEntry entry) {
+    return entry.kind() == EntryKind.HOSTED && entry.index() <= knownAfter
+        ? null
+        : skipped.appliedBy(entry);
+  }
+}

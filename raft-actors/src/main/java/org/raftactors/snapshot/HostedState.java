@@ -1,0 +1,143 @@
+package org.raftactors.snapshot;
+
+import java.util.List;
+import org.raftactors.PartitionId;
+import org.raftactors.SnapshotView;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedImage;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * A replica's table of sessions, request ids, tickets and timers, and the part of the log for which
+ * it knows the entries without effect. Belongs to the thread that applies. Durable in snapshots
+ * only: after a crash it is made again from one, and from the entries behind it.
+ */
+public final class HostedState {
+  private final HostedTable table;
+  private long knownAfter;
+
+  /** Index of the last hosted entry that was applied, 0 if none is known. */
+  private long lastIndex;
+
+  HostedState(HostedTable table, long knownAfter, long lastIndex) {
+    this.table = table;
+    this.knownAfter = knownAfter;
+    this.lastIndex = lastIndex;
+  }
+
+  /**
+   * Makes a state that holds nothing.
+   *
+   * @param partition the partition
+   * @param keptResultsBytes bound on the results that it will keep
+   * @param index of the last entry that is applied
+   * @return the state
+   */
+  public static HostedState empty(PartitionId partition, long keptResultsBytes, long index) {
+    return new HostedState(new HostedTable(partition.value(), keptResultsBytes), index, 0);
+  }
+
+  /**
+   * Lets the time of an entry pass that is not hosted.
+   *
+   * @param entry the next entry
+   */
+  public void pass(LogEntry entry) {
+    table.pass(entry.timestampMillis());
+  }
+
+  /**
+   * Applies a hosted entry. If the machine throws, this state must not be used for more.
+   *
+   * @param entry the next entry
+   * @param machine gets its commands, if they count
+   * @param <X> the failure of the machine
+   * @return the answer for its proposer
+   * @throws X if the machine does
+   */
+  public <X extends Exception> Outcome apply(LogEntry entry, HostedTable.Machine<X> machine)
+      throws X {
+    lastIndex = entry.index();
+    return table.apply(entry, machine);
+  }
+
+  /**
+   * Follows an entry of any kind that the state machine has applied before a restart.
+   *
+   * @param entry the next entry
+   */
+  public void replay(LogEntry entry) {
+    if (entry.kind() == EntryKind.HOSTED) {
+      lastIndex = entry.index();
+    }
+    table.replay(entry);
+  }
+
+  /**
+   * Forgets which entries had no effect, up to the durable base of the log.
+   *
+   * @param index of that base
+   */
+  public void compactedTo(long index) {
+    knownAfter = Math.max(knownAfter, index);
+    table.forgetSkipped(index);
+  }
+
+  /** {@return true if a hosted entry has gone into this state} */
+  public boolean isUsed() {
+    return lastIndex > 0;
+  }
+
+  /**
+   * Puts the command of an open ticket into the decision to commit it.
+   *
+   * @param decision as its proposer sent it
+   * @return the decision for the log
+   */
+  public HostedEntry.Decide complete(HostedEntry.Decide decision) {
+    return table.complete(decision);
+  }
+
+  /**
+   * Makes the entries for the timers that are due at a time of the log, the earliest first.
+   *
+   * @param logMillis that time
+   * @param maxCount bound on their number
+   * @param maxBytes bound on their commands, which the first may exceed
+   * @return perhaps none
+   */
+  public List<HostedEntry.Fire> due(long logMillis, int maxCount, long maxBytes) {
+    return table.due(logMillis, maxCount, maxBytes);
+  }
+
+  /** {@return the part that other threads may see, as of now} */
+  public HostedProgress progress() {
+    return new HostedProgress(table.skipped(), knownAfter, table.nextDueMillis());
+  }
+
+  /**
+   * Adds this state, as it is now, to a view for {@link Snapshots#write}. Nothing is added if the
+   * table is empty and no hosted entry can be read from the log any more.
+   *
+   * @param machine the view of the state machine at the same index
+   * @return a view that closes the given one
+   */
+  public SnapshotView addTo(SnapshotView machine) {
+    return view(table.image(), machine);
+  }
+
+  /** The same for a cluster that begins with a backup, and has neither its sessions nor its log. */
+  SnapshotView addWithoutSessionsTo(SnapshotView machine, long index) {
+    compactedTo(index);
+    return view(table.image().forRestoredBackup(), machine);
+  }
+
+  private SnapshotView view(HostedImage image, SnapshotView machine) {
+    return image.isEmpty() && lastIndex <= knownAfter
+        ? machine
+        : new HostedView(image, knownAfter, lastIndex, machine);
+  }
+}

@@ -1,0 +1,28 @@
+package org.raftactors.snapshot;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import org.raftactors.SnapshotView;
+import org.raftactors.core.hosted.HostedImage;
+
+/**
+ * A view of a state machine together with the {@link HostedState} at the same index.
+ *
+ * @param image of the table
+ * @param knownAfter the index above which it knows the entries without effect
+ * @param lastIndex of the last hosted entry
+ * @param machine the view of the state machine
+ */
+record HostedView(HostedImage image, long knownAfter, long lastIndex, SnapshotView machine)
+    implements SnapshotView {
+
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    machine.writeTo(out);
+  }
+
+  @Override
+  public void close() {
+    machine.close();
+  }
+}
