@@ -1,7 +1,12 @@
 package org.raftactors.cluster;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
@@ -28,6 +33,11 @@ import org.raftactors.cluster.system.MappedPartition;
  * answer comes, but not after {@code TOO_LARGE}, nor if the state machine has thrown at it. As long
  * as nobody leads, both end as {@code NOT_LEADER} without a leader. What a codec throws is thrown
  * where it encodes, and fails the stage where it decodes.
+ *
+ * <p><b>Exactly once.</b> Requests of a {@link #session}, with a {@link RequestId}, and for tickets
+ * and timers are sent again after an unknown outcome too, and take effect once. Their stages, and
+ * those of {@link #typed} commands, fail with {@link UpgradeRequiredException} while a node runs a
+ * release without them.
  *
  * <p><b>Commands</b> are read back before they are sent, on the calling thread: what no replica
  * could apply, is an {@link IllegalArgumentException}.
@@ -66,6 +76,8 @@ public final class RaftClient<C, Q, R> {
   private final Codecs<C, Q, R> codecs;
   private final Duration deadline;
   private final TooLargeLog tooLarge;
+  private final HostedRequests<C, R> hosted;
+  private final boolean typed;
 
   RaftClient(
       NodeState node,
@@ -78,6 +90,18 @@ public final class RaftClient<C, Q, R> {
     this.engine = engine;
     this.codecs = codecs;
     this.deadline = deadline;
+    this.hosted = new HostedRequests<>(engine, node.releases().gate(), codecs, tooLarge);
+    this.typed = false;
+  }
+
+  private RaftClient(RaftClient<C, Q, R> other, Function<? super C, String> typeOf) {
+    this.tooLarge = other.tooLarge;
+    this.node = other.node;
+    this.engine = other.engine;
+    this.codecs = other.codecs;
+    this.deadline = other.deadline;
+    this.hosted = new HostedRequests<>(other.hosted, typeOf);
+    this.typed = true;
   }
 
   /**
@@ -100,12 +124,223 @@ public final class RaftClient<C, Q, R> {
    * @return the outcome
    */
   public CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
+    if (typed) {
+      return hosted.proposeTyped(key, command, within);
+    }
     byte[] bytes = ReadBack.encode(codecs.command(), command);
     tooLarge.check("command", bytes.length);
     KeySpace keys = node.keys();
     return engine
         .propose(keys, keys.position(key), bytes, checked(within))
         .thenApply(result -> decoded(result));
+  }
+
+  /**
+   * Proposes a command once for its id, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param command the command, encoded on the calling thread
+   * @param id names the request among those for this key
+   * @return the outcome; fails with {@link RequestIdReusedException} if the id has other content
+   */
+  public CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id) {
+    return propose(key, command, id, hosted.deadline());
+  }
+
+  /**
+   * Proposes a command once for its id. A repetition, from any node, gets the first result and
+   * token. After {@code raft-actors.node.client.exactly-once.id-time-to-live} the same id is a new
+   * request. {@code Rejected} speaks for this call only. Requests with ids have no order.
+   *
+   * @param key decides about the partition
+   * @param command the command, encoded on the calling thread
+   * @param id names the request among those for this key
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome; fails with {@link RequestIdReusedException} if the id has other content
+   */
+  public CompletionStage<ProposalResult<R>> propose(
+      String key, C command, RequestId id, Duration within) {
+    return hosted.propose(key, command, id, within);
+  }
+
+  /**
+   * Proposes commands that are applied as one, once for their id, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param commands at least one; together they count as one command for {@code max-entry-bytes}
+   * @param id names the request among those for this key
+   * @return the outcome, with a result for each command
+   */
+  public CompletionStage<ProposalResult<List<R>>> proposeAll(
+      String key, List<? extends C> commands, RequestId id) {
+    return proposeAll(key, commands, id, hosted.deadline());
+  }
+
+  /**
+   * Proposes commands that are applied as one, once for their id. They are one entry: all are
+   * applied, in their order and with nothing between, or none is.
+   *
+   * @param key decides about the partition
+   * @param commands at least one; together they count as one command for {@code max-entry-bytes}
+   * @param id names the request among those for this key
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome, with a result for each command
+   */
+  public CompletionStage<ProposalResult<List<R>>> proposeAll(
+      String key, List<? extends C> commands, RequestId id, Duration within) {
+    return hosted.proposeAll(key, commands, id, within);
+  }
+
+  /**
+   * Makes a session, whose commands are applied exactly once and in order. Nothing is sent until
+   * its first command.
+   *
+   * @return a new session, to be kept for many commands
+   */
+  public RaftSession<C, R> session() {
+    return new RaftSession<>(hosted);
+  }
+
+  /**
+   * Makes a view of this client that writes a type name beside each command, also in its sessions,
+   * tickets and timers. Its commands have no order with those of a client without type names.
+   *
+   * @param typeOf gives the name, of at most 255 bytes of UTF-8; called on the proposing thread
+   * @return the view, which shares this client's bounds
+   */
+  public RaftClient<C, Q, R> typed(Function<? super C, String> typeOf) {
+    return new RaftClient<>(this, Objects.requireNonNull(typeOf, "typeOf"));
+  }
+
+  /**
+   * Makes a command durable without applying it, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param command the command, encoded on the calling thread
+   * @param timeToLive time after which the ticket expires unless it is decided: 1 ms to 365 days
+   * @return the outcome, with the ticket
+   */
+  public CompletionStage<ProposalResult<Ticket>> prepare(
+      String key, C command, Duration timeToLive) {
+    return prepare(key, command, timeToLive, hosted.deadline());
+  }
+
+  /**
+   * Makes a command durable without applying it. An open ticket locks nothing and holds up no other
+   * command. After {@code Unknown}, prepare again: nobody can commit the first one.
+   *
+   * @param key decides about the partition
+   * @param command the command, encoded on the calling thread
+   * @param timeToLive time after which the ticket expires unless it is decided: 1 ms to 365 days
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome, with the ticket
+   */
+  public CompletionStage<ProposalResult<Ticket>> prepare(
+      String key, C command, Duration timeToLive, Duration within) {
+    return hosted.prepare(key, command, timeToLive, within);
+  }
+
+  /**
+   * Applies the command of a ticket that is still open, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param ticket from {@code prepare}, on any node
+   * @return the outcome, with the fate of the ticket
+   */
+  public CompletionStage<ProposalResult<TicketOutcome<R>>> commit(Ticket ticket) {
+    return commit(ticket, hosted.deadline());
+  }
+
+  /**
+   * Applies the command of a ticket that is still open. Safe to repeat.
+   *
+   * @param ticket from {@code prepare}, on any node
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome, with the fate of the ticket
+   */
+  public CompletionStage<ProposalResult<TicketOutcome<R>>> commit(Ticket ticket, Duration within) {
+    return hosted.decide(ticket, true, within);
+  }
+
+  /**
+   * Drops the command of a ticket that is still open, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param ticket from {@code prepare}, on any node
+   * @return the outcome, with the fate of the ticket
+   */
+  public CompletionStage<ProposalResult<TicketOutcome<R>>> rollBack(Ticket ticket) {
+    return rollBack(ticket, hosted.deadline());
+  }
+
+  /**
+   * Drops the command of a ticket that is still open. Safe to repeat.
+   *
+   * @param ticket from {@code prepare}, on any node
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome, with the fate of the ticket
+   */
+  public CompletionStage<ProposalResult<TicketOutcome<R>>> rollBack(
+      Ticket ticket, Duration within) {
+    return hosted.decide(ticket, false, within);
+  }
+
+  /**
+   * Sets a timer that applies a command once, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param name names the timer among those of this key
+   * @param due time of the log from which on the command is applied
+   * @param command the command, encoded on the calling thread
+   * @return the outcome of setting it
+   */
+  public CompletionStage<ProposalResult<Done>> setTimer(
+      String key, String name, Instant due, C command) {
+    return setTimer(key, name, due, command, hosted.deadline());
+  }
+
+  /**
+   * Sets a timer that applies a command once. It replaces a pending timer of the same key and name.
+   * Calls in flight at the same time have no order.
+   *
+   * @param key decides about the partition
+   * @param name names the timer among those of this key
+   * @param due time of the log from which on the command is applied
+   * @param command the command, encoded on the calling thread
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome of setting it
+   */
+  public CompletionStage<ProposalResult<Done>> setTimer(
+      String key, String name, Instant due, C command, Duration within) {
+    return hosted.setTimer(key, name, due, command, within);
+  }
+
+  /**
+   * Cancels a timer, with the deadline of {@code raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param name names the timer among those of this key
+   * @return the outcome: true if the timer was pending, and so never fires
+   */
+  public CompletionStage<ProposalResult<Boolean>> cancelTimer(String key, String name) {
+    return cancelTimer(key, name, hosted.deadline());
+  }
+
+  /**
+   * Cancels a timer.
+   *
+   * @param key decides about the partition
+   * @param name names the timer among those of this key
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome: true if the timer was pending, and so never fires
+   */
+  public CompletionStage<ProposalResult<Boolean>> cancelTimer(
+      String key, String name, Duration within) {
+    return hosted.cancelTimer(key, name, within);
   }
 
   /**
@@ -175,7 +410,7 @@ public final class RaftClient<C, Q, R> {
         .thenApply(result -> decoded(result));
   }
 
-  private static Duration checked(Duration within) {
+  static Duration checked(Duration within) {
     if (within.isZero() || within.isNegative()) {
       throw new IllegalArgumentException("deadline " + within + " must be more than zero");
     }
@@ -186,6 +421,11 @@ public final class RaftClient<C, Q, R> {
     if (result instanceof ProposalResult.Committed<byte[]> committed) {
       return new ProposalResult.Committed<>(decoded(committed.result()), committed.token());
     }
+    return withoutResult(result);
+  }
+
+  /** Gives a rejected or unknown outcome another type of result. */
+  static <V> ProposalResult<V> withoutResult(ProposalResult<byte[]> result) {
     if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
       return new ProposalResult.Rejected<>(
           rejected.reason(), rejected.leader(), rejected.retryAfter());

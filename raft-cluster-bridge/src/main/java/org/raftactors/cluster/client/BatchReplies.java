@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.BatchResults;
+import org.raftactors.HostedResult;
 
 /**
  * Receiver of the answers to the batches of an actor system's clients: an ask, whose promise is for
@@ -34,6 +35,7 @@ public final class BatchReplies implements Extension {
   private final Map<Long, Consumer<BatchResults>> open = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
   private final ActorRef<BatchResults> actor;
+  private final ActorRef<HostedResult> hostedActor;
 
   private BatchReplies(ActorSystem<?> system) {
     this.actor =
@@ -42,9 +44,18 @@ public final class BatchReplies implements Extension {
                 .onFailure(SupervisorStrategy.resume()), // one answer is lost, not all
             "raft-batch-replies",
             Props.empty());
+    this.hostedActor =
+        system.systemActorOf(
+            Behaviors.supervise(
+                    Behaviors.<HostedResult>receiveMessage(
+                        some ->
+                            passOn(new BatchResults(some.batch(), some.first(), some.results()))))
+                .onFailure(SupervisorStrategy.resume()),
+            "raft-hosted-replies",
+            Props.empty());
   }
 
-  private Behavior<BatchResults> passOn(BatchResults results) {
+  private <M> Behavior<M> passOn(BatchResults results) {
     Consumer<BatchResults> waiting = open.get(results.batch());
     if (waiting != null) {
       waiting.accept(results);
@@ -65,6 +76,11 @@ public final class BatchReplies implements Extension {
   /** Address for answers. */
   ActorRef<BatchResults> actor() {
     return actor;
+  }
+
+  /** Address for the answers to hosted requests. */
+  ActorRef<HostedResult> hostedActor() {
+    return hostedActor;
   }
 
   /**

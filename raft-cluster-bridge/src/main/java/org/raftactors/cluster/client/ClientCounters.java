@@ -73,6 +73,19 @@ public final class ClientCounters implements Extension {
     }
   }
 
+  /** A stage that fails counts as a rejection: its request was not applied. */
+  void count(HostedEnd end) {
+    if (end instanceof HostedEnd.Answered answer) {
+      switch (answer.outcome().kind()) {
+        case LOST -> of(unknown, UnknownReason.RESULT_LOST).increment();
+        case MISMATCH -> count(HostedCall.UNAVAILABLE);
+        default -> committed.increment();
+      }
+    } else {
+      count(end instanceof HostedEnd.Unanswered other ? other.result() : HostedCall.UNAVAILABLE);
+    }
+  }
+
   void count(ReadResult<?> result) {
     if (result instanceof ReadResult.Rejected<?> rejected) {
       of(rejectedReads, rejected.reason()).increment();

@@ -1,11 +1,15 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -15,8 +19,10 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.cluster.settings.ExactlyOnceSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.LargeMessages;
@@ -33,6 +39,12 @@ public final class ClientEngine {
   private final ClientCounters counters;
   private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
   private final Admission admission;
+  private final ExactlyOnceSettings exactlyOnce;
+
+  /** Held weakly, since sessions are dropped without a word. The timer of an open call holds it. */
+  private final Set<HostedSender> senders =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   private volatile boolean closed;
 
   /**
@@ -53,6 +65,7 @@ public final class ClientEngine {
             system.scheduler(),
             system.executionContext(),
             System.nanoTime());
+    this.exactlyOnce = ExactlyOnceSettings.read(system.settings().config());
     this.routing = new Routing(environment);
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
     this.counters = ClientCounters.get(system);
@@ -69,7 +82,7 @@ public final class ClientEngine {
    */
   public CompletionStage<ProposalResult<byte[]>> propose(
       KeySpace keys, long position, byte[] command, Duration deadline) {
-    Optional<ProposalResult<byte[]>> rejection = rejection(command);
+    Optional<ProposalResult<byte[]>> rejection = rejection(command.length);
     if (rejection.isPresent()) {
       return CompletableFuture.completedFuture(counted(null, rejection.get()));
     }
@@ -81,7 +94,7 @@ public final class ClientEngine {
   /** Proposes a command to a partition, whatever its keys are. The stage never fails. */
   public CompletionStage<ProposalResult<byte[]>> propose(
       PartitionId partition, byte[] command, Duration deadline) {
-    Optional<ProposalResult<byte[]>> rejection = rejection(command);
+    Optional<ProposalResult<byte[]>> rejection = rejection(command.length);
     return rejection.isPresent()
         ? CompletableFuture.completedFuture(counted(partition, rejection.get()))
         : propose(
@@ -89,8 +102,8 @@ public final class ClientEngine {
                 partition, Payload.of(command), environment.now() + deadline.toNanos()));
   }
 
-  private Optional<ProposalResult<byte[]>> rejection(byte[] command) {
-    return refusal(command.length)
+  private Optional<ProposalResult<byte[]>> rejection(int bytes) {
+    return refusal(bytes)
         .map(reason -> new ProposalResult.Rejected<>(reason, Optional.empty(), retryAfter(reason)));
   }
 
@@ -123,6 +136,45 @@ public final class ClientEngine {
       counters.count(result);
     }
     return result;
+  }
+
+  /** Settings of hosted requests. */
+  public ExactlyOnceSettings exactlyOnce() {
+    return exactlyOnce;
+  }
+
+  /** Makes the sender of a session, or one for requests that carry their own ids. */
+  public HostedSender sender(HostedGate gate, boolean session) {
+    HostedSender sender =
+        new HostedSender(environment, gate, session, exactlyOnce.sessionTimeToLive());
+    senders.add(sender); // if a close has missed it, nothing is admitted any more
+    return sender;
+  }
+
+  /**
+   * Sends a hosted request until it is answered. The stage never fails.
+   *
+   * @param entry makes the entry, and does not throw
+   * @param bytes size of its commands
+   */
+  public CompletionStage<HostedEnd> submit(
+      HostedSender sender, Function<KeySpace, HostedEntry> entry, int bytes, Duration deadline) {
+    Optional<ProposalResult<byte[]>> rejection = rejection(bytes);
+    if (rejection.isPresent()) {
+      return CompletableFuture.completedFuture(
+          new HostedEnd.Unanswered(counted(null, rejection.get())));
+    }
+    CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
+    sender.submit(
+        new HostedCall(
+            entry,
+            environment.now() + deadline.toNanos(),
+            end -> {
+              admission.release(bytes);
+              counters.count(end);
+              answer.complete(end);
+            }));
+    return answer;
   }
 
   /** Reads. The stage never fails. */
@@ -168,6 +220,7 @@ public final class ClientEngine {
   public void close() {
     closed = true;
     routing.close();
+    List.copyOf(senders).forEach(HostedSender::stop);
     if (rounds != null) {
       rounds.close();
     }

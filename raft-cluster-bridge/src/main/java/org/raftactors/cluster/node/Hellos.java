@@ -164,7 +164,10 @@ final class Hellos {
                         true,
                         greeting,
                         none,
-                        Optional.of(stores.news(to, place, 0)))));
+                        Optional.of(stores.news(to, place, 0)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        ClusterMap.NEWEST_LEVEL)));
   }
 
   /** Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. */
@@ -217,7 +220,8 @@ final class Hellos {
             view,
             Optional.of(news),
             damaged(),
-            Optional.of(map.get().version()).filter(version -> version > 0)));
+            Optional.of(map.get().version()).filter(version -> version > 0),
+            ClusterMap.NEWEST_LEVEL));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */

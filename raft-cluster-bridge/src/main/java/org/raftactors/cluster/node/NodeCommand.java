@@ -44,6 +44,7 @@ public sealed interface NodeCommand {
    *     out
    * @param damaged partitions whose replicas at the sender are damaged, if there are any
    * @param map version of the map that the sender goes by, if the cluster has decided on it
+   * @param level the newest durable formats that the sender reads; 0 from releases below level 2
    */
   record Hello(
       int version,
@@ -55,7 +56,8 @@ public sealed interface NodeCommand {
       ClusterView sight,
       Optional<StoreNews> stores,
       Optional<List<Long>> damaged,
-      Optional<Long> map)
+      Optional<Long> map,
+      int level)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -78,7 +80,8 @@ public sealed interface NodeCommand {
           sight,
           stores,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          0);
     }
 
     /** As the version before said it. */

@@ -15,8 +15,10 @@ import org.raftactors.cluster.system.NodeStanding;
  */
 public final class Releases {
 
-  /** The lowest level that a node's last hello proves. */
+  /** The level of each node by its last hello. */
   private final Map<NodeId, Integer> heard = new ConcurrentHashMap<>();
+
+  private final LevelGate gate = new LevelGate(this);
 
   Releases(NodeId self) {
     heard.put(self, ClusterMap.NEWEST_LEVEL);
@@ -24,7 +26,8 @@ public final class Releases {
 
   /** Notes a hello. Those of the first release have no news of stores. */
   void heard(NodeId node, NodeCommand.Hello hello) {
-    heard.put(node, hello.stores().isEmpty() ? 0 : ClusterMap.MEMBERS_LEVEL);
+    heard.put(
+        node, hello.stores().isEmpty() ? 0 : Math.max(hello.level(), ClusterMap.MEMBERS_LEVEL));
   }
 
   /** Tells whether a node ran the first release when it was heard last. */
@@ -34,7 +37,17 @@ public final class Releases {
 
   /** The newest formats that a node reads. */
   public int level(MappedNode node) {
-    return isFirstRelease(node.id()) ? 0 : Math.max(node.level(), heard.getOrDefault(node.id(), 0));
+    return heard.getOrDefault(node.id(), node.level());
+  }
+
+  /** Tells whether a node has said hello since this one started. */
+  boolean wasHeard(NodeId node) {
+    return heard.containsKey(node);
+  }
+
+  /** The gate that hosted entries pass once all releases know them. */
+  public LevelGate gate() {
+    return gate;
   }
 
   /** The nodes that keep the cluster at level 0; none once it has a higher one. */

@@ -59,6 +59,16 @@ public final class ReplicaRefs {
         MappedNode own = state.map().node(self);
         return own != null && !own.mayLead();
       }
+
+      @Override
+      public boolean admitsHostedEntries() {
+        return state.map().level() >= ClusterMap.HOSTED_LEVEL;
+      }
+
+      @Override
+      public void holdsHostedState() {
+        state.releases().gate().dataNeedsIt();
+      }
     };
   }
 

@@ -74,6 +74,7 @@ final class Upkeep {
     this.context = context;
     this.setup = setup;
     this.self = setup.settings().self();
+    setup.state().releases().gate().connect(setup.state()::map, setup.changes());
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 
@@ -127,6 +128,7 @@ final class Upkeep {
 
   private void look() {
     ticks++;
+    setup.state().releases().gate().followData();
     if (ticks % LOOK_EVERY == 0) {
       describe();
     }

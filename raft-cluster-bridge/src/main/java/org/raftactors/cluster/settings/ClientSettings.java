@@ -42,7 +42,9 @@ public record ClientSettings(
             "back-off-max",
             "suspect-after",
             "give-up-grace",
-            "linger"));
+            "linger",
+            "exactly-once"));
+    var unused = ExactlyOnceSettings.read(config); // a mistake there is found before a store opens
     Duration milli = Duration.ofMillis(1);
     Duration minute = Duration.ofMinutes(1);
     Duration backOffMin = reader.duration("back-off-min", milli, minute);

@@ -48,8 +48,11 @@ public record ClusterMap(
   /** The level from which on partitions may write down other members than their first ones. */
   public static final int MEMBERS_LEVEL = 1;
 
+  /** The level from which on partitions may keep sessions, request ids, tickets and timers. */
+  public static final int HOSTED_LEVEL = 2;
+
   /** The newest level that this release knows. */
-  public static final int NEWEST_LEVEL = MEMBERS_LEVEL;
+  public static final int NEWEST_LEVEL = HOSTED_LEVEL;
 
   /** The setting that says how many voters a partition has unless it says otherwise. */
   public static final String REPLICATION_FACTOR = SettingRules.REPLICATION_FACTOR;
@@ -122,14 +125,14 @@ public record ClusterMap(
     return known.map(initial::with).orElse(initial);
   }
 
-  /** This map, but with nodes and system partition as of a later one, if that is one. */
+  /** This map, but with level, nodes and system partition as of a later one, if that is one. */
   public ClusterMap with(Whereabouts known) {
     return known.version() <= version
         ? this
         : new ClusterMap(
             version,
             initialPartitions,
-            level,
+            Math.max(level, known.level()),
             known.nodes(),
             known.system(),
             partitions,

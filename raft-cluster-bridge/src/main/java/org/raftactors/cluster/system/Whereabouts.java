@@ -16,9 +16,16 @@ import org.raftactors.cluster.settings.RosterNode;
  * @param nodes by id, those that are gone among them
  * @param system the system partition
  * @param holders the nodes that hold replicas of other partitions, by id
+ * @param level of the cluster; 0 where an earlier release wrote this
  */
 public record Whereabouts(
-    long version, List<MappedNode> nodes, MappedPartition system, List<NodeId> holders) {
+    long version, List<MappedNode> nodes, MappedPartition system, List<NodeId> holders, int level) {
+
+  /** Those of a cluster at level 0. */
+  public Whereabouts(
+      long version, List<MappedNode> nodes, MappedPartition system, List<NodeId> holders) {
+    this(version, nodes, system, holders, 0);
+  }
 
   /** Copies the lists. */
   public Whereabouts {
@@ -28,7 +35,7 @@ public record Whereabouts(
 
   /** Those of a map. */
   public static Whereabouts of(ClusterMap map) {
-    return new Whereabouts(map.version(), map.nodes(), map.system(), holders(map));
+    return new Whereabouts(map.version(), map.nodes(), map.system(), holders(map), map.level());
   }
 
   /**
@@ -58,7 +65,8 @@ public record Whereabouts(
 
   /** Tells whether these name the same, perhaps as of another version. */
   public boolean saysAsMuchAs(Whereabouts other) {
-    return nodes.equals(other.nodes)
+    return level == other.level
+        && nodes.equals(other.nodes)
         && system.equals(other.system)
         && holders.equals(other.holders);
   }

@@ -13,21 +13,34 @@ import org.raftactors.core.hosted.Outcome;
  */
 public interface Channel<T> {
 
-  /** Adds a request. A lane takes only the position and the body of the entry. */
+  /**
+   * Adds a request. A lane takes only the position and the body of the entry.
+   *
+   * @param tag the caller's tag of the request
+   * @param entry the entry to send
+   * @return the request, by which it can be given up
+   */
   Request<T> submit(T tag, HostedEntry entry);
 
-  /** Returns the next copy, which counts as sent from now on; null if none may leave. */
+  /** {@return the next copy, which counts as sent from now on; null if none may leave} */
   @Nullable Copy<T> next();
 
-  /** Returns the number of open requests that wait to be sent, for the first time or again. */
+  /** {@return the number of open requests that wait to be sent, for the first time or again} */
   int due();
 
-  /** Takes in the table's answer to a copy. Returns false if its request needs another copy. */
+  /**
+   * Takes in the table's answer to a copy.
+   *
+   * @param copy the copy that was sent
+   * @param outcome the table's answer
+   * @return false if its request needs another copy
+   */
   boolean answered(Copy<T> copy, Outcome outcome);
 
   /**
    * Takes in that a copy was not appended to the log.
    *
+   * @param copy the copy that was sent
    * @param forGood true if another copy would fare no better
    */
   void refused(Copy<T> copy, boolean forGood);
@@ -35,6 +48,10 @@ public interface Channel<T> {
   /** Makes all open requests due again. Safe at any time. */
   void rewind();
 
-  /** Ends a request, if it is open. It is never sent again. */
+  /**
+   * Ends a request, if it is open. It is never sent again.
+   *
+   * @param request a request of this channel
+   */
   void giveUp(Request<T> request);
 }

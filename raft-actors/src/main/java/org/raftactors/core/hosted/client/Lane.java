@@ -56,14 +56,27 @@ public final class Lane<T> implements Channel<T> {
 
   private boolean expired;
 
-  /** Makes one that is opened with its first command. */
+  /**
+   * Makes one that is opened with its first command.
+   *
+   * @param partition id of the partition
+   * @param ttlMillis time without use after which the lane expires
+   * @param listener gets the end of each request
+   */
   public Lane(long partition, long ttlMillis, Listener<T> listener) {
     this.partition = partition;
     this.ttlMillis = ttlMillis;
     this.listener = listener;
   }
 
-  /** Adds a request behind all others. After expiry it ends at once. */
+  /**
+   * Adds a request behind all others. After expiry it ends at once.
+   *
+   * @param tag the caller's tag of the request
+   * @param position position of the key
+   * @param body the commands
+   * @return the request, by which it can be given up
+   */
   public Request<T> submit(T tag, long position, Body body) {
     return submit(tag, new HostedEntry.Plain(position, body));
   }
@@ -90,12 +103,12 @@ public final class Lane<T> implements Channel<T> {
     endUnnumbered(Ending.EXPIRED);
   }
 
-  /** Tells whether it takes no more requests. */
+  /** {@return true if it takes no more requests} */
   public boolean isExpired() {
     return expired;
   }
 
-  /** Returns the lane that the table holds; null while none is open. */
+  /** {@return the lane that the table holds; null while none is open} */
   public @Nullable LaneId id() {
     return id;
   }

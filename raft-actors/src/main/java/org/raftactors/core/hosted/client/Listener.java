@@ -9,9 +9,19 @@ import org.raftactors.core.hosted.Outcome;
  */
 public interface Listener<T> {
 
-  /** The table has given the final answer. */
+  /**
+   * The table has given the final answer.
+   *
+   * @param tag the caller's tag of the request
+   * @param outcome the table's answer
+   */
   void answered(T tag, Outcome outcome);
 
-  /** The request has ended without such an answer. */
+  /**
+   * The request has ended without such an answer.
+   *
+   * @param tag the caller's tag of the request
+   * @param ending the knowledge about its copies
+   */
   void ended(T tag, Ending ending);
 }

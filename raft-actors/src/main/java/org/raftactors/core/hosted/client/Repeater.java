@@ -18,7 +18,11 @@ public final class Repeater<T> implements Channel<T> {
   private final Set<Request<T>> due = new LinkedHashSet<>();
   private final Set<Request<T>> sent = new LinkedHashSet<>();
 
-  /** Makes one without requests. */
+  /**
+   * Makes one without requests.
+   *
+   * @param listener gets the end of each request
+   */
   public Repeater(Listener<T> listener) {
     this.listener = listener;
   }

@@ -27,12 +27,12 @@ public final class Request<T> {
     this.entry = entry;
   }
 
-  /** Returns the caller's tag; null for the requests by which a lane opens and closes. */
+  /** {@return the caller's tag; null for the requests by which a lane opens and closes} */
   public @Nullable T tag() {
     return tag;
   }
 
-  /** Tells whether it has no outcome yet. */
+  /** {@return true if it has no outcome yet} */
   public boolean isOpen() {
     return open;
   }

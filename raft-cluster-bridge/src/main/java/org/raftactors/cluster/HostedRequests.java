@@ -1,0 +1,270 @@
+package org.raftactors.cluster;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.apache.pekko.Done;
+import org.raftactors.Codecs;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadBack;
+import org.raftactors.RejectReason;
+import org.raftactors.UnknownReason;
+import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.HostedEnd;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.HostedSender;
+import org.raftactors.cluster.client.TooLargeLog;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HybridClock;
+import org.raftactors.core.hosted.Id;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.ResultList;
+
+/**
+ * Turns the requests of sessions, ids, tickets and timers into hosted entries, and the answers into
+ * outcomes. Arguments are checked and encoded on the calling thread. Used by many threads.
+ */
+final class HostedRequests<C, R> {
+  private static final HybridClock CLOCK = new HybridClock();
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Duration LONGEST_TICKET = Duration.ofDays(365);
+  private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T23:59:59Z");
+
+  private final ClientEngine engine;
+  private final HostedGate gate;
+  private final Codecs<C, ?, R> codecs;
+  private final TooLargeLog tooLarge;
+  private final Function<? super C, String> typeOf;
+  private final HostedSender withIds;
+
+  /** Keeps typed commands outside a session in order. They were promised no session. */
+  private final AtomicReference<HostedSender> inOrder;
+
+  HostedRequests(
+      ClientEngine engine, HostedGate gate, Codecs<C, ?, R> codecs, TooLargeLog tooLarge) {
+    this.engine = engine;
+    this.gate = gate;
+    this.codecs = codecs;
+    this.tooLarge = tooLarge;
+    this.typeOf = command -> "";
+    this.withIds = engine.sender(gate, false);
+    this.inOrder = new AtomicReference<>(engine.sender(gate, true));
+  }
+
+  /** Makes one that shares all with another but the type names. */
+  HostedRequests(HostedRequests<C, R> other, Function<? super C, String> typeOf) {
+    this.engine = other.engine;
+    this.gate = other.gate;
+    this.codecs = other.codecs;
+    this.tooLarge = other.tooLarge;
+    this.typeOf = typeOf;
+    this.withIds = other.withIds;
+    this.inOrder = other.inOrder;
+  }
+
+  Duration deadline() {
+    return engine.exactlyOnce().deadline();
+  }
+
+  HostedSender newSession() {
+    return engine.sender(gate, true);
+  }
+
+  CompletionStage<ProposalResult<R>> propose(
+      HostedSender session, String key, C command, Duration within) {
+    return plain(session, key, body(command), within).thenApply(end -> outcome(end, this::result));
+  }
+
+  CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id, Duration within) {
+    return once(key, body(command), id, within).thenApply(end -> outcome(end, this::result));
+  }
+
+  CompletionStage<ProposalResult<List<R>>> proposeAll(
+      HostedSender session, String key, List<? extends C> commands, Duration within) {
+    return plain(session, key, batch(commands), within)
+        .thenApply(end -> outcome(end, this::results));
+  }
+
+  CompletionStage<ProposalResult<List<R>>> proposeAll(
+      String key, List<? extends C> commands, RequestId id, Duration within) {
+    return once(key, batch(commands), id, within).thenApply(end -> outcome(end, this::results));
+  }
+
+  CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
+    HostedSender sender = inOrder.updateAndGet(last -> last.isExpired() ? newSession() : last);
+    return plain(sender, key, body(command), within)
+        .thenApply(
+            end ->
+                end instanceof HostedEnd.Expired
+                    ? new ProposalResult.Rejected<>(
+                        RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO)
+                    : outcome(end, this::result));
+  }
+
+  CompletionStage<ProposalResult<Ticket>> prepare(
+      String key, C command, Duration timeToLive, Duration within) {
+    if (timeToLive.compareTo(Duration.ofMillis(1)) < 0
+        || timeToLive.compareTo(LONGEST_TICKET) > 0) {
+      throw new IllegalArgumentException(
+          "time to live " + timeToLive + " must be from 1 ms to 365 days");
+    }
+    Body body = body(command);
+    Id id = new Id(CLOCK.next(System.currentTimeMillis()), RANDOM.nextLong());
+    long keep = keepMillis(within);
+    return send(
+            withIds,
+            key,
+            body,
+            within,
+            at -> new HostedEntry.Prepare(at, id, timeToLive.toMillis(), keep, body))
+        .thenApply(end -> outcome(end, done -> new Ticket(done.position(), id.high(), id.low())));
+  }
+
+  CompletionStage<ProposalResult<TicketOutcome<R>>> decide(
+      Ticket ticket, boolean commit, Duration within) {
+    HostedEntry entry =
+        new HostedEntry.Decide(
+            ticket.position(), new Id(ticket.stamp(), ticket.nonce()), commit, Body.NONE);
+    return engine
+        .submit(withIds, keys -> entry, 0, RaftClient.checked(within))
+        .thenApply(end -> outcome(end, answer -> decided(ticket, answer)));
+  }
+
+  private TicketOutcome<R> decided(Ticket ticket, HostedEnd.Answered answer) {
+    if (answer.outcome().kind() == Outcome.Kind.ABSENT) {
+      return new TicketOutcome.NotFound<>(); // a made-up stamp must not move the clock
+    }
+    CLOCK.observe(ticket.stamp());
+    return switch (answer.outcome().kind()) {
+      case ROLLED_BACK -> new TicketOutcome.RolledBack<>();
+      case EXPIRED -> new TicketOutcome.Expired<>();
+      default -> new TicketOutcome.Applied<>(result(answer));
+    };
+  }
+
+  CompletionStage<ProposalResult<Done>> setTimer(
+      String key, String name, Instant due, C command, Duration within) {
+    if (due.isAfter(LATEST_TIMER)) {
+      throw new IllegalArgumentException("due time " + due + " must not be after " + LATEST_TIMER);
+    }
+    long millis = due.isBefore(Instant.EPOCH) ? 0 : due.plusNanos(999_999).toEpochMilli();
+    Body body = body(command);
+    Id timer = RequestId.hash(name);
+    Id request = randomId();
+    long keep = keepMillis(within);
+    return send(
+            withIds,
+            key,
+            body,
+            within,
+            at -> new HostedEntry.SetTimer(at, timer, request, keep, millis, 0, body))
+        .thenApply(end -> outcome(end, done -> Done.getInstance()));
+  }
+
+  CompletionStage<ProposalResult<Boolean>> cancelTimer(String key, String name, Duration within) {
+    Id timer = RequestId.hash(name);
+    Id request = randomId();
+    long keep = keepMillis(within);
+    return send(
+            withIds,
+            key,
+            Body.NONE,
+            within,
+            at -> new HostedEntry.CancelTimer(at, timer, request, keep))
+        .thenApply(end -> outcome(end, answer -> answer.outcome().kind() == Outcome.Kind.DONE));
+  }
+
+  private static Id randomId() {
+    return new Id(RANDOM.nextLong(), RANDOM.nextLong());
+  }
+
+  /** An id must outlive all copies of its request. */
+  private long keepMillis(Duration within) {
+    return Math.max(
+        engine.exactlyOnce().idTimeToLive().toMillis(), 2 * RaftClient.checked(within).toMillis());
+  }
+
+  private CompletionStage<HostedEnd> plain(
+      HostedSender session, String key, Body body, Duration within) {
+    return send(session, key, body, within, at -> new HostedEntry.Plain(at, body));
+  }
+
+  private CompletionStage<HostedEnd> once(String key, Body body, RequestId id, Duration within) {
+    long keep = keepMillis(within);
+    long fingerprint = id.fingerprint(body.list());
+    return send(
+        withIds,
+        key,
+        body,
+        within,
+        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body));
+  }
+
+  private CompletionStage<HostedEnd> send(
+      HostedSender sender,
+      String key,
+      Body body,
+      Duration within,
+      LongFunction<HostedEntry> entry) {
+    Objects.requireNonNull(key, "key");
+    long sum = 0;
+    for (Command command : body.commands()) {
+      sum += command.length() + command.type().length() + (body.list() ? Integer.BYTES : 0);
+    }
+    int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
+    tooLarge.check("command", bytes);
+    return engine.submit(
+        sender, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
+  }
+
+  private Body body(C command) {
+    return Body.of(encoded(command));
+  }
+
+  private Body batch(List<? extends C> commands) {
+    return Body.listOf(commands.stream().map(this::encoded).toList());
+  }
+
+  private Command encoded(C command) {
+    return Command.of(typeOf.apply(command), ReadBack.encode(codecs.command(), command));
+  }
+
+  private static <V> ProposalResult<V> outcome(
+      HostedEnd end, Function<HostedEnd.Answered, V> value) {
+    if (end instanceof HostedEnd.Answered answer) {
+      return switch (answer.outcome().kind()) {
+        case LOST -> new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+        case MISMATCH -> throw new RequestIdReusedException();
+        default -> new ProposalResult.Committed<>(value.apply(answer), answer.token());
+      };
+    } else if (end instanceof HostedEnd.Unanswered unanswered) {
+      return RaftClient.withoutResult(unanswered.result());
+    } else if (end instanceof HostedEnd.NotAllowed refused) {
+      throw new UpgradeRequiredException(refused.text());
+    }
+    throw new SessionExpiredException();
+  }
+
+  private R result(HostedEnd.Answered answer) {
+    return decoded(Objects.requireNonNull(answer.outcome().result()));
+  }
+
+  private List<R> results(HostedEnd.Answered answer) {
+    return ResultList.decode(Objects.requireNonNull(answer.outcome().result())).stream()
+        .map(this::decoded)
+        .toList();
+  }
+
+  private R decoded(byte[] bytes) {
+    return codecs.result().decode(bytes, 0, bytes.length);
+  }
+}

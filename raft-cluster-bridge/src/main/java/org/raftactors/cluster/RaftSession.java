@@ -1,0 +1,109 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.client.HostedSender;
+
+/**
+ * Proposes commands that are applied exactly once, and for each key in the order of the calls.
+ * Obtained from {@link RaftClient#session}; used by many threads, with many commands in flight.
+ *
+ * <p><b>Outcomes.</b> A command is sent again until it is answered, across changes of the leader
+ * and restarts of other nodes. It is {@code Unknown} only if its deadline passes, this node stops,
+ * the session expires while it is in doubt, or its result is lost. Even then it is applied once at
+ * most, and never behind a later command for its key. One that is {@code Rejected} does not stop
+ * later ones.
+ *
+ * <p><b>Expiry.</b> A session may expire after {@code
+ * raft-actors.node.client.exactly-once.session-time-to-live} in which it proposed nothing, or did
+ * not reach a partition. That is final: its stages fail with {@link SessionExpiredException} from
+ * then on. A session does not outlive its process; a request that must survive that needs a {@link
+ * RequestId}.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+public final class RaftSession<C, R> implements AutoCloseable {
+  private final HostedRequests<C, R> hosted;
+  private final HostedSender sender;
+  private volatile boolean closed;
+
+  RaftSession(HostedRequests<C, R> hosted) {
+    this.hosted = hosted;
+    this.sender = hosted.newSession();
+  }
+
+  /**
+   * Proposes a command, with the deadline of {@code raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param command the command, encoded on the calling thread
+   * @return the outcome
+   */
+  public CompletionStage<ProposalResult<R>> propose(String key, C command) {
+    return propose(key, command, hosted.deadline());
+  }
+
+  /**
+   * Proposes a command.
+   *
+   * @param key decides about the partition
+   * @param command the command, encoded on the calling thread
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome
+   */
+  public CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
+    return hosted.propose(open(), key, command, within);
+  }
+
+  /**
+   * Proposes commands that are applied as one, with the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param key decides about the partition
+   * @param commands at least one; together they count as one command for {@code max-entry-bytes}
+   * @return the outcome, with a result for each command
+   */
+  public CompletionStage<ProposalResult<List<R>>> proposeAll(
+      String key, List<? extends C> commands) {
+    return proposeAll(key, commands, hosted.deadline());
+  }
+
+  /**
+   * Proposes commands that are applied as one. They are one entry: all are applied, in their order
+   * and with nothing between, or none is.
+   *
+   * @param key decides about the partition
+   * @param commands at least one; together they count as one command for {@code max-entry-bytes}
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome, with a result for each command
+   */
+  public CompletionStage<ProposalResult<List<R>>> proposeAll(
+      String key, List<? extends C> commands, Duration within) {
+    return hosted.proposeAll(open(), key, commands, within);
+  }
+
+  /** {@return true once a request has found that the session has expired} */
+  public boolean isExpired() {
+    return sender.isExpired();
+  }
+
+  /**
+   * Ends the session, without blocking. Requests in flight still get their outcomes; later calls
+   * throw {@link IllegalStateException}.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    sender.close();
+  }
+
+  private HostedSender open() {
+    if (closed) {
+      throw new IllegalStateException("the session is closed");
+    }
+    return sender;
+  }
+}

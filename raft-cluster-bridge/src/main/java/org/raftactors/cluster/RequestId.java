@@ -1,0 +1,91 @@
+package org.raftactors.cluster;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Id;
+
+/**
+ * The name that a caller gives to one request, such as an {@code Idempotency-Key} or an order
+ * number. Proposals with the same key and id are applied once, from whichever node they come.
+ */
+public final class RequestId {
+  private final String text;
+  private final Id id;
+  private final long fingerprint;
+
+  private RequestId(String text, long fingerprint) {
+    if (text.isEmpty()) {
+      throw new IllegalArgumentException("a request id must not be empty");
+    }
+    this.text = text;
+    this.id = hash(text);
+    this.fingerprint = fingerprint;
+  }
+
+  /**
+   * Makes an id whose repetitions get the first answer, whatever their commands are.
+   *
+   * @param id any text that is not empty
+   * @return the id
+   */
+  public static RequestId of(String id) {
+    return new RequestId(id, 0);
+  }
+
+  /**
+   * Makes an id whose repetitions fail with {@link RequestIdReusedException} if their content
+   * differs.
+   *
+   * @param id any text that is not empty
+   * @param content the request as it came from outside, such as method, path and body; not the
+   *     encoded command, which another release may encode otherwise
+   * @return the id
+   */
+  public static RequestId of(String id, byte[] content) {
+    return new RequestId(id, sha256(content).getLong());
+  }
+
+  /** Part of the stored format. Hashes UTF-16, since UTF-8 makes all lone surrogates the same. */
+  static Id hash(String text) {
+    ByteBuffer units = ByteBuffer.allocate(Character.BYTES * text.length());
+    units.asCharBuffer().put(text);
+    ByteBuffer digest = sha256(units.array());
+    return new Id(digest.getLong(), digest.getLong());
+  }
+
+  private static ByteBuffer sha256(byte[] bytes) {
+    try {
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+
+  Id id() {
+    return id;
+  }
+
+  /** Differs for a batch, whose recorded result has another form than that of one command. */
+  long fingerprint(boolean batch) {
+    return batch ? ~fingerprint : fingerprint;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object object) {
+    return object instanceof RequestId other
+        && text.equals(other.text)
+        && fingerprint == other.fingerprint;
+  }
+
+  @Override
+  public int hashCode() {
+    return text.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

@@ -1,0 +1,16 @@
+package org.raftactors.cluster;
+
+/**
+ * Failure of a request whose {@link RaftSession} has expired. The request was not applied and never
+ * will be, so it may be proposed again in a new session.
+ */
+public final class SessionExpiredException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  SessionExpiredException() {
+    super(
+        "the session has expired, and this request was not applied: open a new one with"
+            + " RaftClient.session(), or raise"
+            + " raft-actors.node.client.exactly-once.session-time-to-live");
+  }
+}

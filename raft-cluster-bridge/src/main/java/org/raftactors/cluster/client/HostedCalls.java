@@ -1,0 +1,145 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
+import org.raftactors.ProposalResult.Rejected;
+import org.raftactors.RejectReason;
+import org.raftactors.Token;
+import org.raftactors.UnknownReason;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.client.Channel;
+import org.raftactors.core.hosted.client.Copy;
+import org.raftactors.core.hosted.client.Ending;
+import org.raftactors.core.hosted.client.Listener;
+import org.raftactors.core.hosted.client.Request;
+
+/**
+ * The open calls of one sender to one partition, with their deadlines. Turns the answers of
+ * replicas into inputs of a {@link Channel}, and its decisions into ends. No I/O, clock or threads.
+ */
+final class HostedCalls implements Listener<HostedCall> {
+  /** A full table has room again when something in it expires, which nobody can foretell. */
+  private static final Rejected<byte[]> FULL =
+      new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ofSeconds(1));
+
+  private static final Rejected<byte[]> MALFORMED =
+      new Rejected<>(RejectReason.TOO_LARGE, Optional.empty(), Duration.ZERO);
+
+  private final Channel<HostedCall> channel;
+  private final BiConsumer<HostedCall, HostedEnd> ends;
+  private final Map<HostedCall, Request<HostedCall>> open = new LinkedHashMap<>();
+
+  /** Not later than that of any open call. */
+  private long earliestDeadline = Long.MAX_VALUE;
+
+  /** The last refusal that may pass: the reason for calls that reach their deadline. */
+  private Rejected<byte[]> obstacle = HostedCall.UNAVAILABLE;
+
+  // Details of the input that the channel is handling, for the ends that it reports.
+  private Rejected<byte[]> rejection = HostedCall.UNAVAILABLE;
+  private UnknownReason uncertainty = UnknownReason.TIMED_OUT;
+  private @Nullable Token token;
+  private long position;
+
+  HostedCalls(
+      Function<Listener<HostedCall>, Channel<HostedCall>> channel,
+      BiConsumer<HostedCall, HostedEnd> ends) {
+    this.ends = ends;
+    this.channel = channel.apply(this);
+  }
+
+  Channel<HostedCall> channel() {
+    return channel;
+  }
+
+  void add(HostedCall call, HostedEntry entry) {
+    Request<HostedCall> request = channel.submit(call, entry);
+    if (request.isOpen()) {
+      open.put(call, request);
+      earliestDeadline = Math.min(earliestDeadline, call.deadline);
+    }
+  }
+
+  boolean isEmpty() {
+    return open.isEmpty();
+  }
+
+  long earliestDeadline() {
+    return earliestDeadline;
+  }
+
+  /** Takes in the answer to a copy. Returns false if its request needs another copy. */
+  boolean take(Copy<HostedCall> copy, ProposalResult<byte[]> result) {
+    if (result instanceof ProposalResult.Committed<byte[]> committed) {
+      Outcome outcome = Outcome.decode(committed.result());
+      token = committed.token();
+      position = copy.entry().position();
+      obstacle = outcome.kind() == Outcome.Kind.FULL ? FULL : HostedCall.UNAVAILABLE;
+      rejection = outcome.kind() == Outcome.Kind.MALFORMED ? MALFORMED : obstacle;
+      return channel.answered(copy, outcome);
+    } else if (result instanceof Rejected<byte[]> rejected) {
+      rejection = rejected;
+      obstacle = rejected.reason() == RejectReason.TOO_LARGE ? obstacle : rejected;
+      channel.refused(copy, !Retries.isWorthwhile(rejected.reason()));
+    }
+    return !copy.request().isOpen();
+  }
+
+  /** Ends the calls whose deadline has come. */
+  void expire(long now) {
+    if (earliestDeadline > now) {
+      return;
+    }
+    earliestDeadline = Long.MAX_VALUE;
+    List<Request<HostedCall>> due = new ArrayList<>();
+    open.forEach(
+        (call, request) -> {
+          if (call.deadline <= now) {
+            due.add(request);
+          } else {
+            earliestDeadline = Math.min(earliestDeadline, call.deadline);
+          }
+        });
+    rejection = obstacle;
+    due.forEach(channel::giveUp);
+  }
+
+  /** Ends all calls: the node stops. */
+  void stop() {
+    uncertainty = UnknownReason.STOPPED;
+    obstacle = HostedCall.UNAVAILABLE;
+    expire(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void answered(HostedCall call, Outcome outcome) {
+    Token at = Objects.requireNonNull(token);
+    if (outcome.term() != 0 && outcome.index() != at.index()) {
+      at = new Token(at.partition(), at.generation(), outcome.term(), outcome.index());
+    }
+    open.remove(call);
+    ends.accept(call, new HostedEnd.Answered(outcome, at, position));
+  }
+
+  @Override
+  public void ended(HostedCall call, Ending ending) {
+    open.remove(call);
+    ends.accept(
+        call,
+        switch (ending) {
+          case REFUSED -> new HostedEnd.Unanswered(rejection);
+          case EXPIRED -> new HostedEnd.Expired();
+          case IN_DOUBT -> new HostedEnd.Unanswered(new ProposalResult.Unknown<>(uncertainty));
+        });
+  }
+}

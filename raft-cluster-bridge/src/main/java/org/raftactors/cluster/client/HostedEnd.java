@@ -1,0 +1,35 @@
+package org.raftactors.cluster.client;
+
+import org.raftactors.ProposalResult;
+import org.raftactors.Token;
+import org.raftactors.core.hosted.Outcome;
+
+/** The end of a hosted request, in terms of bytes. */
+public sealed interface HostedEnd {
+
+  /**
+   * The table has answered.
+   *
+   * @param outcome its answer
+   * @param token of the entry that had the effect if that is known, else of the one that answered
+   * @param position of the request's key
+   */
+  record Answered(Outcome outcome, Token token, long position) implements HostedEnd {}
+
+  /**
+   * No answer has come.
+   *
+   * @param result rejected or unknown
+   */
+  record Unanswered(ProposalResult<byte[]> result) implements HostedEnd {}
+
+  /** The request was not applied, because its session has expired. */
+  record Expired() implements HostedEnd {}
+
+  /**
+   * The request was not sent, because a node could not read it.
+   *
+   * @param text names the node
+   */
+  record NotAllowed(String text) implements HostedEnd {}
+}

@@ -1,0 +1,304 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectReason;
+import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.client.Channel;
+import org.raftactors.core.hosted.client.Copy;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * Carries the copies of {@link HostedCalls} to the leader: a state machine without I/O, clock or
+ * threads. It decides only when and where copies go, so no mistake here applies a command twice.
+ *
+ * <p>It <b>probes</b> with one copy until a leader has answered, and then <b>flows</b>, many copies
+ * in a message. A copy that fails <b>stops</b> it until the others are answered; after a pause all
+ * open requests go again. So they do after {@code suspect-after} without an answer, or when a later
+ * term serves. Overdue answers still count: a slow leader would otherwise never be heard.
+ */
+final class HostedPipeline {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** Silence after which the nearest replica is asked who leads, again and again. */
+  private static final long LOOK = Duration.ofMillis(100).toNanos();
+
+  /** Time after which the answers to a message are taken for lost. */
+  private static final long FORGET = Duration.ofMinutes(1).toNanos();
+
+  /** Number of hints that are followed without a pause: two replicas may name each other. */
+  private static final int MAX_HOPS = 2;
+
+  /** Pauses in a row after which all replicas are asked who leads. */
+  private static final int FAILURES_BEFORE_LOOK = 2;
+
+  /** Bytes that a message needs for each entry beside the entry. */
+  private static final int ENTRY_OVERHEAD = 32;
+
+  private final HostedCalls calls;
+  private final Channel<HostedCall> channel;
+  private final HostedEffects effects;
+  private final BackOff backOff;
+  private final long suspectAfter;
+  private final long maxBatchBytes;
+  private final Set<HostedBatch> inFlight = new LinkedHashSet<>();
+  private final Set<HostedBatch> overdue = new LinkedHashSet<>();
+  private int copiesInFlight;
+
+  /** Most copies in flight. Halved by an overloaded leader; grows by one with each answer. */
+  private int window = HostedTable.WINDOW;
+
+  private ReplicaId target;
+  private @Nullable ReplicaId hint;
+  private boolean sure;
+  private long knownTerm;
+  private int hops;
+  private boolean stopped;
+  private long notBefore;
+  private long resumeAt = NEVER;
+  private long gatherUntil = NEVER;
+  private long sentAt;
+  private long heardAt;
+  private long lookedAt;
+
+  HostedPipeline(
+      ClientSettings settings,
+      long maxBatchBytes,
+      RandomGenerator random,
+      HostedCalls calls,
+      HostedEffects effects) {
+    this.calls = calls;
+    this.channel = calls.channel();
+    this.effects = effects;
+    this.backOff = new BackOff(settings.backOffMin(), settings.backOffMax(), random);
+    this.suspectAfter = settings.suspectAfter().toNanos();
+    this.maxBatchBytes = maxBatchBytes;
+    this.target = effects.nearest();
+  }
+
+  /** Adds a call, which leaves with the next {@link #advance}. */
+  void add(HostedCall call, HostedEntry entry, long now) {
+    if (calls.isEmpty() && now - heardAt >= LOOK) {
+      sure = false; // a copy for a leader that has died since would be in doubt for nothing
+      target = effects.nearest();
+    }
+    calls.add(call, entry);
+  }
+
+  /** The replica that is taken for the leader. */
+  ReplicaId target() {
+    return target;
+  }
+
+  /** Takes in answers, of which the first is for the copy at {@code first}. */
+  void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results, long now) {
+    boolean current = inFlight.contains(batch);
+    for (int i = 0; i < results.size(); i++) {
+      Copy<HostedCall> copy = batch.take(first + i);
+      if (copy != null) {
+        boolean settled = calls.take(copy, results.get(i));
+        if (current) {
+          copiesInFlight--;
+        }
+        if (settled && results.get(i) instanceof ProposalResult.Committed<byte[]> committed) {
+          served(batch.to, committed.token().term(), now);
+        } else if (!settled && current) {
+          failed(results.get(i), now);
+        }
+      }
+    }
+    if (batch.unanswered() == 0 && (inFlight.remove(batch) || overdue.remove(batch))) {
+      effects.forget(batch);
+    }
+    advance(now);
+  }
+
+  private void served(ReplicaId by, long term, long now) {
+    if (by.equals(target) && term >= knownTerm) {
+      knownTerm = term;
+      heardAt = now;
+      hops = 0;
+      backOff.reset();
+      if (!stopped) {
+        sure = true;
+        window = Math.min(HostedTable.WINDOW, window + 1);
+      }
+    }
+  }
+
+  private void failed(ProposalResult<byte[]> result, long now) {
+    if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
+      notBefore = Math.max(notBefore, now + rejected.retryAfter().toNanos());
+      if (rejected.reason() != RejectReason.OVERLOADED) {
+        sure = false;
+        hint = rejected.leader().filter(leader -> !leader.equals(target)).orElse(hint);
+      } else if (!stopped) {
+        hint = target;
+        window = sure ? Math.max(1, Math.min(window, copiesInFlight) / 2) : window;
+      }
+    } else if (result instanceof ProposalResult.Committed) {
+      hint = target;
+    } else {
+      sure = false;
+    }
+    stopped = true;
+  }
+
+  /** A replica knows a leader whose term has begun to serve. */
+  void sawLeader(ReplicaId leader, long term, long now) {
+    if (term > knownTerm && (knownTerm != 0 || !leader.equals(target))) {
+      startOver(leader);
+    } else if (term >= knownTerm && !sure && !leader.equals(target)) {
+      hint = leader;
+    }
+    knownTerm = Math.max(knownTerm, term);
+    advance(now);
+  }
+
+  /** Does all that is due. Called after {@link #add}, and when {@link #nextDeadline} has come. */
+  void advance(long now) {
+    calls.expire(now);
+    gatherUntil = NEVER;
+    if (calls.isEmpty()) {
+      rest();
+      return;
+    }
+    watch(now);
+    if (stopped && inFlight.isEmpty()) {
+      if (resumeAt == NEVER) {
+        resumeAt = Math.max(notBefore, now + pause());
+      }
+      if (now >= resumeAt) {
+        resume(hint != null ? hint : effects.nearest());
+      }
+    }
+    if (!stopped) {
+      send(now);
+    }
+  }
+
+  /** Returns the time for the next {@link #advance}, or {@link Long#MAX_VALUE}. */
+  long nextDeadline() {
+    if (calls.isEmpty()) {
+      return NEVER;
+    }
+    long next = Math.min(calls.earliestDeadline(), Math.min(resumeAt, gatherUntil));
+    return inFlight.isEmpty() ? next : Math.min(next, Math.min(oldest() + suspectAfter, lookAt()));
+  }
+
+  private long oldest() {
+    return inFlight.iterator().next().sentAt;
+  }
+
+  private long lookAt() {
+    return Math.max(oldest(), Math.max(heardAt, lookedAt)) + LOOK;
+  }
+
+  private void watch(long now) {
+    if (inFlight.isEmpty()) {
+      return;
+    }
+    if (now - oldest() >= suspectAfter) {
+      startOver(hint != null ? hint : effects.nearest());
+      forget(batch -> now - batch.sentAt >= FORGET || !batch.isAwaited());
+      effects.look(true);
+    } else if (now >= lookAt()) {
+      lookedAt = now;
+      effects.look(false);
+    }
+  }
+
+  private long pause() {
+    if (hint != null && !hint.equals(target) && hops++ < MAX_HOPS) {
+      return 0;
+    }
+    hops = 0;
+    if (!sure && backOff.failures() >= FAILURES_BEFORE_LOOK) {
+      effects.look(true);
+    }
+    return backOff.next(Duration.ZERO);
+  }
+
+  private void startOver(ReplicaId with) {
+    overdue.addAll(inFlight);
+    inFlight.clear();
+    copiesInFlight = 0;
+    sure = false;
+    resume(with);
+  }
+
+  private void resume(ReplicaId with) {
+    target = with;
+    hint = null;
+    stopped = false;
+    notBefore = 0;
+    resumeAt = NEVER;
+    channel.rewind();
+  }
+
+  /** Leaves nothing behind that needs a timer or holds a message. */
+  private void rest() {
+    if (!inFlight.isEmpty()) {
+      startOver(effects.nearest());
+    }
+    if (!overdue.isEmpty()) {
+      forget(batch -> true);
+    }
+  }
+
+  private void forget(Predicate<HostedBatch> useless) {
+    for (HostedBatch batch : overdue.stream().filter(useless).toList()) {
+      overdue.remove(batch);
+      effects.forget(batch);
+    }
+  }
+
+  /** Gathers copies as {@link InflightLimit} does: each message costs every replica a write. */
+  private void send(long now) {
+    int room = Math.min(channel.due(), (sure ? window : 1) - copiesInFlight);
+    if (room <= 0) {
+      return;
+    } else if (copiesInFlight >= InflightLimit.MAX
+        && room < copiesInFlight
+        && now - sentAt < InflightLimit.LONGEST_WAIT) {
+      gatherUntil = sentAt + InflightLimit.LONGEST_WAIT;
+      return;
+    }
+    List<Copy<HostedCall>> copies = new ArrayList<>();
+    List<Payload> entries = new ArrayList<>();
+    long bytes = 0;
+    for (Copy<HostedCall> copy; room > 0 && (copy = channel.next()) != null; room--) {
+      Payload entry = Payload.of(copy.entry().encode());
+      if (bytes + entry.length() + ENTRY_OVERHEAD > maxBatchBytes) {
+        drain(copies, entries, now);
+        bytes = 0;
+      }
+      bytes += entry.length() + ENTRY_OVERHEAD;
+      copies.add(copy);
+      entries.add(entry);
+    }
+    drain(copies, entries, now);
+  }
+
+  private void drain(List<Copy<HostedCall>> copies, List<Payload> entries, long now) {
+    if (!copies.isEmpty()) {
+      HostedBatch batch = new HostedBatch(copies, target, now);
+      inFlight.add(batch);
+      copiesInFlight += copies.size();
+      sentAt = now;
+      effects.send(batch, List.copyOf(entries));
+      copies.clear();
+      entries.clear();
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Describe;
+import org.raftactors.PartitionStatus;
+import org.raftactors.ProposalResult;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.LaneId;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * One sender's way to one partition: gives a {@link HostedPipeline} its messages and its timer.
+ * Guarded by the sender's lock. Without open calls it does no work.
+ */
+final class HostedRoute implements HostedEffects {
+  private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
+
+  final HostedCalls calls;
+
+  private final ClientEnvironment environment;
+  private final BiFunction<HostedRoute, Runnable, Runnable> step;
+  private final HostedPipeline pipeline;
+  private MappedPartition partition;
+  private long usedAt;
+  private boolean flushAsked;
+  private long timerAt = Long.MAX_VALUE;
+  private @Nullable Cancellable timer;
+
+  /**
+   * Makes one that has sent nothing.
+   *
+   * @param step runs an input under the sender's lock, and returns the completions
+   */
+  HostedRoute(
+      ClientEnvironment environment,
+      MappedPartition partition,
+      HostedCalls calls,
+      BiFunction<HostedRoute, Runnable, Runnable> step) {
+    this.environment = environment;
+    this.partition = partition;
+    this.calls = calls;
+    this.step = step;
+    this.pipeline =
+        new HostedPipeline(
+            environment.settings(), environment.maxBatchBytes(), environment.random(), calls, this);
+  }
+
+  /** Sends a call at once if it is alone, else with those that come until a thread is free. */
+  void add(HostedCall call, HostedEntry entry, long now) {
+    boolean alone = calls.isEmpty();
+    usedAt = now;
+    pipeline.add(call, entry, now);
+    if (alone) {
+      advance();
+    } else if (!flushAsked) {
+      flushAsked = true;
+      later(
+          () -> {
+            flushAsked = false;
+            advance();
+          });
+    }
+  }
+
+  /** Time of the last call. */
+  long usedAt() {
+    return usedAt;
+  }
+
+  /** The lane; null if the sender is no session. */
+  @Nullable Lane<HostedCall> lane() {
+    return calls.channel() instanceof Lane<HostedCall> lane ? lane : null;
+  }
+
+  /** Asks once that the lane be forgotten. If that is lost, the lane expires. */
+  void closeLane() {
+    Lane<HostedCall> lane = lane();
+    LaneId id = lane == null ? null : lane.id();
+    if (id != null) {
+      List<Payload> close = List.of(Payload.of(new HostedEntry.Close(id).encode()));
+      replica(pipeline.target())
+          .ifPresent(
+              to -> to.tell(new ProposeHosted(0, close, environment.replies().hostedActor())));
+    }
+  }
+
+  void advance() {
+    pipeline.advance(environment.now());
+    armTimer();
+  }
+
+  private void armTimer() {
+    long next = pipeline.nextDeadline();
+    if (next >= timerAt) {
+      return; // the armed one comes first, and then looks again
+    }
+    if (timer != null) {
+      timer.cancel();
+    }
+    timerAt = next;
+    timer =
+        environment.schedule(
+            Math.max(0, next - environment.now()), () -> step.apply(this, this::ring));
+  }
+
+  private void ring() {
+    timerAt = Long.MAX_VALUE;
+    advance();
+  }
+
+  private void later(Runnable input) {
+    environment.inbox().put(() -> step.apply(this, input));
+  }
+
+  @Override
+  public void send(HostedBatch batch, List<Payload> entries) {
+    ActorRef<RaftPartition.Command> replica = replica(batch.to).orElse(null);
+    if (replica == null) {
+      answered(batch, 0, Collections.nCopies(entries.size(), HostedCall.UNAVAILABLE));
+      return;
+    }
+    BatchReplies replies = environment.replies();
+    batch.id = replies.await(some -> answered(batch, some.first(), some.results()));
+    ProposeHosted message = new ProposeHosted(batch.id, entries, replies.hostedActor());
+    int bytes = entries.size() == 1 ? entries.get(0).length() : environment.maxBatchBytes();
+    replica.tell(environment.large().fit(replica, message, bytes));
+  }
+
+  private void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results) {
+    later(
+        () -> {
+          pipeline.answered(batch, first, results, environment.now());
+          armTimer();
+        });
+  }
+
+  @Override
+  public void forget(HostedBatch batch) {
+    environment.replies().forget(batch.id);
+  }
+
+  @Override
+  public void look(boolean everywhere) {
+    if (everywhere) {
+      mapped().replicas().forEach(replica -> describe(replica.id()));
+    } else {
+      describe(nearest());
+    }
+  }
+
+  private void describe(ReplicaId id) {
+    replica(id)
+        .ifPresent(
+            replica ->
+                DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
+                    replica,
+                    Describe::new,
+                    LOOK_TIMEOUT,
+                    environment.scheduler(),
+                    this::described,
+                    () -> {}));
+  }
+
+  private void described(PartitionStatus status) {
+    if (status.leaderPublished() && status.leader().isPresent()) {
+      later(
+          () -> {
+            pipeline.sawLeader(status.leader().get(), status.term(), environment.now());
+            armTimer();
+          });
+    }
+  }
+
+  @Override
+  public ReplicaId nearest() {
+    return environment.routes().nearest(mapped());
+  }
+
+  private MappedPartition mapped() {
+    partition =
+        Objects.requireNonNullElse(environment.routes().map().partition(partition.id()), partition);
+    return partition;
+  }
+
+  private Optional<ActorRef<RaftPartition.Command>> replica(ReplicaId id) {
+    return environment.routes().replica(partition.id(), id);
+  }
+}

@@ -1,0 +1,198 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.LaneId;
+import org.raftactors.core.hosted.client.Channel;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Listener;
+import org.raftactors.core.hosted.client.Repeater;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings hosted calls to the partitions of their keys: those of one session, or all of a client
+ * that carry their own ids. Calls wait here, in their order, until the {@link HostedGate} is open.
+ * Everything is guarded by this object's lock; ends are handed out without it. Nothing is durable.
+ */
+public final class HostedSender {
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(HostedSender.class));
+
+  /** Time between two looks at a closed gate. */
+  private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
+
+  private final ClientEnvironment environment;
+  private final HostedGate gate;
+  private final boolean session;
+  private final Duration timeToLive;
+  private final List<HostedCall> held = new ArrayList<>();
+  private final Map<PartitionId, HostedRoute> routes = new HashMap<>();
+  private List<Runnable> completions = new ArrayList<>();
+
+  /** Null until the gate has opened. */
+  private @Nullable KeySpace keys;
+
+  private long usedAt;
+  private boolean stopped;
+  private boolean closed;
+  private volatile boolean expired;
+
+  HostedSender(
+      ClientEnvironment environment, HostedGate gate, boolean session, Duration timeToLive) {
+    this.environment = environment;
+    this.gate = gate;
+    this.session = session;
+    this.timeToLive = timeToLive;
+  }
+
+  /** Tells whether a partition has answered that the session has expired. */
+  public boolean isExpired() {
+    return expired;
+  }
+
+  /** Takes no more calls, and gives up each lane once its calls have ended. */
+  public synchronized void close() {
+    closed = true;
+    dropIdleRoutes();
+  }
+
+  /** Ends all calls, and those that come later: the node stops. */
+  void stop() {
+    step(() -> {
+          stopped = true;
+          endHeld(call -> true, new HostedEnd.Unanswered(HostedCall.UNAVAILABLE));
+          for (HostedRoute route : routes.values()) {
+            route.calls.stop();
+            route.advance();
+          }
+        })
+        .run();
+  }
+
+  void submit(HostedCall call) {
+    step(() -> {
+          if (expired) {
+            end(call, new HostedEnd.Expired());
+          } else if (stopped || closed) {
+            end(call, new HostedEnd.Unanswered(HostedCall.UNAVAILABLE));
+          } else if (keys != null) {
+            route(call, keys);
+          } else {
+            held.add(call);
+            if (held.size() == 1) {
+              passGate();
+            }
+          }
+        })
+        .run();
+  }
+
+  private void passGate() {
+    if (gate.isOpen()) {
+      KeySpace known = new KeySpace(environment.routes().map().initialPartitions());
+      keys = known;
+      held.forEach(call -> route(call, known));
+      held.clear();
+      return;
+    }
+    gate.ask().ifPresent(text -> endHeld(call -> true, new HostedEnd.NotAllowed(text)));
+    long now = environment.now();
+    endHeld(call -> call.deadline <= now, new HostedEnd.Unanswered(HostedCall.UNAVAILABLE));
+    if (!held.isEmpty()) {
+      var unused = environment.schedule(GATE_INTERVAL, () -> step(this::passGate));
+    }
+  }
+
+  private void endHeld(Predicate<HostedCall> which, HostedEnd end) {
+    held.stream().filter(which).forEach(call -> end(call, end));
+    held.removeIf(which);
+  }
+
+  private void route(HostedCall call, KeySpace known) {
+    HostedEntry entry = call.entry.apply(known);
+    MappedPartition partition = environment.routes().map().partitions().at(entry.position());
+    HostedRoute route = routes.computeIfAbsent(partition.id(), id -> newRoute(partition));
+    long now = environment.now();
+    Lane<HostedCall> lane = route.lane();
+    long life = timeToLive.toNanos();
+    // A session in use must not expire because one partition had nothing to do for it.
+    if (lane != null && now - usedAt < life && now - route.usedAt() >= life / 2) {
+      lane.renew();
+    }
+    usedAt = now;
+    route.add(call, entry, now);
+  }
+
+  private HostedRoute newRoute(MappedPartition partition) {
+    Function<Listener<HostedCall>, Channel<HostedCall>> channel =
+        session
+            ? listener -> new Lane<>(partition.id().value(), timeToLive.toMillis(), listener)
+            : Repeater::new;
+    return new HostedRoute(
+        environment, partition, new HostedCalls(channel, this::end), this::stepOf);
+  }
+
+  private Runnable stepOf(HostedRoute route, Runnable input) {
+    return step(
+        () -> {
+          input.run();
+          Lane<HostedCall> lane = route.lane();
+          if (lane != null && lane.isExpired() && !expired) {
+            expire(lane);
+          }
+          if ((closed || expired) && route.calls.isEmpty()) {
+            dropIdleRoutes();
+          }
+        });
+  }
+
+  private void expire(Lane<HostedCall> first) {
+    expired = true;
+    LaneId id = Objects.requireNonNull(first.id());
+    LOG.warn(
+        "the session that partition {} opened at index {} has expired: nothing of it arrived there"
+            + " for {} ms",
+        id.partition(),
+        id.index(),
+        timeToLive.toMillis());
+    routes.values().forEach(route -> Objects.requireNonNull(route.lane()).expire());
+  }
+
+  private void dropIdleRoutes() {
+    for (Iterator<HostedRoute> each = routes.values().iterator(); each.hasNext(); ) {
+      HostedRoute route = each.next();
+      if (route.calls.isEmpty() && !stopped) {
+        route.closeLane();
+        each.remove();
+      }
+    }
+  }
+
+  private void end(HostedCall call, HostedEnd end) {
+    completions.add(() -> call.receiver.accept(end));
+  }
+
+  /** Runs one input. Returns the ends that it brought, to be run without the lock. */
+  private synchronized Runnable step(Runnable input) {
+    input.run();
+    if (completions.isEmpty()) {
+      return () -> {};
+    }
+    List<Runnable> done = completions;
+    completions = new ArrayList<>();
+    return () -> done.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,130 @@
+package org.raftactors.cluster.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * Raises the cluster to {@link ClusterMap#HOSTED_LEVEL} when a request or this node's data needs
+ * it. The level is durable in the system partition and in each node's notes; nothing here is. Each
+ * step follows from the present map, so any node can go on after a crash. For any thread.
+ */
+public final class LevelGate implements HostedGate {
+  private static final int LEVEL = ClusterMap.HOSTED_LEVEL;
+
+  /** Time for one step, and for the first hello of a node whose level is not known. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private record Node(Supplier<ClusterMap> map, MapChanges changes) {}
+
+  private final Releases releases;
+  private volatile @Nullable Node node;
+  private volatile boolean neededByData;
+  private CompletableFuture<?> step = CompletableFuture.completedFuture(Done.getInstance());
+  private OptionalLong firstAsked = OptionalLong.empty();
+
+  LevelGate(Releases releases) {
+    this.releases = releases;
+  }
+
+  /** Called when the node starts. Requests wait until then. */
+  void connect(Supplier<ClusterMap> map, MapChanges changes) {
+    node = new Node(map, changes);
+  }
+
+  /** Notes that a replica holds hosted state, as after a restore into a new cluster. */
+  void dataNeedsIt() {
+    neededByData = true;
+  }
+
+  /** Takes the next step if the data is ahead of the cluster's level. */
+  void followData() {
+    if (neededByData) {
+      var unused = ask();
+    }
+  }
+
+  @Override
+  public boolean isOpen() {
+    Node started = node;
+    return started != null && started.map().get().level() >= LEVEL;
+  }
+
+  @Override
+  public synchronized Optional<String> ask() {
+    Node started = node;
+    if (started == null || isOpen()) {
+      return Optional.empty();
+    }
+    ClusterMap map = started.map().get();
+    if (firstAsked.isEmpty() && map.version() > 0) {
+      firstAsked = OptionalLong.of(System.nanoTime());
+    }
+    if (step.isDone() && next(map).isPresent()) {
+      step = started.changes().change(this::next, PATIENCE).toCompletableFuture();
+    }
+    return refusal(
+        map,
+        firstAsked.isPresent() && System.nanoTime() - firstAsked.getAsLong() > PATIENCE.toNanos());
+  }
+
+  /**
+   * The next command towards the level; empty if it is reached, or a node stands in the way. The
+   * level of a node that said hello and went down before it wrote to the map is written for it.
+   */
+  Optional<SystemCommand> next(ClusterMap map) {
+    if (map.level() >= LEVEL || older(map).findAny().isPresent()) {
+      return Optional.empty();
+    }
+    return members(map)
+        .filter(each -> each.level() < LEVEL)
+        .findFirst()
+        .map(each -> each.at(each.host(), each.port(), releases.level(each)))
+        .<SystemCommand>map(each -> new SystemCommand.PutNode(map.version(), each))
+        .or(() -> Optional.of(new SystemCommand.RaiseLevel(map.version(), LEVEL)));
+  }
+
+  /**
+   * Names the nodes that stand in the way.
+   *
+   * @param waited true if those that have not said hello count too
+   */
+  Optional<String> refusal(ClusterMap map, boolean waited) {
+    List<String> reasons =
+        older(map)
+            .filter(each -> waited || releases.wasHeard(each.id()))
+            .map(this::reason)
+            .toList();
+    return reasons.isEmpty() || map.level() >= LEVEL
+        ? Optional.empty()
+        : Optional.of(
+            "sessions, request ids, tickets, timers and typed entries need level %d on all nodes, and %s"
+                .formatted(LEVEL, String.join("; ", reasons)));
+  }
+
+  private String reason(MappedNode older) {
+    return releases.wasHeard(older.id())
+        ? "node %s reads up to %d: upgrade it first".formatted(older.id(), releases.level(older))
+        : "node %s is silent and not known to have it: start it with this release, or replace it"
+            .formatted(older.id());
+  }
+
+  private Stream<MappedNode> older(ClusterMap map) {
+    return members(map).filter(each -> releases.level(each) < LEVEL);
+  }
+
+  private static Stream<MappedNode> members(ClusterMap map) {
+    return map.nodes().stream().filter(each -> each.standing() != NodeStanding.GONE);
+  }
+}

@@ -1,0 +1,165 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.Tally.committed;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectReason;
+import org.raftactors.backup.BackupFile;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.hosted.Id;
+
+/** The meaning of each request, on one node without faults. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HostedRequestsTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private TestCluster cluster;
+  private RaftClient<String, String, String> client;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    cluster = new TestCluster(directory, "n1");
+    client = cluster.up("n1", Tally.APPLICATION).client();
+    cluster.awaitReady();
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private String count(String key) {
+    return cluster.read("n1", key, ReadLevel.LINEARIZABLE);
+  }
+
+  @Test
+  void requestId_isRefused_withOtherContent() {
+    RequestId id = RequestId.of("7", new byte[] {1});
+    assertThat(committed(client.propose("a", "a", id))).isEqualTo("1");
+    assertThatThrownBy(() -> done(client.propose("a", "a", RequestId.of("7", new byte[] {2}))))
+        .hasCauseInstanceOf(RequestIdReusedException.class);
+    assertThatThrownBy(() -> done(client.proposeAll("a", List.of("a"), id)))
+        .hasCauseInstanceOf(RequestIdReusedException.class);
+    assertThat(count("a")).isEqualTo("1");
+  }
+
+  @Test
+  void requestId_hasTheHashThatIsStored() {
+    assertThat(RequestId.of("a").id()).isEqualTo(new Id(0x022a6979e6dab7aaL, 0x5ae4c3e5e45f7e97L));
+  }
+
+  @Test
+  void typeNames_reachTheStateMachine() {
+    RaftClient<String, String, String> typed = client.typed(command -> " of " + command);
+    assertThat(committed(typed.propose("b", "b"))).isEqualTo("1 of b");
+    assertThat(committed(typed.session().proposeAll("b", List.of("b", "c", "b"))))
+        .containsExactly("2 of b", "1 of c", "3 of b");
+  }
+
+  @Test
+  void session_answersWhatIsInFlight_afterItIsClosed() {
+    RaftSession<String, String> session = client.session();
+    var tooLarge = session.propose("d", "d".repeat(9 << 20));
+    var next = session.propose("d", "d");
+    session.close();
+    assertThat(done(tooLarge)).hasFieldOrPropertyWithValue("reason", RejectReason.TOO_LARGE);
+    assertThat(committed(next)).isEqualTo("1");
+    assertThatThrownBy(() -> session.propose("d", "d")).hasMessage("the session is closed");
+  }
+
+  @Test
+  void ticket_isNeverApplied_afterItsTime() {
+    Ticket ticket = committed(client.prepare("e", "e", Duration.ofMillis(1)));
+    pass(client, "e", Duration.ofMillis(100));
+    assertThat(committed(client.commit(ticket))).isEqualTo(new TicketOutcome.Expired<>());
+    assertThat(committed(client.commit(new Ticket(1, Long.MAX_VALUE, 3))))
+        .isEqualTo(new TicketOutcome.NotFound<>());
+    Ticket later = committed(client.prepare("e", "e", HOUR));
+    assertThat(later).isGreaterThan(ticket);
+    assertThat(later.time()).isBefore(Instant.now().plus(HOUR));
+    assertThat(count("e")).isEqualTo("0");
+  }
+
+  @Test
+  void timer_isReplaced_whenSetAnew() {
+    committed(client.setTimer("f", "t", Instant.now().plus(HOUR), "other"));
+    committed(client.setTimer("f", "t", Instant.MIN, "f"));
+    await().atMost(LONG).until(() -> count("f").equals("1"));
+    assertThat(committed(client.cancelTimer("f", "t"))).isFalse();
+  }
+
+  @Test
+  void badArguments_areRefusedAtTheCall() {
+    assertThatThrownBy(() -> RequestId.of("")).hasMessageContaining("empty");
+    assertThatThrownBy(() -> Ticket.parse("1-2-3")).hasMessageContaining("'1-2-3'");
+    assertThatThrownBy(() -> client.prepare("g", "g", Duration.ZERO)).hasMessageContaining("PT0S");
+    assertThatThrownBy(() -> client.setTimer("g", "t", Instant.MAX, "g"))
+        .hasMessageContaining("9999");
+    assertThatThrownBy(() -> client.session().proposeAll("g", List.of()))
+        .hasMessageContaining("at least one");
+  }
+
+  @Test
+  void restoredCluster_keepsIdsAndTheirLevel(@TempDir Path other) throws IOException {
+    committed(client.propose("h", "h", RequestId.of("1")));
+    try (InputStream stream = cluster.get("n1").node().backup(LONG)) {
+      BackupFile.write(stream, other.resolve("backup"));
+    }
+    Restore.restore(other.resolve("backup"), other.resolve("r"));
+    try (TestCluster restored = new TestCluster(other, "r")) {
+      TestCluster.Running node = restored.up("r", Tally.APPLICATION);
+      await().atMost(LONG).until(() -> node.node().cluster().level() == ClusterMap.HOSTED_LEVEL);
+      assertThat(committed(node.client().propose("h", "h", RequestId.of("1")))).isEqualTo("1");
+      assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void session_isToldOfItsExpiryForGood(@TempDir Path other) {
+    try (TestCluster brief = new TestCluster(other, "b")) {
+      String settings =
+          "raft-actors.node.client { suspect-after = 1m, exactly-once.session-time-to-live = 1s }";
+      RaftClient<String, String, String> own = brief.up("b", Tally.APPLICATION, settings).client();
+      brief.awaitReady();
+      RaftSession<String, String> session = own.session();
+      // A stall may let it expire before its first command.
+      String count = done(session.propose("i", "i").handle((outcome, e) -> e == null ? "1" : "0"));
+      pass(own, "i", Duration.ofMillis(1_500));
+      for (String key : List.of("i", "i", "j", "k", "l")) {
+        assertThatThrownBy(() -> done(session.propose(key, key)))
+            .hasCauseInstanceOf(SessionExpiredException.class);
+      }
+      assertThat(session.isExpired()).isTrue();
+      assertThat(brief.read("b", "i", ReadLevel.LINEARIZABLE)).isEqualTo(count);
+    }
+  }
+
+  /** Waits until the time of the log has moved on in the partition of a key. */
+  private static void pass(RaftClient<String, String, String> client, String key, Duration time) {
+    committed(client.setTimer(key, "pass", Instant.now().plus(time), "passed"));
+    await()
+        .atMost(LONG)
+        .until(
+            () ->
+                done(client.read(key, "passed", ReadLevel.LINEARIZABLE))
+                        instanceof ReadResult.Answered<String> read
+                    && read.result().equals("1"));
+  }
+}

@@ -1,0 +1,215 @@
+package org.raftactors.cluster.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectReason;
+import org.raftactors.Token;
+import org.raftactors.UnknownReason;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.ReplicaId;
+
+/** A session's pipeline against the real table, with scripted time and messages. */
+class HostedPipelineTest implements HostedEffects {
+  private static final long MILLI = 1_000_000;
+  private static final long TTL_MILLIS = 5_000;
+  private static final ReplicaId NEAR = new ReplicaId(1);
+  private static final ReplicaId FAR = new ReplicaId(2);
+  private static final HostedEnd UNKNOWN =
+      new HostedEnd.Unanswered(new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
+
+  private record Sent(HostedBatch batch, List<Payload> entries) {}
+
+  private final List<Sent> wire = new ArrayList<>();
+  private final Set<HostedBatch> awaited = new HashSet<>();
+  private final List<Long> applied = new ArrayList<>();
+  private final Map<Long, HostedEnd> ends = new HashMap<>();
+  private final HostedTable table = new HostedTable(1, 1 << 20);
+  private final HostedCalls calls =
+      new HostedCalls(
+          listener -> new Lane<>(1, TTL_MILLIS, listener),
+          (call, end) -> call.receiver.accept(end));
+  private final HostedPipeline pipeline =
+      new HostedPipeline(
+          PipelineFixture.settings(), 64 << 10, new SplittableRandom(1), calls, this);
+  private long now;
+  private long logMillis;
+  private long index;
+  private long submitted;
+  private int messages;
+
+  @Override
+  public void send(HostedBatch batch, List<Payload> entries) {
+    messages++;
+    awaited.add(batch);
+    wire.add(new Sent(batch, entries));
+  }
+
+  @Override
+  public void forget(HostedBatch batch) {
+    awaited.remove(batch);
+  }
+
+  @Override
+  public void look(boolean everywhere) {}
+
+  @Override
+  public ReplicaId nearest() {
+    return NEAR;
+  }
+
+  /** The position of each command is the number of its call. */
+  private void submit(int count, long withinMillis) {
+    for (int i = 0; i < count; i++) {
+      long number = submitted++;
+      HostedEntry entry = new HostedEntry.Plain(number, Body.of(Command.of(new byte[1])));
+      pipeline.add(
+          new HostedCall(
+              keys -> entry,
+              now + withinMillis * MILLI,
+              end -> assertThat(ends.put(number, end)).isNull()),
+          entry,
+          now);
+    }
+    pipeline.advance(now);
+  }
+
+  private void pass(long millis) {
+    long end = now + millis * MILLI;
+    while (pipeline.nextDeadline() <= end) {
+      assertThat(pipeline.nextDeadline()).as("the timer does not spin").isGreaterThan(now);
+      now = pipeline.nextDeadline();
+      pipeline.advance(now);
+    }
+    now = end;
+  }
+
+  private ProposalResult<byte[]> apply(Payload payload) {
+    Outcome outcome =
+        table.apply(
+            new LogEntry(++index, 1, logMillis, EntryKind.HOSTED, payload),
+            entry -> {
+              applied.add(entry.position());
+              return new byte[0];
+            });
+    return new ProposalResult.Committed<>(
+        outcome.encode(), new Token(new PartitionId(1), 1, 1, index));
+  }
+
+  private void answer(int place, Function<Payload, ProposalResult<byte[]>> replica) {
+    Sent sent = wire.remove(place);
+    List<ProposalResult<byte[]>> results = sent.entries().stream().map(replica).toList();
+    if (awaited.contains(sent.batch())) {
+      pipeline.answered(sent.batch(), 0, results, now);
+    }
+  }
+
+  private void serve() {
+    for (int step = 0; step < 10_000 && !(wire.isEmpty() && calls.isEmpty()); step++) {
+      if (wire.isEmpty()) {
+        pass(10);
+      } else {
+        answer(0, this::apply);
+      }
+    }
+    assertThat(ends).hasSize((int) submitted);
+    assertThat(awaited).isEmpty();
+    assertThat(pipeline.nextDeadline()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  private static ProposalResult<byte[]> refusal(RejectReason reason) {
+    return new ProposalResult.Rejected<>(reason, Optional.of(FAR), Duration.ZERO);
+  }
+
+  private void openWith(int count) {
+    submit(count, 60_000);
+    answer(0, this::apply);
+  }
+
+  @Test
+  void commands_leaveInFewMessagesAndOnceEach() {
+    openWith(10_000);
+    serve();
+    assertThat(applied).hasSize(10_000).isSorted();
+    assertThat(index).isEqualTo(10_001);
+    assertThat(messages).isLessThan(30);
+  }
+
+  @Test
+  void copy_goesToTheNewLeader_withoutWaiting() {
+    openWith(1);
+    answer(0, entry -> refusal(RejectReason.NOT_LEADER));
+    pipeline.sawLeader(NEAR, 2, now);
+    assertThat(wire).extracting(sent -> sent.batch().to).containsExactly(FAR, NEAR);
+  }
+
+  @Test
+  void slowLeader_isHeard_afterLaterCopiesHaveLeft() {
+    openWith(3);
+    pass(3_500);
+    assertThat(wire).extracting(sent -> sent.entries().size()).containsExactly(3, 1, 1, 1);
+    answer(0, this::apply);
+    assertThat(ends.values()).hasSize(3).allMatch(HostedEnd.Answered.class::isInstance);
+  }
+
+  @Test
+  void requestInDoubt_isUnknown_whenTheLaneHasExpired() {
+    openWith(1);
+    apply(wire.remove(0).entries().get(0));
+    pass(1_000);
+    logMillis += 2 * TTL_MILLIS;
+    submit(1, 60_000);
+    serve();
+    assertThat(ends).isEqualTo(Map.of(0L, UNKNOWN, 1L, new HostedEnd.Expired()));
+    assertThat(applied).containsExactly(0L);
+  }
+
+  @Test
+  void outcomes_areTrueAndInOrder_despiteLostLateAndRefusedCopies() {
+    SplittableRandom random = new SplittableRandom(7);
+    List<RejectReason> reasons = List.of(RejectReason.values());
+    for (int step = 0; step < 20_000; step++) {
+      int place = random.nextInt(Math.max(1, wire.size()));
+      switch (random.nextInt(wire.isEmpty() ? 2 : 9)) {
+        case 0 -> submit(random.nextInt(3), 1 + random.nextInt(3_000));
+        case 1 -> pass(random.nextInt(400));
+        case 2 ->
+            wire.remove(place).entries().stream().limit(random.nextInt(4)).forEach(this::apply);
+        case 3 -> answer(place, entry -> refusal(reasons.get(random.nextInt(reasons.size()))));
+        default -> answer(place, this::apply);
+      }
+      if (step % 200 == 0) {
+        ((Lane<HostedCall>) calls.channel()).renew();
+      }
+    }
+    serve();
+    assertThat(applied).isSorted().doesNotHaveDuplicates().hasSizeGreaterThan(1_000);
+    Set<Long> effects = Set.copyOf(applied);
+    ends.values().removeIf(UNKNOWN::equals);
+    ends.forEach(
+        (number, end) ->
+            assertThat(effects.contains(number))
+                .as("%s", end)
+                .isEqualTo(end instanceof HostedEnd.Answered));
+  }
+}
