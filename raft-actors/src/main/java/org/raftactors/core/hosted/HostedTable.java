@@ -6,6 +6,7 @@ import org.raftactors.core.hosted.HostedEntry.Decide;
 import org.raftactors.core.hosted.HostedEntry.Fire;
 import org.raftactors.core.hosted.HostedEntry.Plain;
 import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 
 /**
@@ -129,7 +130,7 @@ public final class HostedTable {
    * @param entry the next entry, of any kind
    */
   public void replay(LogEntry entry) {
-    if (entry.kind().code() == 3) {
+    if (entry.kind() == EntryKind.HOSTED) {
       apply(entry, hosted -> null);
     } else {
       pass(entry.timestampMillis());

@@ -31,7 +31,7 @@ public final class Skipped {
     if (entry.kind() == EntryKind.COMMAND) {
       return Body.of(new Command("", payload.bytes(), payload.offset(), payload.length()));
     }
-    if (entry.kind().code() != 3 || indexes.contains(entry.index())) {
+    if (entry.kind() != EntryKind.HOSTED || indexes.contains(entry.index())) {
       return Body.NONE;
     }
     HostedEntry hosted = EntryFormat.readOrNull(payload);

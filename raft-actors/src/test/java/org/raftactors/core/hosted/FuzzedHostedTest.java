@@ -1,0 +1,64 @@
+package org.raftactors.core.hosted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.Payload;
+import org.raftactors.testkit.fuzz.DecoderFuzz;
+
+class FuzzedHostedTest {
+  private static final int CASES = Integer.getInteger("fuzz.cases", 2_000);
+  private static final long SEED = Long.getLong("fuzz.seed", 1);
+
+  private static <T> void fuzz(
+      Function<T, byte[]> encoder, DecoderFuzz.Decoder<T> decoder, List<T> samples) {
+    int refused =
+        DecoderFuzz.of(encoder, decoder, samples)
+            .refusing(IllegalArgumentException.class)
+            .run(SEED, CASES);
+    assertThat(refused).isStrictlyBetween(0, CASES);
+  }
+
+  @Test
+  void damagedEntries_neverStopATable() {
+    fuzz(
+        HostedEntry::encode,
+        bytes -> {
+          applyTwiceAndRestore(bytes);
+          return HostedEntry.decode(Payload.of(bytes));
+        },
+        HostedFormatsTest.ENTRIES.stream().map(Map.Entry::getKey).toList());
+  }
+
+  private static void applyTwiceAndRestore(byte[] bytes) {
+    TestTable log = HostedFormatsTest.sample();
+    try {
+      log.apply(log.append(bytes));
+      log.apply(log.append(bytes));
+      Images.restore(log.table.image(), 0).pass(log.millis + 100);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalStateException("only the decoder may refuse", e);
+    }
+  }
+
+  @Test
+  void damagedImages_areRefusedOrRead() {
+    fuzz(
+        Images::bytes,
+        bytes -> Images.restore(bytes, 1_000).image(),
+        List.of(HostedFormatsTest.sample().table.image()));
+  }
+
+  @Test
+  void damagedAnswers_areRefusedOrRead() {
+    fuzz(
+        Outcome::encode,
+        Outcome::decode,
+        List.of(Outcome.of(Kind.EARLY), new Outcome(Kind.RESULT, new byte[3], 1, 2)));
+    fuzz(ResultList::encode, ResultList::decode, List.of(List.of(new byte[9], new byte[0])));
+  }
+}

@@ -1,0 +1,35 @@
+package org.raftactors.core.hosted;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+
+/** Images of tables as one array: id (byte), length (int) and bytes of each section. */
+public final class Images {
+  public static final long PARTITION = 7;
+
+  private Images() {}
+
+  public static byte[] bytes(HostedImage image) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    image.writeTo(
+        (id, bytes) -> {
+          out.writeBytes(ByteBuffer.allocate(5).put((byte) id).putInt(bytes.length).array());
+          out.writeBytes(bytes);
+        });
+    return out.toByteArray();
+  }
+
+  public static HostedTable restore(HostedImage image, long keptResultBytes) {
+    return restore(bytes(image), keptResultBytes);
+  }
+
+  static HostedTable restore(byte[] bytes, long keptResultBytes) {
+    HostedRestore restore = new HostedRestore(PARTITION, keptResultBytes);
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    while (in.remaining() >= 5) {
+      restore.section(in.get(), Buffers.take(in, in.getInt()));
+    }
+    Buffers.requireEnd(in);
+    return restore.finish();
+  }
+}

@@ -1,0 +1,67 @@
+package org.raftactors.core.hosted;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Open;
+import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+
+/** A table with a log before it. Its state machine answers each command with the command. */
+final class TestTable {
+  final List<String> applied = new ArrayList<>();
+  HostedTable table;
+  long millis = 1_000_000;
+  long index;
+
+  TestTable() {
+    this(Long.MAX_VALUE);
+  }
+
+  TestTable(long keptResultBytes) {
+    table = new HostedTable(Images.PARTITION, keptResultBytes);
+  }
+
+  static Body body(String command) {
+    return Body.of(Command.of(command.getBytes(UTF_8)));
+  }
+
+  static Id id(long number) {
+    return new Id(0, number);
+  }
+
+  LogEntry append(byte[] bytes) {
+    return new LogEntry(++index, 2, millis, EntryKind.HOSTED, Payload.of(bytes));
+  }
+
+  Outcome apply(LogEntry entry) {
+    return table.apply(
+        entry,
+        hosted -> {
+          byte[] command = hosted.body().commands().get(0).toArray();
+          applied.add(new String(command, UTF_8));
+          return command;
+        });
+  }
+
+  Outcome apply(HostedEntry entry) {
+    return apply(append(entry.encode()));
+  }
+
+  void expect(Kind kind, HostedEntry entry) {
+    assertThat(apply(entry).kind()).as("%s", entry).isEqualTo(kind);
+  }
+
+  LaneId open(long ttlMillis) {
+    return new LaneId(Images.PARTITION, apply(new Open(ttlMillis)).index());
+  }
+
+  Decide commit(Id ticket) {
+    return table.complete(new Decide(0, ticket, true, Body.NONE));
+  }
+}

@@ -1,0 +1,210 @@
+package org.raftactors.core.hosted.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedEntry.CancelTimer;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.hosted.HostedEntry.Plain;
+import org.raftactors.core.hosted.HostedEntry.Prepare;
+import org.raftactors.core.hosted.HostedEntry.SetTimer;
+import org.raftactors.core.hosted.Id;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.client.Channel;
+import org.raftactors.core.hosted.client.Copy;
+import org.raftactors.core.hosted.client.Ending;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Listener;
+import org.raftactors.core.hosted.client.Repeater;
+import org.raftactors.core.hosted.client.Request;
+
+/** Callers of all kinds. Each command is unique, unless a request with an id is repeated. */
+final class Callers implements Listener<Call> {
+  private static final long KEEP = HostedSimulation.KEEP_MILLIS;
+
+  private record Pending(Call call, Channel<Call> channel, Request<Call> request) {}
+
+  private final RandomGenerator random;
+  private final Post post;
+  private final Oracle oracle;
+  private final Partition partition;
+  private final Repeater<Call> repeater = new Repeater<>(this);
+  private final List<Lane<Call>> lanes = new ArrayList<>();
+  private final List<Pending> pending = new ArrayList<>();
+  private final List<Call> withIds = new ArrayList<>();
+  private final List<Prepare> tickets = new ArrayList<>();
+
+  /** The kinds of calls of this run, of which one may be there several times. */
+  private final List<Runnable> kinds = new ArrayList<>();
+
+  private int calls;
+
+  Callers(RandomGenerator random, Post post, Oracle oracle, Partition partition) {
+    this.random = random;
+    this.post = post;
+    this.oracle = oracle;
+    this.partition = partition;
+    List<Runnable> all =
+        List.of(this::inSession, this::inSession, this::withId, this::ticket, this::timer);
+    for (int left = random.nextInt(1, 4); left > 0; left--) {
+      kinds.add(any(all));
+    }
+  }
+
+  void act() {
+    int drawn = random.nextInt(100);
+    if (pending.isEmpty() || (drawn < 20 && pending.size() < 6)) {
+      calls++;
+      any(kinds).run();
+      return;
+    }
+    Pending some = any(pending);
+    if (drawn < 75) {
+      sendNext(some.channel());
+    } else if (drawn < 96) {
+      some.channel().rewind();
+    } else if (drawn < 99) {
+      some.channel().giveUp(some.request());
+    } else if (some.channel() instanceof Lane<Call> lane) {
+      lane.renew();
+    }
+  }
+
+  private void inSession() {
+    int session = lanes.size() - (random.nextInt(8) == 0 ? 1 : 0);
+    if (session < 1 || lanes.get(session - 1).isExpired()) {
+      long ttlMillis = (1_000L << random.nextInt(6)) + 7L * lanes.size();
+      lanes.add(new Lane<>(Partition.ID, ttlMillis, this));
+      session = lanes.size();
+    }
+    Lane<Call> lane = lanes.get(session - 1);
+    Plain entry = new Plain(position(), body());
+    Call call = new Call(calls, session, entry, post.now());
+    oracle.begun(call);
+    pending.add(new Pending(call, lane, lane.submit(call, entry.position(), entry.body())));
+  }
+
+  /** A new id, the same request again, or its id with another key or another fingerprint. */
+  private void withId() {
+    withIds.removeIf(this::isOverdue);
+    if (withIds.isEmpty() || random.nextBoolean()) {
+      withIds.add(submit(new Once(position(), new Id(0, calls), 0, KEEP, body()), post.now()));
+      return;
+    }
+    Call first = any(withIds);
+    Once once = (Once) first.entry();
+    Once otherKey = new Once(-calls, once.id(), 0, KEEP, body());
+    Once otherRequest = new Once(once.position(), once.id(), calls, KEEP, body());
+    submit(any(List.of(once, otherKey, otherRequest)), first.begunAt());
+  }
+
+  private void ticket() {
+    if (tickets.isEmpty() || random.nextInt(3) == 0) {
+      Prepare prepare =
+          new Prepare(position(), new Id(0, calls), random.nextInt(1, 30_000), KEEP, body());
+      tickets.add(prepare);
+      submit(prepare, post.now());
+    } else {
+      Prepare ticket = any(tickets);
+      submit(
+          new Decide(ticket.position(), ticket.ticket(), random.nextInt(3) > 0, Body.NONE),
+          post.now());
+    }
+  }
+
+  private void timer() {
+    Id timer = new Id(0, random.nextInt(2));
+    Id request = new Id(1, calls);
+    long at = random.nextBoolean() ? 0 : partition.logMillis() + random.nextInt(3_000);
+    submit(
+        random.nextInt(4) == 0
+            ? new CancelTimer(position(), timer, request, KEEP)
+            : new SetTimer(position(), timer, request, KEEP, at, 500L * random.nextInt(4), body()),
+        post.now());
+  }
+
+  private Call submit(HostedEntry entry, long begunAt) {
+    Call call = new Call(calls, 0, entry, begunAt);
+    oracle.begun(call);
+    pending.add(new Pending(call, repeater, repeater.submit(call, entry)));
+    return call;
+  }
+
+  private long position() {
+    return random.nextInt(2);
+  }
+
+  private Body body() {
+    byte[] name = Integer.toString(calls).getBytes(UTF_8);
+    Command command = Command.of(random.nextBoolean() ? "" : "call " + calls, name);
+    return random.nextInt(4) == 0
+        ? Body.listOf(List.of(command, Command.of(name)))
+        : Body.of(command);
+  }
+
+  private <T> T any(List<T> list) {
+    return list.get(random.nextInt(list.size()));
+  }
+
+  private boolean sendNext(Channel<Call> channel) {
+    Copy<Call> copy = channel.next();
+    if (copy == null) {
+      return false;
+    }
+    if (post.drawFault()) {
+      post.send(() -> channel.refused(copy, random.nextInt(3) == 0));
+    } else {
+      Consumer<Outcome> reply = outcome -> post.send(() -> channel.answered(copy, outcome));
+      post.send(() -> partition.propose(copy.entry(), reply));
+    }
+    return true;
+  }
+
+  void sendAllAgain() {
+    for (Channel<Call> channel : pending.stream().map(Pending::channel).distinct().toList()) {
+      channel.rewind();
+      while (sendNext(channel)) {
+        post.deliverAll();
+      }
+    }
+  }
+
+  void giveUpOverdue() {
+    for (Pending each : List.copyOf(pending)) {
+      if (isOverdue(each.call())) {
+        each.channel().giveUp(each.request());
+      }
+    }
+  }
+
+  private boolean isOverdue(Call call) {
+    return post.now() - call.begunAt() > HostedSimulation.LIFE_MILLIS;
+  }
+
+  void requireAllEnded() {
+    Oracle.require(pending.isEmpty(), "stuck without faults", pending);
+  }
+
+  @Override
+  public void answered(Call call, Outcome outcome) {
+    end(call);
+    oracle.answered(call, outcome);
+  }
+
+  @Override
+  public void ended(Call call, Ending ending) {
+    end(call);
+    oracle.ended(call, ending);
+  }
+
+  private void end(Call call) {
+    Oracle.require(pending.removeIf(each -> each.call().equals(call)), "ended twice", call);
+  }
+}

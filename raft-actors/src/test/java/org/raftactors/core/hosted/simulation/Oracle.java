@@ -1,0 +1,163 @@
+package org.raftactors.core.hosted.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedEntry.CancelTimer;
+import org.raftactors.core.hosted.HostedEntry.Decide;
+import org.raftactors.core.hosted.HostedEntry.Fire;
+import org.raftactors.core.hosted.HostedEntry.Numbered;
+import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.hosted.HostedEntry.Prepare;
+import org.raftactors.core.hosted.HostedEntry.SetTimer;
+import org.raftactors.core.hosted.Id;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.hosted.client.Ending;
+import org.raftactors.core.log.LogEntry;
+
+/** The promises to callers, judged by the committed log and by what reached the state machine. */
+final class Oracle {
+  private record Name(long position, Id id) {}
+
+  private record Waiting(Body body, long dueMillis) {}
+
+  private final Set<String> seen;
+  private final Map<Body, Long> appliedAt = new HashMap<>();
+
+  /** The calls of each command that are open, answered or in doubt. */
+  private final Map<Body, List<Call>> wanted = new HashMap<>();
+
+  private final Map<Integer, Integer> lastOfSession = new HashMap<>();
+  private final Map<Name, Body> ownerOfId = new HashMap<>();
+  private final Map<Id, Waiting> tickets = new HashMap<>();
+  private final Map<Id, Kind> decisions = new HashMap<>();
+  private final Map<Name, Waiting> timers = new HashMap<>();
+  private final Map<Id, Kind> timerRequests = new HashMap<>();
+
+  Oracle(Set<String> seen) {
+    this.seen = seen;
+  }
+
+  static void require(boolean holds, String violation, Object subject) {
+    if (!holds) {
+      throw new AssertionError(violation + ": " + subject);
+    }
+  }
+
+  /** The state machine's result, which differs for each application. */
+  static byte[] resultAt(long index) {
+    return Long.toString(index).getBytes(UTF_8);
+  }
+
+  void begun(Call call) {
+    callsOf(call.entry().body()).add(call);
+  }
+
+  private List<Call> callsOf(Body body) {
+    return wanted.computeIfAbsent(body, key -> new ArrayList<>());
+  }
+
+  void committed(LogEntry at, HostedEntry entry, boolean applied, Outcome outcome) {
+    seen.add(entry.getClass().getSimpleName() + " " + outcome.kind());
+    long millis = at.timestampMillis();
+    if (applied) {
+      applied(at.index(), entry);
+    }
+    if (entry instanceof Prepare e) {
+      tickets.putIfAbsent(e.ticket(), new Waiting(e.body(), millis + e.ttlMillis()));
+    } else if (entry instanceof Decide e) {
+      decided(e, millis, applied);
+    } else if (entry instanceof SetTimer e && timerRequests.put(e.request(), Kind.DONE) == null) {
+      long due = Math.max(e.atMillis(), millis + e.delayMillis());
+      timers.put(new Name(e.position(), e.timer()), new Waiting(e.body(), due));
+    } else if (entry instanceof CancelTimer e && !timerRequests.containsKey(e.request())) {
+      boolean wasPending = timers.remove(new Name(e.position(), e.timer())) != null;
+      timerRequests.put(e.request(), wasPending ? Kind.DONE : Kind.ABSENT);
+    } else if (entry instanceof Fire e && applied) {
+      Waiting timer = timers.remove(new Name(e.position(), e.timer()));
+      require(timer != null && timer.body().equals(e.body()), "fired but not pending", e);
+      require(timer != null && timer.dueMillis() <= millis, "fired early", e);
+    }
+  }
+
+  private void applied(long index, HostedEntry entry) {
+    require(appliedAt.put(entry.body(), index) == null, "applied twice", entry);
+    List<Call> calls = callsOf(entry.body());
+    require(!calls.isEmpty(), "refused but applied", entry);
+    if (entry instanceof Numbered) {
+      Call call = calls.get(0);
+      Integer before = lastOfSession.put(call.session(), call.number());
+      require(before == null || before < call.number(), "out of order", call);
+    } else if (entry instanceof Once e) {
+      require(ownerOfId.put(new Name(e.position(), e.id()), e.body()) == null, "applied twice", e);
+    }
+  }
+
+  private void decided(Decide entry, long millis, boolean applied) {
+    Waiting ticket = tickets.get(entry.ticket());
+    if (ticket == null || decisions.containsKey(entry.ticket())) {
+      require(!applied, "committed but not open", entry);
+    } else if (millis >= ticket.dueMillis() || !entry.commit()) {
+      require(!applied, "committed but not open", entry);
+      decisions.put(entry.ticket(), millis >= ticket.dueMillis() ? Kind.EXPIRED : Kind.ROLLED_BACK);
+    } else if (!entry.body().isEmpty()) {
+      require(applied && entry.body().equals(ticket.body()), "open but not committed", entry);
+      decisions.put(entry.ticket(), Kind.RESULT);
+    }
+  }
+
+  void answered(Call call, Outcome outcome) {
+    seen.add("told " + outcome.kind());
+    require(isTrue(call.entry(), outcome), "untrue answer", List.of(outcome, call));
+  }
+
+  private boolean isTrue(HostedEntry entry, Outcome outcome) {
+    Kind kind = outcome.kind();
+    if (entry instanceof Prepare e) {
+      return kind == Kind.DONE && tickets.containsKey(e.ticket());
+    } else if (entry instanceof Decide e) {
+      Waiting ticket = tickets.get(e.ticket());
+      Kind decision = decisions.get(e.ticket());
+      return kind == Kind.ABSENT // promises nothing
+          || (decision == Kind.RESULT
+              ? ticket != null && isResultOf(ticket.body(), outcome)
+              : kind == decision);
+    } else if (entry instanceof SetTimer e) {
+      return kind == timerRequests.get(e.request());
+    } else if (entry instanceof CancelTimer e) {
+      return kind == timerRequests.get(e.request());
+    } else if (entry instanceof Once e && kind == Kind.MISMATCH) {
+      return !ownerOfId.getOrDefault(new Name(e.position(), e.id()), e.body()).equals(e.body());
+    }
+    return isResultOf(entry.body(), outcome);
+  }
+
+  private boolean isResultOf(Body body, Outcome outcome) {
+    Long index = appliedAt.get(body);
+    return index != null
+        && (outcome.kind() == Kind.LOST
+            || (index == outcome.index() && Arrays.equals(outcome.result(), resultAt(index))));
+  }
+
+  void ended(Call call, Ending ending) {
+    seen.add("ended " + ending);
+    Body body = call.entry().body();
+    if (ending != Ending.IN_DOUBT) {
+      callsOf(body).remove(call);
+      require(
+          !appliedAt.containsKey(body) || !callsOf(body).isEmpty(), "refused but applied", call);
+    }
+  }
+
+  void requireAllFired() {
+    require(timers.isEmpty(), "never fired", timers);
+  }
+}

@@ -1,0 +1,97 @@
+package org.raftactors.core.hosted.simulation;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.HostedImage;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.Images;
+import org.raftactors.core.hosted.Outcome;
+
+/** A table that follows the log at its own pace, with its own memory for results. */
+final class Replica {
+  private final List<Committed> log;
+  private final long keptResultBytes;
+  private final Map<Long, Consumer<Outcome>> waiters = new HashMap<>();
+  private HostedTable table;
+  private int applied;
+
+  /** Written only when it is restored, long after it was taken. */
+  private HostedImage snapshot;
+
+  private int snapshotIndex;
+
+  Replica(List<Committed> log, long keptResultBytes) {
+    this.log = log;
+    this.keptResultBytes = keptResultBytes;
+    this.table = new HostedTable(Partition.ID, keptResultBytes);
+    this.snapshot = table.image();
+  }
+
+  HostedTable table() {
+    return table;
+  }
+
+  void answerAt(long index, Consumer<Outcome> reply) {
+    waiters.put(index, reply);
+  }
+
+  void apply(int maxEntries) {
+    for (int left = maxEntries; left > 0 && applied < log.size(); left--) {
+      Committed reference = log.get(applied++);
+      Committed own = Committed.by(table, reference.entry());
+      Oracle.require(own.agreesWith(reference), "replicas differ", own);
+      Consumer<Outcome> reply = waiters.remove(own.entry().index());
+      if (reply != null) {
+        reply.accept(own.outcome());
+      }
+    }
+  }
+
+  void takeSnapshot() {
+    snapshot = table.image();
+    snapshotIndex = applied;
+  }
+
+  void installFrom(Replica other) {
+    if (other.snapshotIndex > applied) {
+      snapshot = other.snapshot;
+      snapshotIndex = other.snapshotIndex;
+      restart();
+    }
+  }
+
+  void restart() {
+    waiters.clear();
+    table = Images.restore(snapshot, keptResultBytes);
+    applied = snapshotIndex;
+  }
+
+  void restartWithOwnStorage() {
+    HostedTable before = table;
+    int durableIndex = applied;
+    restart();
+    while (applied < durableIndex) {
+      table.replay(log.get(applied++).entry());
+    }
+    requireSameRecordsAs(before);
+  }
+
+  void requireSameRecordsAs(HostedTable other) {
+    Oracle.require(Arrays.equals(records(table), records(other)), "replicas differ", applied);
+  }
+
+  private static byte[] records(HostedTable table) {
+    return Images.bytes(Images.restore(table.image(), 0).image());
+  }
+
+  void readLog() {
+    for (Committed each : log.subList(0, applied)) {
+      Body read = table.skipped().appliedBy(each.entry());
+      Oracle.require(read.equals(each.applied()), "a reader of the log sees another effect", each);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package org.raftactors.core.planted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.core.hosted.simulation.HostedSimulation;
+
+/**
+ * The random schedules of the hosted table find every planted bug. One for each of sessions, ids,
+ * tickets and timers is planted in each build; {@code -Pplanted-bugs} plants all.
+ */
+class PlantedHostedBugsTest {
+  private static final int SEEDS = 2_000;
+  private static final List<String> IN_EACH_BUILD =
+      List.of(
+          "no-after",
+          "id-without-its-position",
+          "rollback-leaves-the-ticket-open",
+          "late-copy-sets-the-timer-again");
+
+  static Stream<PlantedBug> bugs() {
+    boolean all = Boolean.getBoolean("planted.all");
+    return HostedBugs.ALL.stream().filter(bug -> all || IN_EACH_BUILD.contains(bug.name()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugs")
+  void plantedBug_isFound(PlantedBug bug) throws ReflectiveOperationException {
+    Method run =
+        BuggyCore.with(bug).loadClass(HostedSimulation.class.getName()).getMethod("run", int.class);
+    assertThatThrownBy(() -> run.invoke(null, SEEDS), "%s", bug)
+        .cause()
+        .hasMessageFindingMatch("^seed \\d+: (" + bug.breaks() + ")");
+  }
+
+  @Test
+  void everyBug_fitsTheSources() {
+    assertThat(HostedBugs.ALL).map(PlantedBug::name).containsAll(IN_EACH_BUILD);
+    assertThat(HostedBugs.ALL).allSatisfy(BuggyCore::sources);
+  }
+}
