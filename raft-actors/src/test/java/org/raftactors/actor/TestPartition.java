@@ -91,6 +91,7 @@ final class TestPartition {
         heartbeat-interval = 100ms
         election-timeout-min = 1s
         election-timeout-max = 2s
+        max-queue-time = 1m
       }
       raft-actors.starts.max-concurrent = 1000
       """;
