@@ -41,7 +41,17 @@ public final class Simulation {
    * @return result of the schedule
    */
   public static SimulationResult run(long seed) {
-    return play(Plan.draw(seed), Misbehaviour.NONE, null);
+    return run(Plan.draw(seed));
+  }
+
+  /**
+   * Plays one schedule.
+   *
+   * @param plan the schedule
+   * @return result of the schedule
+   */
+  public static SimulationResult run(Plan plan) {
+    return play(plan, Misbehaviour.NONE, null);
   }
 
   /**

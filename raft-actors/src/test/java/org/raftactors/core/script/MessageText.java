@@ -54,7 +54,10 @@ final class MessageText {
     } else if (message instanceof Heartbeat m) {
       return " commit=" + m.leaderCommit() + " round=" + m.round();
     } else if (message instanceof HeartbeatAck m) {
-      return " round=" + m.round();
+      long promise = m.promiseNanos() / ScriptCluster.MILLI;
+      return " round=" + m.round() + (promise == 0 ? "" : " promise=" + promise + "ms");
+    } else if (message instanceof TimeoutNow m && m.lastIndex() != TimeoutNow.ANY_LOG) {
+      return " last=" + m.lastIndex();
     } else if (message instanceof ReadIndexRequest m) {
       return " id=" + m.readId();
     } else if (message instanceof ReadIndexResponse m) {
@@ -112,7 +115,12 @@ final class MessageText {
         case "AppendRejected" ->
             new AppendRejected(term, number("prev"), position("hint"), number("last"));
         case "Heartbeat" -> new Heartbeat(term, number("commit"), number("round"));
-        case "HeartbeatAck" -> new HeartbeatAck(term, number("round"));
+        case "HeartbeatAck" ->
+            new HeartbeatAck(
+                term,
+                number("round"),
+                0,
+                ScriptSettings.nanos(values.getOrDefault("promise", "0ms")));
         case "TimeoutNow" -> new TimeoutNow(term);
         case "ReadIndexRequest" -> new ReadIndexRequest(term, number("id"));
         case "ReadIndexResponse" -> new ReadIndexResponse(term, number("id"), number("index"));

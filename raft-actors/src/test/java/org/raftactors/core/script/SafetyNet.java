@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.testkit.simulation.Simulation;
 import org.raftactors.testkit.simulation.check.Violation;
+import org.raftactors.testkit.simulation.plan.Plan;
 
 /**
  * The tests of the core as plain calls, so that they can be played against a core with a planted
@@ -95,7 +96,7 @@ public final class SafetyNet {
   }
 
   /**
-   * Simulates schedules until one fails.
+   * Simulates schedules until one fails, each without and with leases and tokens.
    *
    * @param count maximum number of schedules
    * @return the seed of the failing one and what it violates, or nothing
@@ -112,9 +113,12 @@ public final class SafetyNet {
   }
 
   private static void simulate(long seed) {
-    Violation violation = Simulation.run(seed).violation();
-    if (violation != null) {
-      throw violation;
+    Plan plain = Plan.drawPlain(seed);
+    for (Plan plan : List.of(plain, plain.withCheapReads())) {
+      Violation violation = Simulation.run(plan).violation();
+      if (violation != null) {
+        throw violation;
+      }
     }
   }
 

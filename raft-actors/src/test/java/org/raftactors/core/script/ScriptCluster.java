@@ -45,6 +45,7 @@ final class ScriptCluster {
   private final ScriptNetwork network = new ScriptNetwork();
   private final Map<ReplicaId, ScriptReplica> replicas = new TreeMap<>();
   private final Function<ReplicaId, RandomGenerator> random;
+  private long wallClockStep;
   private long now;
 
   ScriptCluster(
@@ -110,7 +111,11 @@ final class ScriptCluster {
   }
 
   long wallClockMillis() {
-    return WALL_CLOCK_START + now / MILLI;
+    return WALL_CLOCK_START + (now + wallClockStep) / MILLI;
+  }
+
+  void stepWallClock(long nanos) {
+    wallClockStep += nanos;
   }
 
   void startAll() {
@@ -328,6 +333,21 @@ final class ScriptCluster {
       inputs.add(core -> core.read(reader, now));
     }
     replica.step(inputs);
+  }
+
+  @Nullable LogPosition lease(ScriptReplica replica) {
+    return replica.core().leasedCommit(now, wallClockMillis());
+  }
+
+  void readLeased(ScriptReplica replica, String name) {
+    Waiter reader = waiter(name, Waiter.Kind.READ, replica);
+    replica.step(core -> core.read(reader, lease(replica), now));
+  }
+
+  void readAtLeast(ScriptReplica replica, String name, LogPosition token) {
+    Waiter reader = new Waiter(name, Waiter.Kind.READ, replica.id(), token.index());
+    checker.waits(reader);
+    replica.step(core -> core.read(reader, token, now));
   }
 
   void transfer(ScriptReplica replica, @Nullable ReplicaId target, String name) {

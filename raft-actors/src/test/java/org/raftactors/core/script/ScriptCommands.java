@@ -39,6 +39,7 @@ import org.raftactors.core.write.HardState;
  * advance 150ms                 moves the clock, ticks everybody who becomes due
  * run 150ms                     the same in steps of 10 ms, and after each delivers everything
  * leap 150ms                    moves the clock, ticks nobody
+ * wall-clock -150ms             moves the wall clock alone, as a suspension or an operator does
  * deliver LINK [TYPE] [count=n | nth=n | last]     in the order sent, unless nth or last
  * drop | duplicate              the same way
  * send LINK MESSAGE             puts a message on its way that nobody sent, e.g. from a past life
@@ -49,6 +50,9 @@ import org.raftactors.core.write.HardState;
  * propose R a b*500             proposals in one drain of the mailbox; b is padded to 500 bytes
  * propose-together R a b        the same in one message
  * read R x y                    linearizable reads in one drain
+ * read-leased R x               a read under the lease, if R holds one
+ * read-at-least R x 2/1         a read with a token
+ * lease R                       says whether R holds a lease
  * transfer R [TARGET] as NAME   asks for a transfer of leadership
  * disk R auto|manual|complete   writes finish at once (default), or when the script says so
  * apply R auto|manual|next      the same for the state machine
@@ -129,6 +133,7 @@ public final class ScriptCommands {
       case "advance" -> cluster().advance(ScriptSettings.nanos(arguments.get(0)));
       case "run" -> cluster().run(ScriptSettings.nanos(arguments.get(0)));
       case "leap" -> cluster().leap(ScriptSettings.nanos(arguments.get(0)));
+      case "wall-clock" -> cluster().stepWallClock(ScriptSettings.nanos(arguments.get(0)));
       case "deliver" -> pick(arguments).forEach(cluster()::deliver);
       case "drop" -> pick(arguments).forEach(cluster().network()::remove);
       case "duplicate" -> pick(arguments).forEach(cluster().network()::duplicate);
@@ -150,6 +155,11 @@ public final class ScriptCommands {
       case "propose-together" ->
           cluster().proposeTogether(one(arguments.get(0)), arguments.subList(1, arguments.size()));
       case "read" -> cluster().read(one(arguments.get(0)), arguments.subList(1, arguments.size()));
+      case "read-leased" -> cluster().readLeased(one(arguments.get(0)), arguments.get(1));
+      case "read-at-least" ->
+          cluster()
+              .readAtLeast(
+                  one(arguments.get(0)), arguments.get(1), EntryText.position(arguments.get(2)));
       case "transfer" -> transfer(arguments);
       case "change" ->
           change(
@@ -189,6 +199,12 @@ public final class ScriptCommands {
       case "members" -> replicas.forEach(r -> transcript.answer(Describe.members(r)));
       case "memory" -> replicas.forEach(r -> transcript.answer(Describe.memory(r)));
       case "staleness" -> replicas.forEach(r -> transcript.answer(Describe.staleness(r)));
+      case "lease" ->
+          replicas.forEach(
+              r ->
+                  transcript.answer(
+                      r.id()
+                          + (cluster().lease(r) == null ? " holds no lease" : " holds a lease")));
       case "durable" -> replicas.forEach(r -> transcript.answer(Describe.durable(r)));
       case "messages" ->
           pick(arguments.isEmpty() ? List.of("*->*") : arguments, letter -> true)

@@ -31,22 +31,23 @@ final class ScriptSettings {
   CoreSettings build() {
     CoreSettings built =
         new CoreSettings(
-            nanos(text("electionTimeoutMin", "1000ms")),
-            nanos(text("electionTimeoutMax", "2000ms")),
-            nanos(text("heartbeatInterval", "100ms")),
-            nanos(text("writeStallTimeout", "5000ms")),
-            (int) number("maxAppendBytes", 10_000),
-            (int) number("maxInflightBytes", 100_000),
-            (int) number("maxInflightAppends", 16),
-            (int) number("maxWriteBytes", 100_000),
-            (int) number("maxEntryBytes", 10_000),
-            number("maxUncommittedBytes", 1_000_000),
-            (int) number("maxApplyBatchBytes", 100_000),
-            number("maxApplyBacklogBytes", 1_000_000),
-            number("tailBytes", 1_000_000),
-            (int) number("maxPendingReads", 100),
-            (int) number("maxUncommittedBatches", 2),
-            nanos(text("applyStallTimeout", "1000000ms")));
+                nanos(text("electionTimeoutMin", "1000ms")),
+                nanos(text("electionTimeoutMax", "2000ms")),
+                nanos(text("heartbeatInterval", "100ms")),
+                nanos(text("writeStallTimeout", "5000ms")),
+                (int) number("maxAppendBytes", 10_000),
+                (int) number("maxInflightBytes", 100_000),
+                (int) number("maxInflightAppends", 16),
+                (int) number("maxWriteBytes", 100_000),
+                (int) number("maxEntryBytes", 10_000),
+                number("maxUncommittedBytes", 1_000_000),
+                (int) number("maxApplyBatchBytes", 100_000),
+                number("maxApplyBacklogBytes", 1_000_000),
+                number("tailBytes", 1_000_000),
+                (int) number("maxPendingReads", 100),
+                (int) number("maxUncommittedBatches", 2),
+                nanos(text("applyStallTimeout", "1000000ms")))
+            .withLease(nanos(text("leaseDuration", "0ms")));
     if (!overrides.isEmpty()) {
       throw new IllegalArgumentException("no settings are called " + overrides.keySet());
     }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.raftactors.testkit.simulation.check.Request;
 import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Plan;
 import org.raftactors.testkit.simulation.world.Misbehaviour;
@@ -33,6 +34,7 @@ class SimulationTest {
   @DisplayName("35, 51: random schedules keep every property and come to rest")
   void randomSchedules_areSafeAndComeToRest() {
     Set<Fault.Kind> faults = EnumSet.noneOf(Fault.Kind.class);
+    Set<Request.Kind> requests = EnumSet.of(Request.Kind.TRANSFER); // planned as a fault
     long committed = 0;
     long operations = 0;
     int undecided = 0;
@@ -43,7 +45,9 @@ class SimulationTest {
       operations += result.operations();
       undecided += result.undecided() ? 1 : 0;
       if (i < ENOUGH_FOR_EVERYTHING) {
-        Plan.draw(seed).faults().forEach(fault -> faults.add(fault.kind()));
+        Plan plan = Plan.draw(seed);
+        plan.operations().forEach(operation -> requests.add(operation.kind()));
+        plan.faults().forEach(fault -> faults.add(fault.kind()));
       }
     }
     assertThat(committed).as("committed in all schedules").isGreaterThan(20L * SCHEDULES);
@@ -51,6 +55,7 @@ class SimulationTest {
     assertThat(undecided).as("schedules without a verdict").isLessThan(1 + SCHEDULES / 100);
     if (SCHEDULES >= ENOUGH_FOR_EVERYTHING) {
       assertThat(faults).containsExactlyInAnyOrder(Fault.Kind.values());
+      assertThat(requests).containsExactlyInAnyOrder(Request.Kind.values());
     }
   }
 
@@ -90,8 +95,8 @@ class SimulationTest {
     List<Long> seeds = knownSeeds();
     assertThat(seeds).isNotEmpty();
     for (long seed : seeds) {
-      holds(seed);
-      Plan found = Plan.draw(seed).withFirstMembers(); // as it was when it was found
+      assertThat(Simulation.run(Plan.drawPlain(seed)).violation()).as("seed %d", seed).isNull();
+      Plan found = Plan.drawPlain(seed).withFirstMembers(); // as it was when it was found
       assertThat(Simulation.play(found, Misbehaviour.NONE, null).violation()).isNull();
     }
   }

@@ -30,7 +30,7 @@ public final class ClientHistory {
         public @Nullable Long step(Long state, Request input, @Nullable Long output) {
           return switch (input.kind()) {
             case PUT -> input.value();
-            case GET -> output == null || output.equals(state) ? state : null;
+            case GET, LEASE_GET -> output == null || output.equals(state) ? state : null;
             case CAS -> {
               boolean swaps = state == input.expected();
               boolean allowed = output == null || (output == 1) == swaps;
@@ -42,7 +42,7 @@ public final class ClientHistory {
 
         @Override
         public boolean onlyObserves(Request input, @Nullable Long output) {
-          return input.kind() == Request.Kind.GET
+          return input.kind().isLinearizableRead()
               || (input.kind() == Request.Kind.CAS && output != null && output == 0);
         }
       };
@@ -60,7 +60,7 @@ public final class ClientHistory {
    */
   public void completed(Request request, long invoked, long now) {
     completed++;
-    if (request.kind() != Request.Kind.STALE_GET) {
+    if (request.kind().isWrite() || request.kind().isLinearizableRead()) {
       operations.add(new Operation<>(request.client(), invoked, now, request, request.result()));
     }
   }
@@ -111,7 +111,7 @@ public final class ClientHistory {
     order.sort(
         Comparator.<Operation<Request, Long>>comparingLong(
                 operation -> operation.input().appliedAt())
-            .thenComparing(operation -> operation.input().kind() == Request.Kind.GET)
+            .thenComparing(operation -> operation.input().kind().isLinearizableRead())
             .thenComparingLong(Operation::invoked));
     return order;
   }

@@ -39,10 +39,15 @@ public enum Property {
   STATE_ORDER,
   /** Entries that a leader believes a follower to have are on the follower's disk. */
   MATCH_INDEX_TRUTH,
-  /** A linearizable read sees all that was committed anywhere when it was asked. */
+  /**
+   * A linearizable read sees all that was committed anywhere when it was asked, one with a token
+   * that entry.
+   */
   READ_FLOOR,
   /** A majority takes a heartbeat after a linearizable read was asked, and before it is served. */
   READ_CONFIRMED,
+  /** A lease rests on promises of a quorum, which are kept; no later term is led while it lasts. */
+  LEASE,
   /** A stale read is not older than its bound, as far as the replica's own clock can tell. */
   STALENESS,
   /** Leadership is handed over to a voter that has everything, within a time, or stays. */

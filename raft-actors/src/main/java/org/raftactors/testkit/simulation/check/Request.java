@@ -18,8 +18,19 @@ public final class Request {
     GET,
     /** Read a register as this replica knows it. */
     STALE_GET,
+    /** Read a register, linearizably, under the leader's lease if there is one. */
+    LEASE_GET,
+    /**
+     * Read a register as of a token or later: its index is the expected value, its term the value.
+     */
+    TOKEN_GET,
     /** Hand leadership over. */
     TRANSFER;
+
+    /** {@return true if it reads, and must see all that was committed before} */
+    public boolean isLinearizableRead() {
+      return this == GET || this == LEASE_GET;
+    }
 
     /** {@return true if it is a proposal} */
     public boolean isWrite() {
@@ -51,8 +62,8 @@ public final class Request {
   private long result;
   private int hint = -1;
 
-  /** The index at which it was first applied, or behind which it was read; 0 before. */
-  private long appliedAt;
+  /** The entry as which it was first applied, or behind which it was read; 0/0 before. */
+  private LogPosition applied = LogPosition.ZERO;
 
   /** The number of the input by which a core was asked, 0 before. */
   private long asked;
@@ -142,11 +153,16 @@ public final class Request {
 
   /** {@return the index at which it was applied, or behind which it was read; 0 if nowhere yet} */
   public long appliedAt() {
-    return appliedAt;
+    return applied.index();
   }
 
-  void applied(long index) {
-    appliedAt = index;
+  /** {@return the position that its answer reflects} */
+  public LogPosition token() {
+    return applied;
+  }
+
+  void applied(LogPosition position) {
+    applied = position;
   }
 
   /** {@return position at which it was first seen in a log, 0/0 if nowhere yet} */
@@ -201,6 +217,8 @@ public final class Request {
       case CAS -> "#" + id + " cas k" + key + " " + expected + "->" + value;
       case GET -> "#" + id + " get k" + key;
       case STALE_GET -> "#" + id + " stale get k" + key;
+      case LEASE_GET -> "#" + id + " lease get k" + key;
+      case TOKEN_GET -> "#" + id + " get k" + key + " at least " + expected + "/" + value;
       case TRANSFER -> "#" + id + " transfer";
     };
   }

@@ -105,7 +105,7 @@ public final class Requests {
             Property.PROPOSAL_OUTCOME,
             request + " is applied at " + request.appliedAt() + " and at " + entry.index());
       }
-      request.applied(entry.index());
+      request.applied(entry.position());
     }
   }
 

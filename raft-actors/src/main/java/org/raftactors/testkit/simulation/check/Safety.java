@@ -478,7 +478,7 @@ public final class Safety {
               + request.floor()
               + " was committed");
     }
-    request.applied(machine);
+    request.applied(new LogPosition(machine, committed.termAt(machine)));
   }
 
   /**

@@ -183,4 +183,9 @@ public record Parameters(
     return new Parameters(
         voters, learners, settings, newLength, network, disk, host, load, snapshots);
   }
+
+  Parameters withSettings(CoreSettings newSettings) {
+    return new Parameters(
+        voters, learners, newSettings, length, network, disk, host, load, snapshots);
+  }
 }

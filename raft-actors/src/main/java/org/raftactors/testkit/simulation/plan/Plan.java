@@ -30,12 +30,25 @@ public record Plan(
   }
 
   /**
-   * Draws a schedule.
+   * Draws a schedule. One in three has reads with leases and tokens.
    *
    * @param seed the same gives the same
    * @return the plan
    */
   public static Plan draw(long seed) {
+    Plan plain = drawPlain(seed);
+    return new Seeds(seed).generator(Seeds.READ_LEVELS).nextInt(3) == 0
+        ? plain.withCheapReads()
+        : plain;
+  }
+
+  /**
+   * Draws a schedule without leases and tokens.
+   *
+   * @param seed the same gives the same
+   * @return the plan
+   */
+  public static Plan drawPlain(long seed) {
     Seeds seeds = new Seeds(seed);
     Parameters parameters =
         Swarm.draw(seeds.generator(Seeds.PARAMETERS), seeds.generator(Seeds.SNAPSHOTS));
@@ -44,6 +57,11 @@ public record Plan(
     faults.sort(Comparator.comparingLong(Fault::at));
     return new Plan(
         seed, parameters, faults, Workload.draw(parameters, seeds.generator(Seeds.WORKLOAD)));
+  }
+
+  /** {@return the same schedule with leases, and with reads that use them or tokens} */
+  public Plan withCheapReads() {
+    return CheapReads.addTo(this, new Seeds(seed).generator(Seeds.READ_LEVELS).split());
   }
 
   /** {@return true if members change} */

@@ -35,6 +35,9 @@ public final class Seeds {
   /** Of what becomes of requests to change members, and of who acts on an old view. */
   public static final int CONTROLLERS = 8;
 
+  /** Of whether reads use leases and tokens, and which. */
+  public static final int READ_LEVELS = 9;
+
   private static final int CLIENTS = 10;
   private static final int CORES = 100;
   private static final int DISKS = 200;

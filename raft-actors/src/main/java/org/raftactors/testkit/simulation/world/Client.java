@@ -3,6 +3,7 @@ package org.raftactors.testkit.simulation.world;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.testkit.simulation.check.Request;
 import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Operation;
@@ -16,6 +17,9 @@ final class Client {
 
   private static final long RETRY_SPAN = 1 << 22;
 
+  /** An index that no schedule reaches: a read with such a token must never be served. */
+  static final long FUTURE = 1L << 40;
+
   private final World world;
   private final int index;
   private final Parameters.Load load;
@@ -27,6 +31,9 @@ final class Client {
   private final ArrayDeque<Operation> operations = new ArrayDeque<>();
   private final long[] lastSeen;
   private int believedLeader;
+
+  /** The latest point that an answer has reflected. */
+  private LogPosition token = LogPosition.ZERO;
 
   /** Counts the states of this client; what was scheduled for an earlier one is void. */
   private long turn;
@@ -117,6 +124,10 @@ final class Client {
             ? Long.remainderUnsigned(operation.seed() >>> 3, 4 * load.deadline())
                 >> (operation.seed() & 7)
             : lastSeen[operation.key()];
+    if (operation.kind() == Request.Kind.TOKEN_GET) {
+      expected = operation.seed() % 32 == 0 ? FUTURE : token.index();
+      value = token.term();
+    }
     if (operation.target() != Fault.LEADER) {
       believedLeader = operation.target() % world.nodes().size();
     }
@@ -180,7 +191,10 @@ final class Client {
 
   private void done(Operation operation, Request request) {
     succeeded = true;
-    if (operation.kind() == Request.Kind.GET) {
+    if (request.appliedAt() > token.index()) {
+      token = request.token();
+    }
+    if (operation.kind().isLinearizableRead()) {
       lastSeen[operation.key()] = request.result();
     } else if (operation.kind().isWrite() && request.result() == 1) {
       lastSeen[operation.key()] = value;
@@ -191,7 +205,7 @@ final class Client {
 
   private void rejected(Request request) {
     attempt = null;
-    if (!persistent && !load.retries()) {
+    if ((!persistent && !load.retries()) || request.expected() == FUTURE) {
       next();
       return;
     }

@@ -160,7 +160,9 @@ final class Compounds {
 
   /** Its outcome is nobody's knowledge. */
   void ask(Question question) {
-    Request.Kind kind = question.kind();
+    boolean leased =
+        question.kind() == Request.Kind.GET && world.plan().parameters().settings().hasLeases();
+    Request.Kind kind = leased ? Request.Kind.LEASE_GET : question.kind();
     long value = kind == Request.Kind.PUT ? world.clients().newValue() : 0;
     Request request = world.requests().create(kind, -1, question.key(), value, 0, 0);
     world.clients().history().open(request, world.now());

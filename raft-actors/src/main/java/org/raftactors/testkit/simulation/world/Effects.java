@@ -43,7 +43,9 @@ final class Effects implements Consumer<Effect> {
       shell.machine().add(apply.batch());
     } else if (effect instanceof Effect.ServeRead serve) {
       Request request = (Request) serve.waiter();
-      world.safety().confirmations().confirmed(node, request);
+      if (request.kind() == Request.Kind.GET) {
+        world.safety().confirmations().confirmed(node, request);
+      }
       shell.machine().add(request, serve.readIndex());
     } else if (effect instanceof Effect.Fetch fetch) {
       if (world.isTracing()) {
@@ -76,6 +78,7 @@ final class Effects implements Consumer<Effect> {
 
   private void send(Effect.Send send) {
     world.safety().promises().leaves(node, send.to(), send.message());
+    world.leases().leaves(node, send.to(), send.message());
     shell.checks().leaves(send.to(), send.message());
     if (send.message() instanceof Heartbeat heartbeat) {
       world.safety().confirmations().leaves(node, heartbeat, world.inputs());
@@ -115,6 +118,7 @@ final class Effects implements Consumer<Effect> {
     if (effect instanceof Effect.RejectProposal reject) {
       shell.reject((Request) reject.waiter(), reject.leader());
     } else if (effect instanceof Effect.RejectRead reject) {
+      shell.checks().refuses((Request) reject.waiter(), reject.refusal());
       shell.reject((Request) reject.waiter(), reject.leader());
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
       if (!failStop) {

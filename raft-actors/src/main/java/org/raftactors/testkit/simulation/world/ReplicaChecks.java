@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
+import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.log.LogEntry;
@@ -350,6 +351,13 @@ final class ReplicaChecks {
   void checkRefused(Request request) {
     if (request.answer() != Request.Answer.REJECTED) {
       throw violation(Property.TRANSFER, "hands leadership over and accepts " + request);
+    }
+  }
+
+  /** A read is refused. */
+  void refuses(Request read, Refusal refusal) {
+    if (refusal == Refusal.TOO_LARGE && read.expected() != Client.FUTURE) {
+      throw violation(Property.READ_FLOOR, "disowns the token of " + read);
     }
   }
 

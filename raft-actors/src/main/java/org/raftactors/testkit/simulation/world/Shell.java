@@ -10,6 +10,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.ReplicaId;
@@ -17,6 +18,7 @@ import org.raftactors.core.message.AppendAccepted;
 import org.raftactors.core.message.Heartbeat;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.PendingWrite;
 import org.raftactors.core.write.Written;
 import org.raftactors.testkit.simulation.check.Property;
@@ -62,7 +64,7 @@ final class Shell {
     this.node = node;
     this.world = world;
     this.start = start;
-    this.settings = world.plan().parameters().settings();
+    this.settings = world.leases().settingsOf(node);
     this.log = node.disk().replay();
     this.durableBase = durable.base();
     this.machine = new Machine(this, world);
@@ -132,7 +134,8 @@ final class Shell {
   /** A request is in the mailbox. */
   void arrived(Request request) {
     openRequests++;
-    request.arrived(world.safety().highestCommitted());
+    boolean hasToken = request.kind() == Request.Kind.TOKEN_GET;
+    request.arrived(hasToken ? request.expected() : world.safety().highestCommitted());
   }
 
   /** Returns whether an event is the timer that was set last. */
@@ -203,7 +206,9 @@ final class Shell {
       Node from = world.node(event.from);
       checks.receives(from.id(), message);
       world.safety().arrives(node, from, message);
+      HardState before = core.hardState();
       core.receive(from.id(), message, node.localNow());
+      world.leases().received(node, from.id(), message, before);
       settle();
       if (!node.runs(this)) {
         return;
@@ -231,11 +236,11 @@ final class Shell {
   private void ask(Request request, long now) {
     switch (request.kind()) {
       case PUT, CAS -> core.propose(new Proposal(RegisterCommand.encode(request), request), now);
-      case GET -> {
+      case GET, LEASE_GET, TOKEN_GET -> {
         if (machine.queuedReads() >= settings.maxPendingReads()) {
           reject(request, core.leader());
         } else {
-          core.read(request, now);
+          core.read(request, atLeast(request, now), now);
         }
       }
       case STALE_GET -> {
@@ -254,6 +259,14 @@ final class Shell {
       }
       default -> throw new IllegalArgumentException("not a request: " + request);
     }
+  }
+
+  private @Nullable LogPosition atLeast(Request read, long now) {
+    return switch (read.kind()) {
+      case LEASE_GET -> core.leasedCommit(now, node.wallMillis());
+      case TOKEN_GET -> new LogPosition(read.expected(), read.value());
+      default -> null;
+    };
   }
 
   private void writeNext() {
@@ -310,6 +323,7 @@ final class Shell {
   void settle() {
     boolean failStop = effects.execute(core);
     world.safety().stepped(node);
+    world.leases().stepped(node);
     world.commitTimes().stepped(world.safety().highestCommitted(), world.now());
     snapshots.stepped();
     if (failStop) {

@@ -43,6 +43,7 @@ public final class World {
   private final Clients clients;
   private final Faults faults;
   private final Controllers controllers;
+  private final LeaseChecks leases = new LeaseChecks(this);
   private final boolean machinesAreLate;
   private long now;
   private long inputs;
@@ -320,6 +321,10 @@ public final class World {
 
   Faults faults() {
     return faults;
+  }
+
+  LeaseChecks leases() {
+    return leases;
   }
 
   Controllers controllers() {
