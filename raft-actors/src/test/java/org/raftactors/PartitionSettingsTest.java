@@ -62,6 +62,13 @@ class PartitionSettingsTest {
   }
 
   @Test
+  void lease_isTheTimeoutLessTheDrift_onceChosen() {
+    assertThat(PartitionSettings.of(VALID).core().hasLeases()).isFalse();
+    assertThat(PartitionSettings.of(with("lease-reads", "on")).core().leaseDuration())
+        .isEqualTo(Duration.ofMillis(900).toNanos());
+  }
+
+  @Test
   void unknownKeys_areRefused() {
     assertThatThrownBy(() -> PartitionSettings.of(with("heartbeat-intervall", "1s")))
         .isInstanceOf(IllegalArgumentException.class)
@@ -84,6 +91,10 @@ class PartitionSettingsTest {
   @DisplayName("S-23: bad values are refused")
   @CsvSource({
     "heartbeat-interval, 334ms, at most a third of election-timeout-min",
+    "lease-reads, perhaps, on or off",
+    "lease-clock-drift, 0, above 0 and at most 0.5",
+    "lease-clock-drift, 10, above 0 and at most 0.5",
+    "lease-clock-drift, 100ms, a number",
     "heartbeat-interval, 0ms, greater than zero",
     "election-timeout-min, -1s, greater than zero",
     "election-timeout-max, 1s, greater than election-timeout-min",

@@ -10,6 +10,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
 
 /** Decides what becomes of a read that has just come: confirmed first, served at once, refused. */
@@ -57,6 +58,9 @@ final class ReadIntake {
     } else if (read.level().equals(ReadLevel.LEASE) && blueprint.logStore().mayPromise(system)) {
       LogPosition leased =
           core.leasedCommit(now, blueprint.environment().clock().wallClockMillis());
+      if (leased != null) {
+        monitor.node().count(Counter.LEASE_READS);
+      }
       core.read(read, leased, now);
     } else {
       core.read(read, now);

@@ -32,6 +32,7 @@ public final class ClientEngine {
 
   private final ClientEnvironment environment;
   private final Routing routing;
+  private final LeaseHolders holders;
 
   /** Null without a linger. */
   private final @Nullable RoundSender rounds;
@@ -67,6 +68,7 @@ public final class ClientEngine {
             System.nanoTime());
     this.exactlyOnce = ExactlyOnceSettings.read(system.settings().config());
     this.routing = new Routing(environment);
+    this.holders = new LeaseHolders(environment);
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
     this.counters = ClientCounters.get(system);
     this.admission =
@@ -191,7 +193,10 @@ public final class ClientEngine {
     long now = environment.now();
     PartitionClient client = routing.client(partition);
     ReplicaId nearest = environment.routes().nearest(partition);
-    ReplicaId first = level instanceof ReadLevel.Stale ? nearest : client.leader().orElse(nearest);
+    ReplicaId first =
+        level instanceof ReadLevel.Stale
+            ? nearest
+            : holders.of(partition.id(), level).or(client::leader).orElse(nearest);
     ReadPlan plan =
         new ReadPlan(
             environment.settings(),
@@ -200,7 +205,8 @@ public final class ClientEngine {
             environment.random(),
             now + deadline.toNanos());
     PendingRead read =
-        new PendingRead(environment, partition.id(), Payload.of(query), level, plan, client::doubt);
+        new PendingRead(
+            environment, partition.id(), Payload.of(query), level, plan, client::doubt, holders);
     reads.add(read);
     CompletionStage<ReadResult<byte[]>> answer =
         read.answer.thenApply(

@@ -26,6 +26,7 @@ final class PendingRead {
   private final ReadLevel level;
   private final ReadPlan plan;
   private final Consumer<ReplicaId> doubt;
+  private final LeaseHolders holders;
   final CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
 
   /**
@@ -39,13 +40,15 @@ final class PendingRead {
       Payload query,
       ReadLevel level,
       ReadPlan plan,
-      Consumer<ReplicaId> doubt) {
+      Consumer<ReplicaId> doubt,
+      LeaseHolders holders) {
     this.environment = environment;
     this.partition = partition;
     this.query = query;
     this.level = level;
     this.plan = plan;
     this.doubt = doubt;
+    this.holders = holders;
   }
 
   void start() {
@@ -84,9 +87,15 @@ final class PendingRead {
                 .fit(replica.get(), new Read(query, level, true, replyTo), query.length()),
         timeout,
         environment.scheduler(),
-        result -> put(checked(result)),
+        result -> {
+          if (result instanceof ReadResult.Answered<byte[]> done && level.equals(ReadLevel.LEASE)) {
+            holders.answered(partition, replica.get(), done.token().term());
+          }
+          put(checked(result));
+        },
         () -> {
           doubt.accept(to);
+          holders.forget(partition);
           environment.inbox().put(() -> perform(plan.lost(environment.now())));
         });
   }
@@ -114,6 +123,9 @@ final class PendingRead {
         .put(
             () -> {
               if (result instanceof ReadResult.Rejected<byte[]> rejected) {
+                if (rejected.reason() != RejectReason.OVERLOADED) {
+                  holders.forget(partition);
+                }
                 return perform(plan.rejected(rejected, environment.now()));
               }
               return () -> answer.complete(result);
