@@ -6,9 +6,9 @@ import java.util.List;
  * The answer to {@link ReadLog}.
  *
  * @param outcome kind of answer; only {@link Outcome#READ} brings commands
- * @param commands committed ones, in the order of the log, without gaps: whatever committed lies
- *     between two of them is no command of the application
- * @param nextIndex index to go on with: the same if nothing new is committed, the first one that is
+ * @param commands applied ones, in the order of the log, without gaps: entries between two of them
+ *     gave no command to the state machine. A batch is never divided between pages
+ * @param nextIndex index to go on with: the same if nothing new is applied, the first one that is
  *     left after {@link Outcome#COMPACTED}
  * @param commitIndex up to where this replica knows the log to be committed
  */

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Reads committed commands out of a replica's log, for an application that follows it: a search
- * index, a stream of changes, an audit. Any replica can be asked, each knows another commit index;
- * what one gives for an index, every other gives too. Read beside consensus, from the journal.
+ * Reads one page of the commands that a replica has applied; {@link RaftStreams} follows a log
+ * without further code. Entries without effect are left out. Any replica can be asked, each is at
+ * another index; what one gives for an index, every other gives too.
  *
  * <p>A request also holds the log: until {@code holdFor} has passed, or the same reader asks again,
  * this replica keeps its log from {@code fromIndex} on, whatever snapshots it takes, up to {@code
@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  *     raft-actors.partition.log-readers} names
  * @param fromIndex the first index that is wanted, from 1
  * @param maxBytes maximum size of the commands, from 1; the replica may give less, but always one
- *     command if there is one
+ *     command or batch if there is one
  * @param holdFor time for which the log is held; zero ends this reader's hold
  * @param replyTo gets the answer
  */

@@ -30,6 +30,7 @@ import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.LargeMessages;
+import org.raftactors.stream.FollowLog;
 
 /** Turns what the core says about a request into the answer that its sender gets. */
 final class Answers {
@@ -103,6 +104,8 @@ final class Answers {
               ? SnapshotResult.Reason.RESTORING
               : SnapshotResult.Reason.UNAVAILABLE;
       notTaken(request, why, detail.get());
+    } else if (message instanceof FollowLog follow) {
+      follow.refuse();
     } else if (message instanceof ReadLog readLog) {
       readLog
           .replyTo()

@@ -29,6 +29,7 @@ final class Effects {
 
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final Incarnation<?, ?, ?> incarnation;
   private final RaftCore core;
   private final Peers peers;
   private final ActorRef<HostMessage> host;
@@ -55,6 +56,7 @@ final class Effects {
       DurableState durable) {
     this.context = context;
     this.blueprint = incarnation.blueprint();
+    this.incarnation = incarnation;
     this.core = core;
     this.peers = peers;
     this.host = incarnation.host();
@@ -130,6 +132,7 @@ final class Effects {
     } else if (effect instanceof Effect.LeadershipChanged change) {
       snapshots.leads(change.role() == Role.LEADER);
       watch.leadershipChanged(change, now);
+      Leaderships.get(context.getSystem()).changed(incarnation, change);
     } else if (effect instanceof Effect.FailStop stop) {
       failStop = stop.reason();
     } else if (effect instanceof Effect.SendSnapshot snapshot) {
@@ -163,6 +166,8 @@ final class Effects {
   private void serve(Object waiter) {
     if (waiter instanceof TakeSnapshot request) {
       snapshots.take(request);
+    } else if (waiter instanceof ReplicaLog.Confirmation confirmation) {
+      confirmation.done().accept(true);
     } else {
       serve((Read) waiter);
     }
@@ -171,6 +176,8 @@ final class Effects {
   private void reject(Object waiter, Refusal refusal, @Nullable ReplicaId leader) {
     if (waiter instanceof TakeSnapshot request) {
       Answers.reject(request, refusal);
+    } else if (waiter instanceof ReplicaLog.Confirmation confirmation) {
+      confirmation.done().accept(false);
     } else {
       monitor.rejected(Answers.reasonOf(refusal), 1);
       answers.reject((Read) waiter, refusal, leader);

@@ -1,165 +1,154 @@
 package org.raftactors.actor;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import java.util.Optional;
+import java.util.Queue;
 import org.raftactors.LogPage;
 import org.raftactors.LoggedCommand;
-import org.raftactors.RaftPartition;
 import org.raftactors.ReadLog;
-import org.raftactors.core.Effect;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.stream.AppliedRange;
+import org.raftactors.stream.FollowLog;
+import org.raftactors.stream.FollowedEntry;
+import org.raftactors.stream.LogFeed;
 
 /**
- * Those who follow the log of one incarnation: reads what they ask for beside the replica's work,
- * and knows what of the log they hold.
+ * Those who follow the log of one incarnation: answers {@link ReadLog}, passes the requests of
+ * streams to their {@link LogFeed}, and knows what of the log both hold.
  *
  * <p>Owned by the shell, called on its thread only. Nothing is durable: a hold ends with the
  * incarnation, and who waits then is told so. Memory is bounded by the number of readers, each with
  * one request of bounded size.
  */
 final class LogReaders {
-
-  /** As CBOR, small commands take about twice what they take in the log. */
-  private static final int CBOR_GROWTH = 3;
-
   private record Hold(long fromIndex, long since, long nanos) {
     boolean isInForce(long now) {
       return now - since < nanos;
     }
   }
 
-  private final ThrottledLog log;
-  private final ActorContext<RaftPartition.Command> context;
-  private final ReplicaBlueprint<?, ?, ?> blueprint;
-  private final JournalReader journal;
+  /** A request that overtook the host's notice of an index whose proposer has an answer. */
+  private record Early(ReadLog request, long index) {}
+
+  private final ReplicaLog log;
+  private final LogFeed feed;
+  private final UnansweredRequests.Progress host;
+  private final int maxReaders;
   private final Map<String, Hold> holds = new HashMap<>();
   private final Map<String, ReadLog> waiting = new HashMap<>();
+  private final Queue<Early> early = new ArrayDeque<>(0);
 
   LogReaders(
-      ActorContext<RaftPartition.Command> context,
-      ReplicaBlueprint<?, ?, ?> blueprint,
-      JournalReader journal,
-      ThrottledLog log) {
+      ReplicaBlueprint<?, ?, ?> blueprint, ReplicaLog log, UnansweredRequests.Progress host) {
     this.log = log;
-    this.context = context;
-    this.blueprint = blueprint;
-    this.journal = journal;
+    this.host = host;
+    this.maxReaders = blueprint.settings().logReaders();
+    this.feed = new LogFeed(blueprint.spec().partition(), log, maxReaders);
+  }
+
+  void follow(FollowLog request, long now) {
+    feed.receive(request, now);
   }
 
   /** Holds and reads, or says why not. */
-  void read(ReadLog request, RaftCore core, DurableState durable, long now) {
+  void read(ReadLog request, long now) {
     String reader = request.reader();
     holds.values().removeIf(hold -> !hold.isInForce(now));
     if (waiting.containsKey(reader) || isOneTooMany(reader)) {
-      answer(request.replyTo(), LogPage.Outcome.BUSY, request.fromIndex(), core.commitIndex());
+      request
+          .replyTo()
+          .tell(
+              new LogPage(LogPage.Outcome.BUSY, List.of(), request.fromIndex(), log.commitIndex()));
       return;
     }
-    long from = request.fromIndex();
-    long first = core.base().position().index() + 1;
     if (request.holdFor().isZero()) {
       holds.remove(reader);
     } else {
-      holds.put(reader, new Hold(Math.max(from, first), now, request.holdFor().toNanos()));
+      long from = Math.max(request.fromIndex(), log.terms().baseIndex() + 1);
+      holds.put(reader, new Hold(from, now, request.holdFor().toNanos()));
     }
-    long last = Math.min(core.commitIndex(), durable.last().index());
-    if (from < first) {
-      answer(request.replyTo(), LogPage.Outcome.COMPACTED, first, core.commitIndex());
-    } else if (from > last) {
-      answer(request.replyTo(), LogPage.Outcome.READ, from, core.commitIndex());
-    } else {
-      fetch(request, from, last, durable);
-    }
-  }
-
-  private void fetch(ReadLog request, long from, long last, DurableState durable) {
-    String reader = request.reader();
     waiting.put(reader, request);
-    int most = blueprint.settings().core().maxAppendBytes() / CBOR_GROWTH;
-    Effect.Fetch fetch = new Effect.Fetch(null, from, last, Math.min(request.maxBytes(), most));
-    context.pipeToSelf(
-        journal.read(fetch, durable),
-        (entries, failure) ->
-            new ShellMessage.LogRead(reader, from, entries == null ? List.of() : entries, failure));
+    long answered = host.answeredIndex();
+    if (answered > log.appliedIndex()) {
+      early.add(new Early(request, answered));
+    } else {
+      readFrom(request, request.fromIndex());
+    }
   }
 
   private boolean isOneTooMany(String reader) {
-    return !holds.containsKey(reader)
-        && holds.size() + waiting.size() >= blueprint.settings().logReaders();
+    return !holds.containsKey(reader) && holds.size() + waiting.size() >= maxReaders;
   }
 
-  /**
-   * Answers a reader with the entries that were read. Only committed ones are given away: the
-   * journal also holds entries that were replaced, and a durable one may be about to be. If only
-   * the log's own entries were found, more is read, until there is a command or nothing new.
-   *
-   * @throws IllegalStateException if the journal is damaged
-   */
-  void found(ShellMessage.LogRead found, RaftCore core, DurableState durable) {
-    ReadLog request = waiting.remove(found.reader());
-    if (request == null) {
-      return;
+  /** Serves those who wait for more to be applied. Called after each step. */
+  void wake() {
+    feed.wake();
+    while (!early.isEmpty() && early.element().index() <= log.appliedIndex()) {
+      ReadLog request = early.remove().request();
+      readFrom(request, request.fromIndex());
     }
-    ActorRef<LogPage> replyTo = request.replyTo();
-    long first = core.base().position().index() + 1;
-    List<LoggedCommand> commands = new ArrayList<>();
-    long next = found.fromIndex();
-    for (LogEntry entry : found.entries()) {
-      if (!core.isCommitted(entry.position())) {
-        break;
-      }
-      next = entry.index() + 1;
-      if (entry.kind() == EntryKind.COMMAND) {
-        commands.add(toCommand(entry));
-      }
-    }
-    long last = Math.min(core.commitIndex(), durable.last().index());
-    if (next > found.fromIndex() && commands.isEmpty() && next <= last) {
-      fetch(request, next, last, durable);
-    } else if (next > found.fromIndex()) {
-      replyTo.tell(new LogPage(LogPage.Outcome.READ, commands, next, core.commitIndex()));
-    } else if (found.fromIndex() < first) {
-      answer(replyTo, LogPage.Outcome.COMPACTED, first, core.commitIndex());
+  }
+
+  private void readFrom(ReadLog request, long from) {
+    if (from <= log.terms().baseIndex()) {
+      answer(request, LogPage.Outcome.COMPACTED, log.terms().baseIndex() + 1);
+    } else if (from > log.appliedIndex()) {
+      answer(request, LogPage.Outcome.READ, from);
     } else {
-      answer(replyTo, LogPage.Outcome.UNAVAILABLE, found.fromIndex(), core.commitIndex());
-      failed(found);
+      log.fetch(
+          from, log.appliedIndex(), request.maxBytes(), entries -> found(request, from, entries));
     }
   }
 
-  private void failed(ShellMessage.LogRead found) {
-    if (RestartPolicy.reason(found.failure(), blueprint) != null) {
-      throw new IllegalStateException(
-          blueprint.label() + " cannot read entries from " + found.fromIndex() + " back",
-          found.failure());
+  void found(ShellMessage.LogRead read) {
+    log.found(read);
+  }
+
+  /** Answers a reader. After entries without effect it reads on, until there is a command. */
+  private void found(ReadLog request, long from, List<LogEntry> entries) {
+    AppliedRange range = AppliedRange.of(log, entries);
+    if (from <= log.terms().baseIndex()) {
+      readFrom(request, from); // compacted meanwhile
+    } else if (entries.isEmpty()) {
+      answer(request, LogPage.Outcome.UNAVAILABLE, from);
+    } else if (range == null) {
+      answer(request, LogPage.Outcome.COMPACTED, log.knownAfter() + 1);
+    } else if (range.effects().isEmpty()) {
+      readFrom(request, range.end().index() + 1);
+    } else {
+      waiting.remove(request.reader());
+      log.send(
+          request,
+          new LogPage(
+              LogPage.Outcome.READ, commandsOf(range), range.end().index() + 1, log.commitIndex()));
     }
-    log.warn(
-        "{}: cannot read entries from {} back from the journal for \"{}\"",
-        blueprint.label(),
-        found.fromIndex(),
-        found.reader(),
-        found.failure());
   }
 
-  private static LoggedCommand toCommand(LogEntry entry) {
-    return new LoggedCommand(
-        entry.index(), entry.term(), entry.timestampMillis(), entry.payload().toArray());
+  private static List<LoggedCommand> commandsOf(AppliedRange range) {
+    List<LoggedCommand> commands = new ArrayList<>();
+    for (FollowedEntry entry : range.effects()) {
+      Iterator<Optional<String>> types = entry.typeNames().iterator();
+      for (byte[] command : entry.commands()) {
+        commands.add(
+            new LoggedCommand(entry.index(), entry.term(), entry.millis(), command, types.next()));
+      }
+    }
+    return commands;
   }
 
-  private static void answer(
-      ActorRef<LogPage> replyTo, LogPage.Outcome outcome, long nextIndex, long commitIndex) {
-    replyTo.tell(new LogPage(outcome, List.of(), nextIndex, commitIndex));
+  private void answer(ReadLog request, LogPage.Outcome outcome, long nextIndex) {
+    waiting.remove(request.reader());
+    request.replyTo().tell(new LogPage(outcome, List.of(), nextIndex, log.commitIndex()));
   }
 
   /** The lowest index that a reader holds, {@link Long#MAX_VALUE} if nobody holds any. */
   long heldFrom(long now) {
-    long lowest = Long.MAX_VALUE;
+    long lowest = feed.heldFrom(now);
     for (Hold hold : holds.values()) {
       if (hold.isInForce(now)) {
         lowest = Math.min(lowest, hold.fromIndex());
@@ -170,9 +159,10 @@ final class LogReaders {
 
   /** The incarnation ends. */
   void stop() {
-    for (ReadLog request : waiting.values()) {
-      answer(request.replyTo(), LogPage.Outcome.UNAVAILABLE, request.fromIndex(), 0);
+    feed.stop();
+    early.clear();
+    for (ReadLog request : List.copyOf(waiting.values())) {
+      answer(request, LogPage.Outcome.UNAVAILABLE, request.fromIndex());
     }
-    waiting.clear();
   }
 }

@@ -23,11 +23,13 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
+import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.TimerLimit;
+import org.raftactors.stream.FollowLog;
 
 /**
  * A replica whose log has recovered: makes each message one input of the core, and lets {@link
@@ -98,7 +100,10 @@ final class RunningReplica<C, Q, R> {
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
     this.memberChanges = new MemberChanges(peers);
     this.logReaders =
-        new LogReaders(context, blueprint, incarnation.journalReader(), monitor.failures());
+        new LogReaders(
+            blueprint,
+            new ReplicaLog(context, incarnation, core, this::durable, hosted::progress),
+            unanswered.progress());
     this.machineWatch = new MachineWatch(blueprint, unanswered, monitor.failures());
     this.digests =
         new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
@@ -214,7 +219,9 @@ final class RunningReplica<C, Q, R> {
     } else if (message instanceof TakeSnapshot request) {
       snapshots.asked(request, now);
     } else if (message instanceof ReadLog readLog) {
-      logReaders.read(readLog, core, effects.durable(), now);
+      logReaders.read(readLog, now);
+    } else if (message instanceof FollowLog follow) {
+      logReaders.follow(follow, now);
     } else {
       return false;
     }
@@ -240,7 +247,7 @@ final class RunningReplica<C, Q, R> {
       effects.check(fetched);
       core.fetched(fetched.fetch(), fetched.entries(), now);
     } else if (message instanceof ShellMessage.LogRead read) {
-      logReaders.found(read, core, effects.durable());
+      logReaders.found(read);
     } else if (message instanceof ShellMessage.Digested own) {
       digests.applied(own, core.status(), now);
     } else if (message instanceof ShellMessage.MachineBlocked blocked) {
@@ -280,6 +287,10 @@ final class RunningReplica<C, Q, R> {
     snapshots.restored(outcome, effects.durable(), now);
   }
 
+  private DurableState durable() {
+    return effects.durable();
+  }
+
   private PartitionStatus publishStatus(long now) {
     PartitionStatus status = machineWatch.status(core, now, recovery, snapshots.progress());
     watch.publish(status, now);
@@ -312,6 +323,7 @@ final class RunningReplica<C, Q, R> {
   private void settle(long now) {
     hosted.stepEnded(now);
     effects.execute(now);
+    logReaders.wake();
     core.limitTail(tails.share());
     if (watch.stepEnded(now)) {
       publishStatus(now);
@@ -333,6 +345,7 @@ final class RunningReplica<C, Q, R> {
 
   /** Answers those who wait in the core, and does nothing else any more. May be repeated. */
   void stop() {
+    Leaderships.get(context.getSystem()).ended(incarnation);
     logReaders.stop();
     hosted.stop();
     timer.cancel();

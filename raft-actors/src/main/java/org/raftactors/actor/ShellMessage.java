@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
@@ -71,12 +72,16 @@ sealed interface ShellMessage extends RaftPartition.Command {
   /**
    * From the journal's reader, for one who follows the log.
    *
-   * @param reader name of the reader
+   * @param reader gets the entries, on the thread of the replica
    * @param fromIndex first index that was asked for
    * @param entries entries that were found, empty after a failure
    * @param failure reason why nothing was found, null if the journal answered
    */
-  record LogRead(String reader, long fromIndex, List<LogEntry> entries, @Nullable Throwable failure)
+  record LogRead(
+      Consumer<List<LogEntry>> reader,
+      long fromIndex,
+      List<LogEntry> entries,
+      @Nullable Throwable failure)
       implements ShellMessage {}
 
   /**

@@ -21,6 +21,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.RaftStreams;
 import org.raftactors.SnapshotResult;
 import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
@@ -149,6 +150,7 @@ public final class RaftNode implements Extension {
   private final NodeState state;
   private final NodeRoutes routes;
   private final NodeLifecycle lifecycle;
+  private final RaftLeaders leaders;
 
   private RaftNode(ActorSystem<?> system) {
     RefusedStart.nodeIsMade();
@@ -162,6 +164,7 @@ public final class RaftNode implements Extension {
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
+    this.leaders = new RaftLeaders(system, partitionSettings, new ReplicaFinder(state, routes));
     Monitor.get(system)
         .nameNodes(
             id().value(), (partition, replica) -> nodeOf(partition, replica).map(NodeId::value));
@@ -241,6 +244,22 @@ public final class RaftNode implements Extension {
         application.codecs(),
         settings.client().deadline(),
         partitionSettings.core().maxEntryBytes());
+  }
+
+  /**
+   * Streams of applied commands, also of partitions without a replica on this node.
+   *
+   * @param application the one that the node was started with
+   * @param <C> commands
+   * @return streams that wait for the start of the node, and fail after its stop
+   */
+  public <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application) {
+    return RaftStreams.of(application.codecs().command(), new ReplicaFinder(state, routes)::feeds);
+  }
+
+  /** {@return the leaders of the partitions: to wait for them, and to run work beside them} */
+  public RaftLeaders leaders() {
+    return leaders;
   }
 
   /**

@@ -40,18 +40,26 @@ final class BuggyCore extends ClassLoader {
 
   private final Map<String, byte[]> changed;
 
-  private BuggyCore(Map<String, byte[]> changed) {
+  private final List<String> packages;
+
+  private BuggyCore(Map<String, byte[]> changed, List<String> packages) {
     super(BuggyCore.class.getClassLoader());
     this.changed = changed;
+    this.packages = packages;
   }
 
   /** The sound core, loaded in the same way. */
   static BuggyCore sound() {
-    return new BuggyCore(Map.of());
+    return new BuggyCore(Map.of(), OWN_PACKAGES);
   }
 
   static BuggyCore with(PlantedBug bug) {
-    return new BuggyCore(compile(bug, sources(bug)));
+    return with(bug, OWN_PACKAGES);
+  }
+
+  /** The same for other packages, which end with a dot. */
+  static BuggyCore with(PlantedBug bug, List<String> packages) {
+    return new BuggyCore(compile(bug, sources(bug)), packages);
   }
 
   /** The changed sources, by file. Fails if they are not what the bug was written for. */
@@ -115,7 +123,7 @@ final class BuggyCore extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (OWN_PACKAGES.stream().noneMatch(name::startsWith)) {
+    if (packages.stream().noneMatch(name::startsWith)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

@@ -42,13 +42,18 @@ record PlantedBug(String name, String breaks, List<Edit> edits) {
 
   /** All bugs, in the order of the files' names. */
   static List<PlantedBug> all() {
+    return in(FOLDER);
+  }
+
+  /** The bugs of any folder. */
+  static List<PlantedBug> in(Path folder) {
     List<PlantedBug> bugs = new ArrayList<>();
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.sorted().toList()) {
         new Parser(bugs).parse(Files.readAllLines(file));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + FOLDER, e);
+      throw new UncheckedIOException("cannot read " + folder, e);
     }
     return bugs;
   }

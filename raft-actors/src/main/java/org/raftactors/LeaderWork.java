@@ -1,0 +1,44 @@
+package org.raftactors;
+
+import java.util.function.BiPredicate;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.raftactors.actor.LeaderWorkers;
+
+/**
+ * Work that runs where a partition is led: an actor that is started once the leader has applied
+ * everything of earlier terms, and stopped when it steps down, crashes or is removed.
+ *
+ * <p>In one actor system, the next actor of a partition starts only after the last has terminated.
+ * Across nodes two may overlap, since a leader can be deposed without knowing it: pass {@link
+ * Leadership#fencingToken()} with every effect.
+ *
+ * <p>An actor that fails is stopped and made anew, with the back-off of a crashed replica. One that
+ * stops by itself is done for its term.
+ */
+@FunctionalInterface
+public interface LeaderWork {
+
+  /**
+   * Makes the behavior, within its new actor.
+   *
+   * @param leadership the partition and the fencing token
+   * @return a behavior that releases its resources at {@code PostStop}
+   */
+  Behavior<?> create(Leadership leadership);
+
+  /**
+   * The parent of such work, for replicas that run as plain actors. A node provides its own.
+   *
+   * @param settings give the back-off after a failure
+   * @param replicas selects among the replicas of the actor system, present and future
+   * @param work makes the actors
+   * @return a behavior to spawn; stopping it stops the work
+   */
+  static Behavior<Void> supervisor(
+      PartitionSettings settings,
+      BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
+      LeaderWork work) {
+    return LeaderWorkers.create(settings, replicas, work);
+  }
+}

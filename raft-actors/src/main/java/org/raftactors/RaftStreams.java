@@ -1,0 +1,84 @@
+package org.raftactors;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.javadsl.Source;
+import org.raftactors.stream.LogFeed;
+import org.raftactors.stream.LogSource;
+
+/**
+ * Streams of the commands that a partition has applied, in log order, each once. They leave out
+ * entries without effect, such as the duplicate of a retried request. A ticket's command appears
+ * where it was committed, and a timer's where it fired. Thread-safe.
+ *
+ * <p>A stream never completes. It reads from one replica, moves to another if that one fails or is
+ * cut off, and waits while none serves. It keeps one page in memory, and its replica keeps the rest
+ * of the log for it, up to {@code raft-actors.partition.log-kept-for-readers-bytes}. It fails with
+ * a {@link LogStreamException}, or with what the codec throws.
+ *
+ * @param <C> commands
+ */
+public final class RaftStreams<C> {
+  private final Codec<C> codec;
+  private final Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas;
+
+  private RaftStreams(
+      Codec<C> codec, Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas) {
+    this.codec = codec;
+    this.replicas = replicas;
+  }
+
+  /**
+   * Streams from replicas that run as plain actors. A node provides its own.
+   *
+   * @param codec of the commands
+   * @param replicas gives the present replicas of a partition, the preferred one first; called for
+   *     each page, on the stream's thread
+   * @param <C> commands
+   * @return the streams
+   */
+  public static <C> RaftStreams<C> of(
+      Codec<C> codec, Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas) {
+    return new RaftStreams<>(codec, replicas);
+  }
+
+  /**
+   * Streams everything behind a position.
+   *
+   * @param token of an element, a write or a read, from any replica; its own entry is left out
+   * @return a source that can be run many times
+   */
+  public Source<Committed<C>, NotUsed> after(Token token) {
+    return source(token.partition(), Optional.of(token));
+  }
+
+  /**
+   * Streams a partition from its first entry.
+   *
+   * @param partition the partition
+   * @return a source that fails with {@link LogCompactedException} if that entry is gone
+   */
+  public Source<Committed<C>, NotUsed> fromStart(PartitionId partition) {
+    return after(LogFeed.start(partition));
+  }
+
+  /**
+   * Streams new entries only. The stream finds the end of the log shortly after it is run, and
+   * leaves out what is committed until then. For an exact beginning, use {@link #after} with the
+   * token of a read.
+   *
+   * @param partition the partition
+   * @return a source without any write that was acknowledged before it is run
+   */
+  public Source<Committed<C>, NotUsed> fromNow(PartitionId partition) {
+    return source(partition, Optional.empty());
+  }
+
+  private Source<Committed<C>, NotUsed> source(PartitionId partition, Optional<Token> after) {
+    return Source.fromGraph(
+        new LogSource<>(partition, after, () -> replicas.apply(partition), codec));
+  }
+}

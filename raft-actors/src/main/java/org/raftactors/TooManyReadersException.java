@@ -1,0 +1,19 @@
+package org.raftactors;
+
+/** Every replica that has the entries for a stream already serves as many streams as it may. */
+public final class TooManyReadersException extends LogStreamException {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Names the setting.
+   *
+   * @param partition partition of the stream
+   */
+  public TooManyReadersException(PartitionId partition) {
+    super(
+        "the replicas of "
+            + partition
+            + " serve as many streams as"
+            + " raft-actors.partition.log-readers allows: share a stream, or raise the setting");
+  }
+}

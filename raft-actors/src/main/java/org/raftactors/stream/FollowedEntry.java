@@ -1,0 +1,22 @@
+package org.raftactors.stream;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The effect of an entry, with its commands still encoded.
+ *
+ * @param index of the entry
+ * @param term of the entry
+ * @param millis time of the entry, since 1970
+ * @param types type name of each command, the empty text for none
+ * @param commands in the order in which they were applied
+ */
+public record FollowedEntry(
+    long index, long term, long millis, List<String> types, List<byte[]> commands) {
+
+  /** {@return for each command its type name, if it has one} */
+  public List<Optional<String>> typeNames() {
+    return types.stream().map(type -> Optional.of(type).filter(name -> !name.isEmpty())).toList();
+  }
+}

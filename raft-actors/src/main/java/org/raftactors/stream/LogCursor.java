@@ -1,0 +1,237 @@
+package org.raftactors.stream;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ForeignTokenException;
+import org.raftactors.LogCompactedException;
+import org.raftactors.PartitionId;
+import org.raftactors.Token;
+import org.raftactors.TooManyReadersException;
+import org.raftactors.stream.FollowLog.Kind;
+import org.raftactors.stream.FollowedPage.Outcome;
+
+/**
+ * The consumer's side of a stream: a position, one page of entries, and one open request. Messages
+ * may be lost, repeated and reordered. Owned by one thread; nothing is durable.
+ *
+ * <p>A replica that has served is asked to answer when it has a new entry. After a silence it is
+ * asked to answer at once. If it refuses or stays silent, the others are tried, in rounds.
+ *
+ * @param <A> addresses of replicas
+ */
+public final class LogCursor<A> {
+  /** Longest wait for an answer, and the interval at which a hold is renewed. */
+  static final long PATIENCE = Duration.ofSeconds(5).toNanos();
+
+  /** Time in which a replica with a longer log may come back, before compaction is reported. */
+  static final long GRACE = 2 * PATIENCE;
+
+  private static final long FIRST_PAUSE = Duration.ofMillis(20).toNanos();
+  private static final long LONGEST_PAUSE = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * The way to the replicas.
+   *
+   * @param <A> addresses of replicas
+   */
+  public interface Transport<A> {
+    /** {@return the present replicas, the preferred one first} */
+    List<A> replicas();
+
+    /**
+     * Sends a {@link FollowLog}. The answer comes after this call has returned.
+     *
+     * @param replica the receiver
+     * @param number of the request
+     * @param kind of the request
+     * @param after position of the stream
+     */
+    void send(A replica, long number, Kind kind, Optional<Token> after);
+  }
+
+  private final PartitionId partition;
+  private final Transport<A> transport;
+  private final Queue<FollowedEntry> page = new ArrayDeque<>();
+
+  /** Answers of the replicas that were tried in this round. */
+  private final Map<A, FollowedPage> refusals = new LinkedHashMap<>();
+
+  /** End of the last page. */
+  private Optional<Token> position;
+
+  /** The replica that served last, and so holds the log. */
+  private @Nullable A holder;
+
+  /** Receiver of the open request, null if there is none. */
+  private @Nullable A asked;
+
+  private boolean mayAwait;
+  private long number;
+  private long deadline;
+  private long pause = FIRST_PAUSE;
+  private OptionalLong compactedSince = OptionalLong.empty();
+
+  /**
+   * A cursor that begins with the first {@link #advance}.
+   *
+   * @param partition the partition
+   * @param after position to begin behind; empty for the end of the committed log
+   * @param transport the way to the replicas
+   * @param now monotonic nanoseconds
+   */
+  public LogCursor(PartitionId partition, Optional<Token> after, Transport<A> transport, long now) {
+    this.partition = partition;
+    this.position = after;
+    this.transport = transport;
+    this.deadline = now;
+  }
+
+  /** {@return the time at which {@link #advance} has something to do; any call may change it} */
+  public long deadline() {
+    return deadline;
+  }
+
+  /** {@return true if several rounds have found no replica that serves} */
+  public boolean isStalled() {
+    return pause == LONGEST_PAUSE;
+  }
+
+  /**
+   * Takes the next entry.
+   *
+   * @param now monotonic nanoseconds
+   * @return null if none has arrived
+   */
+  public @Nullable FollowedEntry poll(long now) {
+    FollowedEntry entry = page.poll();
+    if (entry != null && page.isEmpty()) {
+      deadline = now;
+    }
+    return entry;
+  }
+
+  /**
+   * Sends the request that is due, if any.
+   *
+   * @param now monotonic nanoseconds
+   * @throws org.raftactors.LogStreamException if the stream cannot go on
+   */
+  public void advance(long now) {
+    if (now - deadline < 0) {
+      return;
+    }
+    deadline = now + PATIENCE;
+    if (!page.isEmpty()) {
+      tell(holder, Kind.HOLD);
+      return;
+    }
+    if (asked != null) {
+      if (!mayAwait) {
+        refusals.put(asked, FollowedPage.unavailable(number));
+      }
+      mayAwait = false;
+    }
+    asked = choose();
+    if (asked == null) {
+      endRound(now);
+    } else {
+      mayAwait &= asked.equals(holder);
+      tell(asked, mayAwait ? Kind.AWAIT : Kind.READ);
+    }
+  }
+
+  private @Nullable A choose() {
+    A chosen = null;
+    for (A replica : transport.replicas()) {
+      if (!refusals.containsKey(replica) && (chosen == null || replica.equals(holder))) {
+        chosen = replica;
+      }
+    }
+    return chosen;
+  }
+
+  private void endRound(long now) {
+    boolean allAnswered = refused(Outcome.UNAVAILABLE).findAny().isEmpty();
+    boolean busy = refused(Outcome.BUSY).findAny().isPresent();
+    if (busy && allAnswered) {
+      throw new TooManyReadersException(partition);
+    }
+    Optional<FollowedPage> longest =
+        refused(Outcome.COMPACTED).min(Comparator.comparingLong(FollowedPage::index));
+    if (longest.isPresent() && !busy) {
+      compactedSince = OptionalLong.of(compactedSince.orElse(now));
+      if (allAnswered || now - compactedSince.getAsLong() >= GRACE) {
+        throw new LogCompactedException(position.orElseThrow(), endOf(longest.get()));
+      }
+    }
+    refusals.clear();
+    deadline = now + pause;
+    pause = Math.min(2 * pause, LONGEST_PAUSE);
+  }
+
+  private Stream<FollowedPage> refused(Outcome outcome) {
+    return refusals.values().stream().filter(each -> each.outcome() == outcome);
+  }
+
+  /**
+   * Takes an answer.
+   *
+   * @param answer to any request of this cursor
+   * @param now monotonic nanoseconds
+   * @throws ForeignTokenException if the position is of another history
+   */
+  public void answered(FollowedPage answer, long now) {
+    A replica = asked;
+    if (replica == null || answer.number() != number) {
+      return;
+    }
+    asked = null;
+    mayAwait = answer.outcome() == Outcome.READ;
+    switch (answer.outcome()) {
+      case READ -> served(replica, answer);
+      case FOREIGN -> throw new ForeignTokenException(position.orElseThrow());
+      default -> refusals.put(replica, answer);
+    }
+    deadline = page.isEmpty() ? now : now + PATIENCE;
+  }
+
+  private void served(A replica, FollowedPage answer) {
+    page.addAll(answer.entries());
+    position = Optional.of(endOf(answer));
+    if (!replica.equals(holder)) {
+      tell(holder, Kind.RELEASE);
+    }
+    holder = replica;
+    refusals.clear();
+    pause = FIRST_PAUSE;
+    compactedSince = OptionalLong.empty();
+  }
+
+  private Token endOf(FollowedPage answer) {
+    return LogFeed.token(partition, answer.term(), answer.index());
+  }
+
+  /** Releases the log. A hold that this does not reach expires. */
+  public void close() {
+    tell(holder, Kind.RELEASE);
+    if (!Objects.equals(asked, holder)) {
+      tell(asked, Kind.RELEASE);
+    }
+  }
+
+  private void tell(@Nullable A replica, Kind kind) {
+    if (replica != null) {
+      transport.send(replica, ++number, kind, position);
+    }
+  }
+}

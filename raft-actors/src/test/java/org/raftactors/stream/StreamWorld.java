@@ -1,0 +1,192 @@
+package org.raftactors.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.LogStreamException;
+import org.raftactors.PartitionId;
+import org.raftactors.Token;
+
+/** Real cursors and feeds in virtual time, on a network that loses, repeats and delays. */
+final class StreamWorld {
+  static final PartitionId PARTITION = new PartitionId(1);
+  static final long SECOND = 1_000_000_000;
+
+  /** Answers go by {@link ModelReplica#send}. */
+  @SuppressWarnings("unchecked")
+  private static final ActorRef<FollowedPage> NOBODY =
+      (ActorRef<FollowedPage>)
+          Proxy.newProxyInstance(
+              ActorRef.class.getClassLoader(),
+              new Class<?>[] {ActorRef.class},
+              (proxy, method, arguments) -> {
+                throw new UnsupportedOperationException(method.getName());
+              });
+
+  private record Event(long at, long order, Runnable action) {}
+
+  final Random random;
+  final List<ModelReplica> replicas = new ArrayList<>();
+  long now;
+  long committed;
+  boolean faulty;
+  private final List<Follower> followers = new ArrayList<>();
+  private final Queue<Event> events =
+      new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+  private long scheduled;
+
+  /** A consumer, which checks each entry that it gets. */
+  final class Follower implements LogCursor.Transport<ModelReplica> {
+    final LogCursor<ModelReplica> cursor;
+    final String name = String.valueOf(followers.size());
+    long last;
+    long demand = Long.MAX_VALUE;
+    int requests;
+    @Nullable LogStreamException failure;
+    private boolean closed;
+    private long timerAt = -1;
+
+    Follower(Token after) {
+      last = after.index();
+      cursor = new LogCursor<>(PARTITION, Optional.of(after), this, now);
+    }
+
+    void step(@Nullable FollowedPage page) {
+      if (closed) {
+        return;
+      }
+      try {
+        if (page != null) {
+          cursor.answered(page, now);
+        }
+        consume();
+        cursor.advance(now);
+      } catch (LogStreamException e) {
+        failure = e;
+        close();
+      }
+      if (timerAt != cursor.deadline()) {
+        timerAt = cursor.deadline();
+        at(timerAt, () -> step(null));
+      }
+    }
+
+    private void consume() {
+      for (; demand > 0; demand--) {
+        FollowedEntry entry = cursor.poll(now);
+        if (entry == null) {
+          return;
+        }
+        assertThat(entry.index()).as("the entry after %d", last).isEqualTo(next());
+        last = entry.index();
+      }
+    }
+
+    long next() {
+      return LongStream.iterate(last + 1, index -> index + 1)
+          .filter(StreamWorld::hasEffect)
+          .findFirst()
+          .orElseThrow();
+    }
+
+    void assertComplete() {
+      assertThat(failure).isNull();
+      assertThat(next()).as("the first entry that is missing").isGreaterThan(committed);
+    }
+
+    void close() {
+      closed = true;
+      cursor.close();
+    }
+
+    @Override
+    public List<ModelReplica> replicas() {
+      return replicas;
+    }
+
+    @Override
+    public void send(
+        ModelReplica replica, long number, FollowLog.Kind kind, Optional<Token> after) {
+      requests++;
+      transmit(() -> replica.feed.receive(new FollowLog(name, number, kind, after, NOBODY), now));
+    }
+  }
+
+  StreamWorld(long seed, int size) {
+    random = new Random(seed);
+    for (int i = 0; i < size; i++) {
+      replicas.add(new ModelReplica(this));
+    }
+  }
+
+  static long term(long index) {
+    return (index + 9) / 10;
+  }
+
+  /** Leaves single gaps, and gaps longer than a page. */
+  static boolean hasEffect(long index) {
+    return index % 3 != 0 && index % 25 < 18;
+  }
+
+  static Token token(long index) {
+    return LogFeed.token(PARTITION, term(index), index);
+  }
+
+  Follower follow(Token after) {
+    Follower follower = new Follower(after);
+    followers.add(follower);
+    follower.step(null);
+    return follower;
+  }
+
+  /** Commits entries, and applies all on the replicas that are not cut off. */
+  void commit(int count) {
+    committed += count;
+    replicas.stream().filter(each -> !each.cutOff).forEach(each -> each.applyUpTo(committed));
+  }
+
+  boolean fails() {
+    return faulty && random.nextInt(12) == 0;
+  }
+
+  void answer(String reader, FollowedPage page) {
+    transmit(() -> followers.get(Integer.parseInt(reader)).step(page));
+  }
+
+  private void transmit(Runnable delivery) {
+    if (!fails()) {
+      later(delivery);
+    }
+    if (fails()) {
+      later(delivery);
+    }
+  }
+
+  void later(Runnable action) {
+    at(now + (fails() ? random.nextLong(30 * SECOND) : SECOND / 1000), action);
+  }
+
+  private void at(long time, Runnable action) {
+    events.add(new Event(time, scheduled++, action));
+  }
+
+  void run(long seconds) {
+    long end = now + seconds * SECOND;
+    while (!events.isEmpty() && events.element().at() <= end) {
+      Event event = events.remove();
+      now = event.at();
+      event.action().run();
+    }
+    now = end;
+  }
+}

@@ -1,0 +1,97 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.raftactors.Describe;
+import org.raftactors.Leadership;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+
+/**
+ * One caller's wait for a leader: asks the partition's replicas in rounds, with growing pauses,
+ * until its result is complete. Replicas of every release answer. Nothing outlives the wait.
+ */
+final class LeaderWait {
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+
+  private final ActorSystem<?> system;
+  private final ReplicaFinder replicas;
+  private final PartitionId partition;
+  private final Duration stableFor;
+  private final Duration within;
+  private final LeaderSightings sightings;
+  private final long began = System.nanoTime();
+  private final CompletableFuture<Leadership> result = new CompletableFuture<>();
+
+  LeaderWait(
+      ActorSystem<?> system,
+      ReplicaFinder replicas,
+      PartitionId partition,
+      Duration stableFor,
+      Duration within) {
+    this.system = system;
+    this.replicas = replicas;
+    this.partition = partition;
+    this.stableFor = stableFor;
+    this.within = within;
+    this.sightings = new LeaderSightings(TimeUnit.NANOSECONDS.convert(stableFor));
+  }
+
+  CompletableFuture<Leadership> begin() {
+    round(FIRST_PAUSE);
+    return result;
+  }
+
+  void abandon() {
+    result.completeExceptionally(new IllegalStateException("the actor system has stopped"));
+  }
+
+  private void round(Duration pause) {
+    if (result.isDone()) {
+      return;
+    }
+    long now = System.nanoTime();
+    Duration left = within.minusNanos(now - began);
+    if (left.isNegative()) {
+      String wanted = stableFor.isZero() ? "leader" : "leader that lasted for " + stableFor;
+      result.completeExceptionally(
+          new TimeoutException(partition + " had no " + wanted + " within " + within));
+      return;
+    }
+    try {
+      replicas.all(partition).forEach(replica -> ask(replica, now));
+      Duration next = shorter(pause.multipliedBy(2), LONGEST_PAUSE);
+      system
+          .scheduler()
+          .scheduleOnce(shorter(pause, left), () -> round(next), system.executionContext());
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  private void ask(ActorRef<RaftPartition.Command> replica, long now) {
+    var unused =
+        AskPattern.<RaftPartition.Command, PartitionStatus>ask(
+                replica, Describe::new, ANSWER_TIMEOUT, system.scheduler())
+            .thenAcceptAsync(
+                status -> judge(status, now).ifPresent(result::complete),
+                system.executionContext());
+  }
+
+  private synchronized Optional<Leadership> judge(PartitionStatus status, long askedAt) {
+    return sightings.add(status, askedAt, System.nanoTime());
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+}

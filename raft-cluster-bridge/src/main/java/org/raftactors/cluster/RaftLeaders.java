@@ -1,0 +1,144 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.LeaderWork;
+import org.raftactors.Leadership;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionSettings;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.system.ClusterMap;
+
+/**
+ * The leaders of the partitions: waits for them, and runs work beside those on this node. Obtained
+ * from {@link RaftNode#leaders}, also before the node has started. Thread-safe.
+ */
+public final class RaftLeaders {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
+
+  /** Work that was registered with {@link #run}. */
+  public interface Registration {
+    /**
+     * Stops the work on this node. May be repeated.
+     *
+     * @return completes when all its actors have terminated, and its name is free
+     */
+    CompletionStage<Done> stop();
+  }
+
+  private final ActorSystem<?> system;
+  private final PartitionSettings settings;
+  private final ReplicaFinder replicas;
+  private final Set<String> names = ConcurrentHashMap.newKeySet();
+  private final Set<LeaderWait> waits = ConcurrentHashMap.newKeySet();
+  private final AtomicLong registrations = new AtomicLong();
+
+  RaftLeaders(ActorSystem<?> system, PartitionSettings settings, ReplicaFinder replicas) {
+    this.system = system;
+    this.settings = settings;
+    this.replicas = replicas;
+    // The scheduler drops their next rounds then.
+    var unused = system.getWhenTerminated().thenRun(() -> waits.forEach(LeaderWait::abandon));
+  }
+
+  /**
+   * Waits until a partition has a leader, on any node, that serves and that a majority follows.
+   * Leadership may move right afterwards.
+   *
+   * @param partition one of {@link RaftNode#partitionIds}
+   * @param within longest wait, more than zero
+   * @return the leader, whose node {@link RaftNode#nodeOf} tells; fails with a {@link
+   *     java.util.concurrent.TimeoutException}, with an {@link IllegalArgumentException} if there
+   *     is no such partition, or with an {@link IllegalStateException} if the node has stopped
+   */
+  public CompletionStage<Leadership> whenLed(PartitionId partition, Duration within) {
+    return whenStablyLed(partition, Duration.ZERO, within);
+  }
+
+  /**
+   * Waits until one leader has led a partition for some time. Each new term begins that time anew.
+   *
+   * @param partition one of {@link RaftNode#partitionIds}
+   * @param stableFor time without a change, counted from this call at the earliest
+   * @param within longest wait, more than {@code stableFor}
+   * @return as {@link #whenLed}
+   */
+  public CompletionStage<Leadership> whenStablyLed(
+      PartitionId partition, Duration stableFor, Duration within) {
+    if (stableFor.isNegative()) {
+      throw new IllegalArgumentException("stableFor = " + stableFor + ": must not be negative");
+    }
+    if (within.compareTo(stableFor) <= 0) {
+      throw new IllegalArgumentException("within = " + within + ": must be more than " + stableFor);
+    }
+    LeaderWait wait = new LeaderWait(system, replicas, partition, stableFor, within);
+    waits.add(wait);
+    CompletableFuture<Leadership> result = wait.begin();
+    var unused = result.whenComplete((leader, failure) -> waits.remove(wait));
+    return result;
+  }
+
+  /**
+   * Runs an actor for each partition that this node leads, now or later. Call it on every node.
+   *
+   * @param name unique on this node: 1 to 100 letters, digits, dots, dashes and underscores
+   * @param work makes the actors; gives {@code Behaviors.stopped()} for a partition that needs none
+   * @return a handle to end the work before the node ends
+   * @throws IllegalArgumentException if the name is malformed or in use
+   */
+  public Registration run(String name, LeaderWork work) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
+    }
+    if (!names.add(name)) {
+      throw new IllegalArgumentException("name = \"" + name + "\": already runs on this node");
+    }
+    CompletableFuture<Done> stopped = new CompletableFuture<>();
+    ActorRef<Done> owner =
+        system.systemActorOf(
+            owner(name, work, stopped),
+            "raft-work-" + registrations.incrementAndGet(),
+            Props.empty());
+    return () -> {
+      owner.tell(Done.getInstance());
+      return stopped.copy();
+    };
+  }
+
+  private Behavior<Done> owner(String name, LeaderWork work, CompletableFuture<Done> stopped) {
+    return Behaviors.setup(
+        context -> {
+          context.spawn(LeaderWork.supervisor(settings, RaftLeaders::isOfApplication, work), name);
+          return Behaviors.receive(Done.class)
+              .onAnyMessage(stop -> Behaviors.stopped())
+              .onSignal(
+                  PostStop.class,
+                  signal -> {
+                    names.remove(name);
+                    stopped.complete(Done.getInstance());
+                    return Behaviors.same();
+                  })
+              .build();
+        });
+  }
+
+  /** False for the system partition, and for replicas that run as plain actors beside the node. */
+  private static boolean isOfApplication(
+      PartitionId partition, ActorRef<RaftPartition.Command> replica) {
+    return !partition.equals(ClusterMap.SYSTEM)
+        && replica.path().parent().name().equals(Addresses.NODE);
+  }
+}

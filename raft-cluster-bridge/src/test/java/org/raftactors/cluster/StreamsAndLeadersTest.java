@@ -1,0 +1,109 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.Committed;
+import org.raftactors.Leadership;
+import org.raftactors.PartitionId;
+
+/** Streams, waits for a leader and a leader's work, between nodes. */
+class StreamsAndLeadersTest {
+  @TempDir private Path directory = Path.of("");
+
+  private final Set<Leadership> working = ConcurrentHashMap.newKeySet();
+
+  private Behavior<Void> work(Leadership leadership) {
+    working.add(leadership);
+    return Behaviors.receive(Void.class)
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              working.remove(leadership);
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private void awaitWorkAtTheLeadersOnly(RaftNode node) {
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(working)
+                    .containsExactlyInAnyOrderElementsOf(
+                        node.partitionIds().stream()
+                            .map(id -> done(node.leaders().whenLed(id, LONG)))
+                            .toList()));
+  }
+
+  @Test
+  void streamAndWork_goOn_whileNodesStop() {
+    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c", "d")) {
+      List<String> founders = List.of("a", "b", "c");
+      RaftNode first = cluster.founder("a", founders).node();
+      PartitionId partition = first.partitionFor("k");
+      var early = first.leaders().whenLed(partition, LONG.multipliedBy(2));
+      assertThatThrownBy(() -> done(first.leaders().whenLed(partition, Duration.ofMillis(30))))
+          .hasRootCauseMessage(partition + " had no leader within PT0.03S");
+      cluster.founder("b", founders);
+      cluster.founder("c", founders);
+      assertThat(done(early).partition()).isEqualTo(partition);
+      cluster.awaitReady();
+      TestCluster.Running outsider = cluster.join("d", "", "a", "b", "c");
+      RaftNode node = outsider.node();
+      cluster.all().forEach(each -> each.node().leaders().run("work", this::work));
+      assertThatThrownBy(() -> node.leaders().run("work", this::work))
+          .hasMessageContaining("already runs");
+      List<Committed<String>> seen = new CopyOnWriteArrayList<>();
+      var remote =
+          node.streams(Register.APPLICATION)
+              .fromStart(partition)
+              .runForeach(seen::add, outsider.system());
+      done(outsider.started());
+      assertThat(node.partition(partition)).isEmpty();
+      awaitWorkAtTheLeadersOnly(node);
+
+      writeAndAwait(cluster, seen, "large".repeat(200_000));
+      done(first.stop());
+      writeAndAwait(cluster, seen, "later");
+      done(node.leaders().whenStablyLed(partition, Duration.ofMillis(100), LONG));
+      awaitWorkAtTheLeadersOnly(node);
+
+      List<Committed<String>> all = List.copyOf(seen);
+      TestCluster.Running other = cluster.get("c");
+      var local = other.node().streams(Register.APPLICATION).fromStart(partition).take(all.size());
+      assertThat(done(local.runWith(Sink.<Committed<String>>seq(), other.system()))).isEqualTo(all);
+      assertThat(remote).isNotDone();
+      assertThatThrownBy(() -> done(node.leaders().whenLed(new PartitionId(9), LONG)))
+          .hasRootCauseMessage("partition p9 is none of [p1, p2]");
+      assertThatThrownBy(
+              () ->
+                  done(first.streams(Register.APPLICATION).fromNow(partition).run(other.system())))
+          .hasRootCauseMessage("node a has stopped");
+    }
+  }
+
+  private static void writeAndAwait(
+      TestCluster cluster, List<Committed<String>> seen, String text) {
+    cluster.put("b", "k", text);
+    await()
+        .atMost(LONG)
+        .until(() -> seen.stream().anyMatch(each -> each.commands().contains("k=" + text)));
+  }
+}
