@@ -99,6 +99,9 @@ class ExactlyOnceTest {
     await("the level is known without a majority")
         .atMost(LONG)
         .until(() -> cluster.get("n1").node().cluster().level() == ClusterMap.HOSTED_LEVEL);
+    CompletionStage<ProposalResult<String>> waiting = at("n1").session().propose("a", "a", HOUR);
+    cluster.down("n1");
+    assertThat(done(waiting)).isInstanceOf(ProposalResult.Rejected.class);
   }
 
   private void assertFirstDecisionCounts(Ticket kept, Ticket dropped) {

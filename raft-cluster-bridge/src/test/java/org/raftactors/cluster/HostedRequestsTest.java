@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
@@ -47,6 +49,16 @@ class HostedRequestsTest {
 
   private String count(String key) {
     return cluster.read("n1", key, ReadLevel.LINEARIZABLE);
+  }
+
+  @Test
+  void session_appliesEqualCommandsEach() {
+    // #session
+    RaftSession<String, String> session = client.session();
+    CompletionStage<ProposalResult<String>> first = session.propose("account-7", "deposit");
+    CompletionStage<ProposalResult<String>> second = session.propose("account-7", "deposit");
+    // #session
+    assertThat(List.of(committed(first), committed(second))).containsExactly("1", "2");
   }
 
   @Test

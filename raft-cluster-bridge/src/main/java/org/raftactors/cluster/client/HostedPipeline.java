@@ -70,6 +70,7 @@ final class HostedPipeline {
   private long sentAt;
   private long heardAt;
   private long lookedAt;
+  private long prunedAt;
 
   HostedPipeline(
       ClientSettings settings,
@@ -205,12 +206,15 @@ final class HostedPipeline {
   }
 
   private void watch(long now) {
+    if (!overdue.isEmpty() && now - prunedAt >= suspectAfter) {
+      prunedAt = now;
+      forget(batch -> now - batch.sentAt >= FORGET || !batch.isAwaited());
+    }
     if (inFlight.isEmpty()) {
       return;
     }
     if (now - oldest() >= suspectAfter) {
       startOver(hint != null ? hint : effects.nearest());
-      forget(batch -> now - batch.sentAt >= FORGET || !batch.isAwaited());
       effects.look(true);
     } else if (now >= lookAt()) {
       lookedAt = now;

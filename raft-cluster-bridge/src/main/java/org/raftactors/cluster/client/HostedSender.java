@@ -101,7 +101,9 @@ public final class HostedSender {
   }
 
   private void passGate() {
-    if (gate.isOpen()) {
+    if (stopped) {
+      return;
+    } else if (gate.isOpen()) {
       KeySpace known = new KeySpace(environment.routes().map().initialPartitions());
       keys = known;
       held.forEach(call -> route(call, known));
