@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
@@ -13,6 +14,8 @@ import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.link.LargeMessages;
 import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
@@ -28,16 +31,21 @@ final class ProposalIntake {
   private final ReplicaMonitor monitor;
   private final FullDiskTransfer fullDisk;
   private final CommandCheck commandCheck;
+  private final LargeMessages large;
+  private final Peers peers;
 
   ProposalIntake(
       ActorSystem<?> system,
       ReplicaBlueprint<?, ?, ?> blueprint,
       Answers answers,
-      ReplicaMonitor monitor) {
+      ReplicaMonitor monitor,
+      Peers peers) {
     this.system = system;
     this.blueprint = blueprint;
     this.answers = answers;
     this.monitor = monitor;
+    this.large = LargeMessages.get(system);
+    this.peers = peers;
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
     this.commandCheck = new CommandCheck(blueprint, monitor.failures());
   }
@@ -54,7 +62,7 @@ final class ProposalIntake {
         core.propose(new Proposal(command, propose), now); // which tells why
         return;
       }
-      Object decoded = commandCheck.decode(command, propose.replyTo());
+      Object decoded = decode(core, command, propose.replyTo());
       if (decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
         Answers.tell(propose.replyTo(), Answers.unreadable());
@@ -93,7 +101,7 @@ final class ProposalIntake {
       Payload command = commands.get(i);
       boolean looksAtIt = !refusesAll && !core.refuses(command.length(), ahead, bytesAhead, now);
       refusesAll |= !looksAtIt && !commandCheck.isTooLarge(command);
-      Object decoded = looksAtIt ? commandCheck.decode(command, batch.replyTo()) : null;
+      Object decoded = looksAtIt ? decode(core, command, batch.replyTo()) : null;
       BatchedCommand waiter = new BatchedCommand(batch, i, decoded);
       if (looksAtIt && decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
@@ -128,6 +136,26 @@ final class ProposalIntake {
       fullDisk.roomIsBack();
     }
     return there;
+  }
+
+  /** Returns null for a command that must not enter the log. The first release takes no parts. */
+  private @Nullable Object decode(RaftCore core, Payload command, Object from) {
+    if (large.exceedsFrame(command.length())) {
+      for (ReplicaId member : core.members().members()) {
+        if (peers.isOfOlderRelease(member)) {
+          monitor
+              .failures()
+              .warn(
+                  "{} refuses a command of {} bytes: it exceeds a frame of remoting, and {} runs an"
+                      + " older release. Upgrade it first",
+                  blueprint.label(),
+                  command.length(),
+                  member);
+          return null;
+        }
+      }
+    }
+    return commandCheck.decode(command, from);
   }
 
   /** To the follower that has most of the log: one without room soon has less than others. */

@@ -95,7 +95,8 @@ final class RunningReplica<C, Q, R> {
     core.observe(watch);
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
-    this.proposalIntake = new ProposalIntake(context.getSystem(), blueprint, answers, monitor);
+    this.proposalIntake =
+        new ProposalIntake(context.getSystem(), blueprint, answers, monitor, peers);
     this.hosted = new HostedWork(context, incarnation, core, answers, proposalIntake, unanswered);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
     this.memberChanges = new MemberChanges(peers);

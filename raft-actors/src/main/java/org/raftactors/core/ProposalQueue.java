@@ -14,7 +14,7 @@ import org.raftactors.core.replication.DrainRate;
 final class ProposalQueue {
 
   /** Proposals that are admitted however slowly they go: they keep the measurement alive. */
-  static final int ALWAYS_ADMITTED = 32;
+  private static final int ALWAYS_ADMITTED = 32;
 
   private record Batch(long lastIndex, int commands, long since) {}
 

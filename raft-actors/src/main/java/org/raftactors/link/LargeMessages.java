@@ -102,9 +102,14 @@ public final class LargeMessages implements Extension {
     return Math.max(MessagePart.MAX_PAYLOAD_BYTES, Math.max(frameRoom, largeFrameRoom));
   }
 
+  /** Tells whether a payload of this size is too much for one frame of remoting. */
+  public boolean exceedsFrame(long payloadBytes) {
+    return payloadBytes > frameRoom;
+  }
+
   /** Tells whether a message with a payload of this size goes to an actor in parts. */
   public boolean needsParts(ActorRef<?> to, long payloadBytes) {
-    return payloadBytes > frameRoom
+    return exceedsFrame(payloadBytes)
         && payloadBytes <= MessagePart.MAX_PAYLOAD_BYTES
         && to.path().address().hasGlobalScope();
   }

@@ -27,7 +27,7 @@ import org.raftactors.UnknownReason;
 /** Answers to a client where trying again would not help, on one node as on many. */
 class HonestOutcomesTest {
 
-  private static final int ROOM = (256 << 10) - 4096;
+  private static final int ROOM = 16 << 20;
 
   /** Gives as many characters as it is asked for, null for none, and throws at other questions. */
   private static final class Echo implements StateMachine<String, String, String> {
@@ -120,19 +120,18 @@ class HonestOutcomesTest {
     ProposalResult<String> lost = new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
 
     assertThat(TestCluster.done(elsewhere.propose("k", "" + ROOM))).isEqualTo(lost);
-    assertThat(TestCluster.done(elsewhere.propose("k", "" + (ROOM - 1000))))
+    assertThat(TestCluster.done(elsewhere.propose("k", "" + (1 << 20))))
         .isInstanceOf(ProposalResult.Committed.class);
-    assertThat(TestCluster.done(here.propose("k", "" + 2 * ROOM)))
+    assertThat(TestCluster.done(here.propose("k", "" + ROOM)))
         .isInstanceOfSatisfying(
-            ProposalResult.Committed.class,
-            yes -> assertThat((String) yes.result()).hasSize(2 * ROOM));
+            ProposalResult.Committed.class, yes -> assertThat((String) yes.result()).hasSize(ROOM));
     assertThat(TestCluster.done(here.propose("k", "0"))).as("null").isEqualTo(lost);
   }
 
   @Test
   void largeResult_isReadOnItsOwnNode() {
     RaftClient<String, String, String> client = alone();
-    assertThat(TestCluster.done(client.read("k", "" + 2 * ROOM, ReadLevel.LINEARIZABLE)))
+    assertThat(TestCluster.done(client.read("k", "" + ROOM, ReadLevel.LINEARIZABLE)))
         .isInstanceOf(ReadResult.Answered.class);
   }
 

@@ -246,6 +246,12 @@ public final class ClientEngine {
     if (bytes > environment.maxRequestBytes()) {
       return Optional.of(RejectReason.TOO_LARGE);
     }
+    if (environment.large().exceedsFrame(bytes)) {
+      Optional<RejectReason> refusal = environment.routes().refusalOfParts();
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
     return admission.admit(bytes) ? Optional.empty() : Optional.of(RejectReason.OVERLOADED);
   }
 

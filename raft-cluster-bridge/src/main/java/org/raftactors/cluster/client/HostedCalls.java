@@ -70,6 +70,18 @@ final class HostedCalls implements Listener<HostedCall> {
     }
   }
 
+  /** Ends a call that was never added. */
+  void refuse(HostedCall call, Duration retryAfter) {
+    ends.accept(
+        call,
+        new HostedEnd.Unanswered(
+            new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), retryAfter)));
+  }
+
+  int size() {
+    return open.size();
+  }
+
   boolean isEmpty() {
     return open.isEmpty();
   }

@@ -49,6 +49,7 @@ final class HostedPipeline {
   private final Channel<HostedCall> channel;
   private final HostedEffects effects;
   private final BackOff backOff;
+  private final PartitionLoad load = new PartitionLoad();
   private final long suspectAfter;
   private final long maxBatchBytes;
   private final Set<HostedBatch> inFlight = new LinkedHashSet<>();
@@ -87,8 +88,14 @@ final class HostedPipeline {
     this.target = effects.nearest();
   }
 
-  /** Adds a call, which leaves with the next {@link #advance}. */
+  /** Adds a call, which leaves with the next {@link #advance}, unless it would wait too long. */
   void add(HostedCall call, HostedEntry entry, long now) {
+    if (calls.isEmpty()) {
+      load.restart(now);
+    } else if (load.refuses(calls.size(), call.deadline, now)) {
+      calls.refuse(call, load.retryAfter(calls.size(), now));
+      return;
+    }
     if (calls.isEmpty() && now - heardAt >= LOOK) {
       sure = false; // a copy for a leader that has died since would be in doubt for nothing
       target = effects.nearest();
@@ -125,6 +132,10 @@ final class HostedPipeline {
   }
 
   private void served(ReplicaId by, long term, long now) {
+    if (term > knownTerm) {
+      load.restart(now);
+    }
+    load.committed(now);
     if (by.equals(target) && term >= knownTerm) {
       knownTerm = term;
       heardAt = now;
@@ -141,10 +152,14 @@ final class HostedPipeline {
     if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
       notBefore = Math.max(notBefore, now + rejected.retryAfter().toNanos());
       if (rejected.reason() != RejectReason.OVERLOADED) {
+        load.restart(now);
         sure = false;
         hint = rejected.leader().filter(leader -> !leader.equals(target)).orElse(hint);
       } else if (!stopped) {
         hint = target;
+        if (sure) {
+          load.overloaded();
+        }
         window = sure ? Math.max(1, Math.min(window, copiesInFlight) / 2) : window;
       }
     } else if (result instanceof ProposalResult.Committed) {
@@ -158,6 +173,7 @@ final class HostedPipeline {
   /** A replica knows a leader whose term has begun to serve. */
   void sawLeader(ReplicaId leader, long term, long now) {
     if (term > knownTerm && (knownTerm != 0 || !leader.equals(target))) {
+      load.restart(now);
       startOver(leader);
     } else if (term >= knownTerm && !sure && !leader.equals(target)) {
       hint = leader;

@@ -26,8 +26,8 @@ final class PartitionLoad {
   private boolean draining;
   private int committedSinceRefusal;
 
-  /** Notes that nothing was waiting or in flight until now. */
-  void wasIdle(long now) {
+  /** Lifts the limits, and leaves the time until now out of the rate: it was idle, or lost. */
+  void restart(long now) {
     rate.filled(now);
     forget();
   }
@@ -38,7 +38,7 @@ final class PartitionLoad {
     draining = false;
   }
 
-  /** Notes a refusal as overloaded. The sender sends nothing until it has {@link #drained}. */
+  /** Notes a refusal as overloaded. Only a sender that uses the window calls {@link #drained}. */
   void overloaded() {
     if (!draining) {
       draining = true;

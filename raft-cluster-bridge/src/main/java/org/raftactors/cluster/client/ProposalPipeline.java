@@ -122,7 +122,7 @@ final class ProposalPipeline {
     int queued = inFlight.size() + waiting.size();
     boolean alone = queued == 0;
     if (alone) {
-      load.wasIdle(now);
+      load.restart(now);
     } else if (load.refuses(queued, proposal.deadline, now)) {
       complete(proposal, overloaded(now));
       return false;

@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.RejectReason;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
@@ -22,6 +23,11 @@ public interface Routes {
 
   /** Tells whether this node holds a replica of a partition. */
   boolean isHere(MappedPartition partition);
+
+  /** The reason why no request may exceed a frame of remoting: the first release takes no parts. */
+  default Optional<RejectReason> refusalOfParts() {
+    return Optional.empty();
+  }
 
   /** A replica; empty if it is one of this node that does not run (yet, or any more). */
   Optional<ActorRef<RaftPartition.Command>> replica(PartitionId partition, ReplicaId replica);

@@ -5,16 +5,24 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.RejectReason;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 
 /** Replicas by the map that a node goes by. */
 public final class NodeRoutes implements Routes {
+
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(NodeRoutes.class));
 
   private final NodeId self;
   private final NodeState state;
@@ -44,6 +52,26 @@ public final class NodeRoutes implements Routes {
         .min(Comparator.comparing(each -> presence.isSuspected(each.node())))
         .orElse(partition.replicas().get(0))
         .id();
+  }
+
+  @Override
+  public Optional<RejectReason> refusalOfParts() {
+    ClusterMap map = map();
+    if (!state.isMapped() || map.level() > 0) {
+      return Optional.empty();
+    }
+    Releases releases = state.releases();
+    for (MappedNode node : map.nodes()) {
+      if (node.standing() != NodeStanding.GONE && releases.level(node) == 0) {
+        boolean known = releases.isFirstRelease(node.id());
+        LOG.warn(
+            "a request that exceeds a frame of remoting is rejected: node {} {} an older release",
+            node.id(),
+            known ? "runs" : "is silent, and may run");
+        return Optional.of(known ? RejectReason.TOO_LARGE : RejectReason.UNAVAILABLE);
+      }
+    }
+    return Optional.empty();
   }
 
   @Override

@@ -1,0 +1,65 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.RejectReason;
+
+/** Commands, results and queries far beyond a frame of remoting, with just one key set. */
+class LargeCommandsTest {
+
+  private static final int MAX = 8 << 20;
+  private static final String[] CONFIG = {
+    "raft-actors.partition.max-entry-bytes = 8 MiB",
+    "raft-actors.node.client.read-attempt-timeout = 20s" // for a busy machine
+  };
+
+  @TempDir private Path directory;
+
+  @Test
+  void largestCommand_worksFromAnyNodeAndReachesAReplicaWithoutLinks() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+      List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, CONFIG));
+      cluster.awaitReady();
+      cluster.awaitIntroduced();
+      cluster.down("n3");
+      for (String id : List.of("n1", "n2")) {
+        RaftClient<String, String, String> client = cluster.get(id).client();
+        String value = id.repeat(MAX / 2 - 1);
+        await()
+            .atMost(TestCluster.LONG)
+            .until(() -> echoes(client.propose("k", "k=" + value, Duration.ofSeconds(20)), value));
+        assertThat(cluster.read(id, "k", ReadLevel.LINEARIZABLE).equals(value)).isTrue();
+        assertThat(cluster.read(id, "q".repeat(1 << 20), ReadLevel.LINEARIZABLE))
+            .isEqualTo("(none)");
+        assertThat(TestCluster.done(client.propose("k", "k=x" + value)))
+            .isInstanceOfSatisfying(
+                ProposalResult.Rejected.class,
+                no -> assertThat(no.reason()).isEqualTo(RejectReason.TOO_LARGE));
+        try (RaftSession<String, String> session = client.session()) {
+          String mebibyte = value.substring(0, 1 << 20);
+          assertThat(echoes(session.propose("k", "s=" + mebibyte, TestCluster.LONG), mebibyte))
+              .isTrue();
+        }
+      }
+
+      cluster.up("n3", CONFIG[0], CONFIG[1], "raft-actors.replication-link.enabled = off");
+      cluster.awaitReady();
+      cluster.down("n1");
+      cluster.put("n3", "k", "needs the whole log on n3");
+    }
+  }
+
+  private static boolean echoes(CompletionStage<ProposalResult<String>> outcome, String value) {
+    return TestCluster.done(outcome) instanceof ProposalResult.Committed<String> committed
+        && committed.result().endsWith(" " + value);
+  }
+}
