@@ -53,7 +53,11 @@ public final class Benchmark {
     }
     results.compare();
     if (!options.chart().toString().isEmpty()) {
-      Files.writeString(options.chart(), Chart.svg(results.lines()));
+      Files.writeString(
+          options.chart(),
+          options.scenario() == Scenario.OVERLOAD
+              ? OverloadChart.svg(results.lines())
+              : Chart.svg(results.lines()));
     }
     return good;
   }
@@ -95,6 +99,8 @@ public final class Benchmark {
       throws Exception {
     return switch (options.scenario()) {
       case LOAD -> new LoadScenario(options, cluster, results).run();
+      case OVERLOAD -> new OverloadScenario(options, cluster, results).run();
+      case REQUESTS -> new LoadScenario(options, cluster, results).runEachRequest();
       case FAILOVER -> new FailoverScenario(options, cluster, results).run();
       case RESTART -> new RestartScenario(options, cluster, results).run();
       case IDLE -> new IdleScenario(options, cluster, results).run();

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.examples.process.FreePorts;
@@ -91,9 +92,12 @@ final class BenchmarkCluster implements AutoCloseable {
       jvm.addAll(WITHOUT_SNAPSHOTS);
     }
     if (options.classArchive()) {
-      Path archive = root.resolve("n" + i + ".jsa");
-      String option = Files.exists(archive) ? "SharedArchiveFile" : "ArchiveClassesAtExit";
-      jvm.add("-XX:" + option + "=" + archive);
+      Path archive = root.resolve("classes.jsa"); // the first node writes it for all
+      if (Files.exists(archive)) {
+        jvm.add("-XX:SharedArchiveFile=" + archive);
+      } else if (i == 1) {
+        jvm.add("-XX:ArchiveClassesAtExit=" + archive);
+      }
     }
     if (options.tls()) {
       jvm.add("-Draft-actors.security.tls.ca=" + root.resolve("ca.crt"));
@@ -115,7 +119,8 @@ final class BenchmarkCluster implements AutoCloseable {
             data.toString(),
             Integer.toString(options.partitions()),
             Integer.toString(options.keys()),
-            options.mode().name()));
+            options.mode().name(),
+            Integer.toString(options.applyMicros())));
   }
 
   /** A process that loads the first node over HTTP. */
@@ -124,7 +129,10 @@ final class BenchmarkCluster implements AutoCloseable {
         ServerProcess.java(
             "loader",
             root.resolve("loader.log"),
-            List.of("-Xmx512m"),
+            Stream.concat(
+                    Stream.of("-Xmx512m"),
+                    options.jvm().stream().filter(each -> each.startsWith("-XX:")))
+                .toList(),
             HttpLoader.class,
             List.of(Integer.toString(httpPort)));
     started.await("ready", 60);

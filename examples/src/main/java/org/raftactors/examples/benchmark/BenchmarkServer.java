@@ -1,16 +1,21 @@
 package org.raftactors.examples.benchmark;
 
 import com.typesafe.config.Config;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -20,10 +25,13 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftSession;
 import org.raftactors.core.Role;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
@@ -45,13 +53,15 @@ final class BenchmarkServer {
   private final Map<PartitionId, Tally> tallies;
   private final LoadRunner runner;
   private final FirstCommits firstCommits;
+  private final OpenLoad openLoad;
 
   private BenchmarkServer(
       Sayings sayings,
       ActorSystem<Void> system,
       RaftNode node,
       RaftClient<Sample, Long, Long> client,
-      Map<PartitionId, Tally> tallies) {
+      Map<PartitionId, Tally> tallies,
+      Mode mode) {
     this.sayings = sayings;
     this.system = system;
     this.node = node;
@@ -59,13 +69,15 @@ final class BenchmarkServer {
     this.tallies = tallies;
     this.runner = new LoadRunner(system, DispatcherSelector.fromConfig(DISPATCHER), sayings);
     this.firstCommits = new FirstCommits(system, node);
+    this.openLoad =
+        new OpenLoad(mode == Mode.SESSION ? client.session()::propose : client::propose);
   }
 
   /**
    * Runs one node.
    *
    * @param arguments node id, seeds, data directory, number of partitions, size of their states,
-   *     how operations come
+   *     how operations come, microseconds that a command takes
    * @throws Exception if the node cannot start; the launcher sees the end of the output
    */
   public static void main(String[] arguments) throws Exception {
@@ -93,15 +105,17 @@ final class BenchmarkServer {
         RaftApplication.of(
             Tally.CODECS,
             partition -> {
-              Tally tally = new Tally(Integer.parseInt(arguments[4]));
+              Tally tally =
+                  new Tally(Integer.parseInt(arguments[4]), Integer.parseInt(arguments[6]));
               tallies.put(partition, tally);
               return tally;
             });
     node.start(application).toCompletableFuture().get(5, TimeUnit.MINUTES);
     RaftClient<Sample, Long, Long> client = node.client(application);
-    BenchmarkServer server = new BenchmarkServer(sayings, system, node, client, tallies);
+    Mode mode = Mode.valueOf(arguments[5]);
+    BenchmarkServer server = new BenchmarkServer(sayings, system, node, client, tallies, mode);
     // Only then: a server over HTTP is memory, and threads.
-    boolean overHttp = Mode.valueOf(arguments[5]) == Mode.HTTP;
+    boolean overHttp = mode == Mode.HTTP;
     int http = overHttp ? HttpFront.bind(system, client) : 0;
     long election = loaded.getDuration("raft-actors.partition.election-timeout-min").toMillis();
     sayings.say("ready " + election + " " + http);
@@ -116,6 +130,11 @@ final class BenchmarkServer {
       case "load" -> sayings.inBackground(this::load, words);
       case "client-commit" -> sayings.inBackground(this::clientCommit, words);
       case "try-commits" -> sayings.say(firstCommits.attempt());
+      case "offer" -> sayings.inBackground(openLoad::offer, words);
+      case "outcomes" -> sayings.say(openLoad.outcomes());
+      case "terms" ->
+          sayings.say("terms " + describeAll().stream().mapToLong(PartitionStatus::term).sum());
+      case "heap" -> sayings.say("heap " + liveHeapMib());
       case "stop" -> stop();
       default -> throw Sayings.unknown(words);
     }
@@ -171,12 +190,38 @@ final class BenchmarkServer {
         led.add(replica(status.partition()));
       }
     }
-    runner.run(
-        load,
-        (generator, reads) ->
-            load.mode() == Mode.EMBEDDED
-                ? new EmbeddedTarget(led, reads.level(), generator)
-                : new ClientTarget(client, reads.level(), generator));
+    if (load.mode() == Mode.EMBEDDED) {
+      runner.run(load, (generator, reads) -> new EmbeddedTarget(led, reads.level(), generator));
+      return;
+    }
+    Function<String, ReadLevel> levels = levelOfKey(load.reads());
+    try (RaftSession<Sample, Long> session = client.session()) {
+      ClientTarget.Writer writer = load.mode() == Mode.SESSION ? session::propose : client::propose;
+      runner.run(load, (generator, reads) -> new ClientTarget(client, writer, levels, generator));
+    }
+  }
+
+  /** Tokens are those of the partitions' present states. */
+  private Function<String, ReadLevel> levelOfKey(Reads reads) throws Exception {
+    if (reads != Reads.TOKEN) {
+      return key -> reads.level();
+    }
+    Map<PartitionId, ReadLevel> levels = new HashMap<>();
+    for (int i = 0; levels.size() < tallies.size(); i++) {
+      String key = "key" + i;
+      if (!levels.containsKey(node.partitionFor(key))
+          && client.read(key, 0L, ReadLevel.LINEARIZABLE).toCompletableFuture().get()
+              instanceof ReadResult.Answered<Long> answered) {
+        levels.put(node.partitionFor(key), ReadLevel.atLeast(answered.token()));
+      }
+    }
+    return key -> Objects.requireNonNull(levels.get(node.partitionFor(key)));
+  }
+
+  private static long liveHeapMib() {
+    MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+    memory.gc();
+    return memory.getHeapMemoryUsage().getUsed() >> 20;
   }
 
   /** Proposes by a client until something is committed, as a service does on a node that lives. */

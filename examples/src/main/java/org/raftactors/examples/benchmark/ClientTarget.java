@@ -1,24 +1,39 @@
 package org.raftactors.examples.benchmark;
 
+import java.util.Arrays;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftClient;
 
 /** A client, with keys in turn, so that all partitions get their share. */
 final class ClientTarget implements Target {
 
+  /** Proposes by a client or by its session. */
+  interface Writer {
+    CompletionStage<ProposalResult<Long>> propose(String key, Sample sample);
+  }
+
   /** Many enough for any number of partitions. */
   private static final String[] KEYS =
       IntStream.range(0, 1 << 14).mapToObj(i -> "key" + i).toArray(String[]::new);
 
   private final RaftClient<Sample, Long, Long> client;
-  private final ReadLevel level;
+  private final Writer writer;
+  private final ReadLevel[] levels;
   private final ActorRef<Object> generator;
 
-  ClientTarget(RaftClient<Sample, Long, Long> client, ReadLevel level, ActorRef<Object> generator) {
+  ClientTarget(
+      RaftClient<Sample, Long, Long> client,
+      Writer writer,
+      Function<String, ReadLevel> levelOfKey,
+      ActorRef<Object> generator) {
     this.client = client;
-    this.level = level;
+    this.writer = writer;
+    this.levels = Arrays.stream(KEYS).map(levelOfKey).toArray(ReadLevel[]::new);
     this.generator = generator;
   }
 
@@ -29,13 +44,14 @@ final class ClientTarget implements Target {
   @Override
   public void write(Sample sample) {
     var unused =
-        client
+        writer
             .propose(key(sample.number()), sample)
             .whenComplete((outcome, failure) -> tell(outcome));
   }
 
   @Override
   public void read(long number) {
+    ReadLevel level = levels[(int) (number & (KEYS.length - 1))];
     var unused =
         client.read(key(number), number, level).whenComplete((outcome, failure) -> tell(outcome));
   }

@@ -45,6 +45,36 @@ final class LoadScenario {
     return good;
   }
 
+  /** The same for each kind of request. The kinds share the time of the prewarming. */
+  boolean runEachRequest() throws Exception {
+    electionMillis = cluster.awaitReady();
+    boolean good = true;
+    if (options.prewarmSeconds() > 0) {
+      Cell first = new Cell(options.cells().get(0).payload(), options.prewarmWindow());
+      int seconds = Math.max(1, options.prewarmSeconds() / (2 + Reads.values().length));
+      for (Load load : eachRequest(first, 0, seconds)) {
+        good &= cell("prewarm", load);
+      }
+    }
+    for (Cell cell : options.cells()) {
+      for (Load load : eachRequest(cell, options.warmSeconds(), options.measureSeconds())) {
+        good &= cell("requests", load);
+      }
+    }
+    return good;
+  }
+
+  private static List<Load> eachRequest(Cell cell, int warm, int measure) {
+    List<Load> loads = new ArrayList<>();
+    for (Mode mode : List.of(Mode.CLIENT, Mode.SESSION)) {
+      loads.add(new Load(cell, mode, 0, Reads.LINEARIZABLE, 0, warm, measure));
+    }
+    for (Reads level : Reads.values()) {
+      loads.add(new Load(cell, Mode.CLIENT, 100, level, 0, warm, measure));
+    }
+    return loads;
+  }
+
   private boolean cell(String kind, Load load) throws Exception {
     List<BenchmarkCluster.Status> leaders = cluster.gatherLeaders();
     ServerProcess generator = cluster.generator();

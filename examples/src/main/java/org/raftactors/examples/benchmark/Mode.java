@@ -8,6 +8,9 @@ enum Mode {
   /** A {@code RaftClient} inside the leader's JVM. */
   CLIENT,
 
+  /** The same, with all writes in one session. */
+  SESSION,
+
   /** HTTP requests from another JVM to the leader's, which has a {@code RaftClient}. */
   HTTP
 }

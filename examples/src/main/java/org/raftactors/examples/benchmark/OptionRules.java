@@ -28,6 +28,7 @@ final class OptionRules {
               "--rate",
               "--keys",
               "--absence",
+              "--apply-micros",
               "--prewarm",
               "--prewarm-window",
               "--warm",
@@ -37,6 +38,19 @@ final class OptionRules {
           Set.of("--cells", "--keys", "--prewarm"),
           Scenario.RESTART,
           Set.of("--cells", "--keys", "--entries", "--class-archive"),
+          Scenario.OVERLOAD,
+          Set.of(
+              "--cells",
+              "--mode",
+              "--keys",
+              "--apply-micros",
+              "--prewarm",
+              "--prewarm-window",
+              "--warm",
+              "--measure",
+              "--chart"),
+          Scenario.REQUESTS,
+          Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
           Scenario.IDLE,
           Set.of("--warm", "--measure"));
 
@@ -65,7 +79,9 @@ final class OptionRules {
   /** Refuses combinations without effect, or that cannot work. */
   static void check(Options options, Set<String> given) {
     refuse(
-        options.scenario() != Scenario.LOAD && options.cells().size() > 1,
+        options.scenario() != Scenario.LOAD
+            && options.scenario() != Scenario.REQUESTS
+            && options.cells().size() > 1,
         "--cells may name one cell only with --scenario " + wordOf(options.scenario()));
     refuse(
         given.contains("--read-level") && options.readPercent() == 0,
@@ -73,6 +89,13 @@ final class OptionRules {
     refuse(
         given.contains("--prewarm-window") && options.prewarmSeconds() == 0,
         "--prewarm-window has no effect without a --prewarm");
+    boolean byClient = options.mode() == Mode.CLIENT || options.mode() == Mode.SESSION;
+    refuse(
+        options.reads() == Reads.TOKEN && !byClient,
+        "--read-level token needs --mode client or session");
+    refuse(
+        options.scenario() == Scenario.OVERLOAD && !byClient,
+        "--scenario overload needs --mode client or session");
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),

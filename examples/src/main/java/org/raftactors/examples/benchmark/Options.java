@@ -14,6 +14,7 @@ import java.util.List;
  * @param rate operations a second, 0 for as many as possible
  * @param partitions number of partitions that share the load
  * @param keys number of latest commands in the state of a partition; 0 for a checksum only
+ * @param applyMicros time for which the state machine blocks in each command
  * @param absence true if a follower is down during the warm-up of each cell, and comes back for its
  *     measurement
  * @param entries length of the log before a restart, in entries
@@ -40,6 +41,7 @@ record Options(
     long rate,
     int partitions,
     int keys,
+    int applyMicros,
     boolean absence,
     long entries,
     boolean classArchive,
@@ -58,8 +60,9 @@ record Options(
 
   static final String USAGE =
       """
-      Usage: benchmark [--scenario load|failover|restart|idle] [--cells PAYLOAD:WINDOW,...]
-                       [--mode embedded|client|http] [--reads PERCENT] [--read-level LEVEL]
+      Usage: benchmark [--scenario load|failover|restart|idle|overload|requests]
+                       [--cells PAYLOAD:WINDOW,...] [--apply-micros N]
+                       [--mode embedded|client|session|http] [--reads PERCENT] [--read-level LEVEL]
                        [--rate N] [--partitions N] [--keys N] [--absence] [--entries N]
                        [--class-archive] [--sync on|off] [--prewarm SECONDS] [--prewarm-window N] [--warm SECONDS]
                        [--measure SECONDS] [--rounds N] [--peer-command CMD] [--chart FILE]
@@ -78,24 +81,30 @@ record Options(
                              is applied; with --cells (one), --keys, --entries and
                              --class-archive
         --scenario idle      processors and memory while nothing happens; with --warm and --measure
+        --scenario overload  finds the peak with --cells (one), then offers a client 0.5, 1, 2, 4 and
+                             again 0.5 times as much, each for --measure seconds; --chart draws it
+        --scenario requests  for each cell, by a client: plain writes, writes in a session, and reads
+                             of each level
 
       An option that would have no effect is refused.
 
         --cells LIST        payload in bytes and operations in flight (256:1,256:64,256:1024; to fail
-                            over 256:64, to restart 256:1024)
+                            over 256:64, to restart 256:1024, overload 256:4096, requests 256:1,256:256)
         --mode M            embedded: messages to the partitions from inside the leader's JVM; client:
-                            a RaftClient there; http: requests from another JVM (embedded)
+                            a RaftClient there; session: a session of that; http: requests from
+                            another JVM (embedded; overload: client)
         --reads PERCENT     how many of the operations are reads, 0 to 100 (0)
-        --read-level LEVEL  linearizable or stale (linearizable)
+        --read-level LEVEL  linearizable, lease, token (atLeast) or stale (linearizable)
         --rate N            operations a second, each begun when its time has come, and its latency
                             counted from then, so that a stall shows with all it delays (0: as many as
                             the window lets through; "corrected" figures estimate the same)
         --partitions N      partitions that share the load (1)
         --keys N            a state of so many commands, the latest, in each partition (0: a checksum only)
+        --apply-micros N    the state machine blocks so long in each command, as on a database (0)
         --absence           the third node is killed before a cell's warm-up and comes back when it is
                             measured; the line says after how many seconds it had what it had missed
         --entries N         length of the log before a restart (1000000)
-        --class-archive     nodes leave an archive of their classes when they stop, and have it when
+        --class-archive     a node leaves an archive of its classes when it stops, and all have it when
                             they are restarted, as src-docs/operating.md advises
         --tls               the nodes talk to each other by mutual TLS, with a throw-away CA
         --sync on|off       off: commits are not synced, and a power cut loses them (on)

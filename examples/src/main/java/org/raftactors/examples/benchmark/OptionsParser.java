@@ -29,6 +29,7 @@ final class OptionsParser {
   private int rate;
   private int partitions = 1;
   private int keys;
+  private int applyMicros;
   private boolean absence;
   private int entries = 1_000_000;
   private boolean classArchive;
@@ -75,6 +76,7 @@ final class OptionsParser {
       case "--rate" -> rate = integer(name, value, 0, 10_000_000);
       case "--partitions" -> partitions = integer(name, value, 1, 1024);
       case "--keys" -> keys = integer(name, value, 0, 10_000_000);
+      case "--apply-micros" -> applyMicros = integer(name, value, 0, 1_000_000);
       case "--entries" -> entries = integer(name, value, 1, 99_999_999);
       case "--sync" -> sync = word(name, value, Switch.class) == Switch.ON;
       case "--prewarm" -> prewarm = integer(name, value, 0, 3600);
@@ -103,6 +105,18 @@ final class OptionsParser {
     if (!sync) {
       jvm.add("-Draft-actors.persistence.rocksdb.store.sync=off");
     }
+    if (applyMicros > 0) {
+      jvm.add(
+          0,
+          "-Draft-actors.partition.state-machine-dispatcher=pekko.actor.default-blocking-io-dispatcher");
+    }
+    if (scenario == Scenario.REQUESTS || readLevel == Reads.LEASE) {
+      jvm.add(0, "-Draft-actors.partition.lease-reads=on");
+    }
+    if (scenario == Scenario.REQUESTS
+        || (scenario == Scenario.OVERLOAD && !given.contains("--mode"))) {
+      mode = Mode.CLIENT;
+    }
     return new Options(
         scenario,
         given.contains("--cells") ? cells : Cell.parse(scenario.cells()),
@@ -112,6 +126,7 @@ final class OptionsParser {
         rate,
         partitions,
         keys,
+        applyMicros,
         absence,
         entries,
         classArchive,

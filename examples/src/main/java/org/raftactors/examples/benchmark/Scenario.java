@@ -12,7 +12,13 @@ enum Scenario {
   RESTART("256:1024"),
 
   /** Cost of a cluster that has nothing to do. */
-  IDLE("256:1");
+  IDLE("256:1"),
+
+  /** Throughput, latency and memory at up to four times the load that the cluster can take. */
+  OVERLOAD("256:4096"),
+
+  /** Plain writes, writes in a session, and reads of each level, side by side. */
+  REQUESTS("256:1,256:256");
 
   private final String cells;
 

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -40,7 +41,11 @@ final class Tally implements StateMachine<Sample, Long, Long> {
 
   private final CRC32C crc = new CRC32C();
   private final byte[] @Nullable [] remembered;
+  private final long applyNanos;
   private long sum;
+
+  /** Time that is still to be waited; negative after a wait that took too long. */
+  private long owedNanos;
 
   /**
    * Written last, read first: who sees a count also sees the sum that belongs to it, or a later.
@@ -53,11 +58,23 @@ final class Tally implements StateMachine<Sample, Long, Long> {
    * @param keys number of latest commands that it remembers, 0 for none
    */
   Tally(int keys) {
+    this(keys, 0);
+  }
+
+  /** One that blocks in each command, on average for so many microseconds. */
+  Tally(int keys, int applyMicros) {
+    this.applyNanos = applyMicros * 1000L;
     this.remembered = new byte[keys][];
   }
 
   @Override
   public Long apply(ApplyContext context, Sample command) {
+    owedNanos += applyNanos;
+    while (owedNanos > 0) {
+      long before = System.nanoTime();
+      LockSupport.parkNanos(owedNanos);
+      owedNanos -= System.nanoTime() - before;
+    }
     sum = sum * 31 + command.checksum(crc);
     if (remembered.length > 0) {
       remembered[(int) (command.number() % remembered.length)] = command.toArray();

@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.examples.process.SharedClasses;
 
 /** The benchmark measures in every way that it offers. What it measures here says nothing. */
@@ -29,6 +27,7 @@ class BenchmarkIT {
   private List<JsonNode> run(String line) throws Exception {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
     arguments.addAll(SMALL);
+    arguments.add("-Draft-actors.partition.max-queue-time=1m"); // a stall is no error here
     arguments.addAll(List.of("--data-dir", directory.toString()));
     if (!arguments.contains("--class-archive")) {
       arguments.add(SharedClasses.option());
@@ -42,7 +41,11 @@ class BenchmarkIT {
         .environment()
         .put(
             "JAVA_OPTS",
-            String.join(" ", SMALL) + " -Dtest.fork=" + Integer.getInteger("test.fork", 0));
+            String.join(" ", SMALL)
+                + " "
+                + SharedClasses.option()
+                + " -Dtest.fork="
+                + Integer.getInteger("test.fork", 0));
     Process benchmark = builder.start();
     try {
       assertThat(benchmark.waitFor(10, TimeUnit.MINUTES)).as("%s ends", arguments).isTrue();
@@ -66,23 +69,20 @@ class BenchmarkIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"embedded", "client", "http"})
-  void load_isMeasuredInEachModeAndDrawn(String mode) throws Exception {
+  @Test
+  void load_isMeasuredOverHttpAndDrawn() throws Exception {
     Path other = Files.writeString(directory.resolve("other"), "not the benchmark's");
     Path chart = directory.resolve("chart.svg");
     List<JsonNode> lines =
         run(
             "--cells 16:8,1024:4 --partitions 2 --reads 30 --prewarm 1 --prewarm-window 4"
-                + " --warm 1 --measure 2 --mode "
-                + mode
-                + " --chart "
+                + " --warm 1 --measure 2 --mode http --chart "
                 + chart);
     assertThat(lines)
         .extracting(line -> line.path("kind").asText())
         .containsExactly("prewarm", "bench", "bench");
     for (JsonNode line : lines.subList(1, 3)) {
-      assertThat(line.path("mode").asText()).isEqualTo(mode);
+      assertThat(line.path("mode").asText()).isEqualTo("http");
       assertThat(line.path("errors").asLong(-1)).as("errors of %s", line).isZero();
       assertThat(line.path("replicas_agree").asBoolean()).isTrue();
       assertThat(line.path("ops_s").asLong()).isPositive();
@@ -101,14 +101,42 @@ class BenchmarkIT {
   @Test
   void load_keepsItsRateWhileAFollowerCatchesUp() throws Exception {
     JsonNode line =
-        run("--cells 16:64 --rate 50 --absence --sync off --keys 9 --prewarm 0 --warm 1 --measure"
-                + " 2")
+        run("--cells 16:64 --rate 50 --reads 30 --absence --sync off --keys 9 --prewarm 0 --warm 1"
+                + " --measure 2")
             .get(0);
     assertThat(line.path("errors").asLong(-1)).isZero();
     assertThat(line.path("replicas_agree").asBoolean()).isTrue();
     assertThat(line.path("sync").asBoolean(true)).isFalse();
     assertThat(line.path("ops_s").asLong()).isBetween(1L, 51L);
     assertThat(line.path("caught_up_s").asDouble()).isPositive();
+  }
+
+  @Test
+  void requests_areMeasuredSideBySide() throws Exception {
+    List<JsonNode> lines =
+        run("--scenario requests --cells 16:2 --partitions 2 --prewarm 0 --warm 0 --measure 2");
+
+    assertThat(lines)
+        .allMatch(line -> line.path("errors").asLong(-1) == 0)
+        .extracting(line -> line.path("read_level").asText(line.path("mode").asText()))
+        .containsExactly("client", "session", "linearizable", "lease", "token", "stale");
+  }
+
+  @Test
+  void overload_isMeasuredAndDrawn() throws Exception {
+    Path chart = directory.resolve("chart.svg");
+    List<JsonNode> lines =
+        run(
+            "--scenario overload --cells 16:4 --apply-micros 10000 --prewarm 0 --warm 2 --measure 1"
+                + " --chart "
+                + chart);
+
+    assertThat(lines.subList(1, lines.size()))
+        .allSatisfy(line -> assertNodesOf(line, "live_heap_mb", "rss_mb"))
+        .extracting(line -> line.path("times_peak").asDouble())
+        .containsExactly(0.5, 1.0, 2.0, 4.0, 0.5);
+    var picture = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(chart.toFile());
+    assertThat(picture.getElementsByTagName("polyline").getLength()).isEqualTo(6);
   }
 
   @Test

@@ -58,9 +58,11 @@ class OptionsTest {
         "--partitions | 0 | --partitions is '0', but must be a number from 1 to 1024",
         "--keys | -1 | --keys is '-1', but must be a number from 0 to 10000000",
         "--measure | x | --measure is 'x'",
-        "--mode | tcp | --mode is 'tcp', but must be embedded, client or http",
-        "--read-level | any | --read-level is 'any', but must be linearizable or stale",
-        "--scenario | rest | --scenario is 'rest', but must be load, failover, restart or idle",
+        "--mode | tcp | --mode is 'tcp', but must be embedded, client, session or http",
+        "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
+            + " stale",
+        "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
+            + " overload or requests",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
