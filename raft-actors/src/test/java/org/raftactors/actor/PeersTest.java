@@ -359,4 +359,20 @@ class PeersTest {
   }
 
   private static final long GROUP_OF_CLUSTER_7 = 2974602053068531283L;
+
+  @Test
+  void hostedEntries_goToThoseWhoCanReadThem() {
+    LogEntry entry = new LogEntry(1, 1, 0, EntryKind.HOSTED, Payload.EMPTY);
+    for (int level : new int[] {0, 1, PeerMessage.LEVEL, 1}) {
+      assertThat(
+              peers.accepts(
+                  new PeerMessage(
+                      PeerMessage.group(spec), TWO, ONE, null, null, new HeartbeatAck(1, 7), level),
+                  0))
+          .isTrue();
+      peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
+      assertThat(stable.getAllReceived()).hasSize(level > 1 ? 1 : 0);
+      assertThat(peers.readsHosted(TWO)).isEqualTo(level > 1);
+    }
+  }
 }

@@ -2,6 +2,7 @@ package org.raftactors.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.log.EntryKind;
@@ -69,5 +70,34 @@ class LowestVersionTest {
     assertThat(versionOf(changed)).isEqualTo(3);
     assertThat(versionOf(changed.after(compacted, 2))).isEqualTo(2);
     assertThat(versionOf(DurableState.initial(new SnapshotBase(BASE, Samples.JOINT)))).isEqualTo(3);
+  }
+
+  @Test
+  void state_hasTheFourthVersion_whileTheLogHasHostedEntries() {
+    DurableState hosted = Samples.stateWithHostedEntry();
+    ByteWriter out = ByteWriter.ofSize(1);
+    JournalFormat.write(hosted, out);
+    LogPosition end = hosted.last();
+    Written compacted =
+        new Written(
+            hosted.hardState(),
+            new SnapshotBase(end, hosted.base().configuration()),
+            end,
+            List.of(),
+            1);
+
+    assertThat(HexFormat.of().formatHex(out.toArray()))
+        .isEqualTo(
+            """
+            04070000000000000001000000000000000000000000000000000000000000000001020000000100
+            00000000000002000000000000000100000003000000000000000000000003000000000000000100
+            00000000000000020000000000000000000000010000000000000002000000000000000000000007
+            00000000000000010000000000000001000000010000000000000001000000010000000000000001
+            00000000000000000000000000000000000000050000000000000020000000000000000000000001
+            00000000000000a566c0ea
+            """
+                .replace("\n", ""));
+    assertThat(JournalFormat.readState(out.toArray()).lastHostedIndex()).isEqualTo(1);
+    assertThat(versionOf(hosted.after(compacted, 2))).isEqualTo(2);
   }
 }

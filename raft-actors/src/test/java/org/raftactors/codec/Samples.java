@@ -10,10 +10,12 @@ import java.util.Random;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.BatchResults;
 import org.raftactors.CborSample;
+import org.raftactors.HostedResult;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -21,6 +23,8 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -172,6 +176,25 @@ final class Samples {
         Read.encoded(bytes, ReadLevel.LINEARIZABLE, replyTo),
         Read.encoded(bytes, ReadLevel.stale(Duration.ofMillis(1500)), replyTo),
         new Read(Payload.of(bytes), ReadLevel.stale(Duration.ZERO), false, replyTo));
+  }
+
+  static DurableState stateWithHostedEntry() {
+    LogEntry entry = new LogEntry(1, 7, 5, EntryKind.HOSTED, Payload.EMPTY);
+    return DurableState.initial(BASE)
+        .after(new Written(new HardState(7, ONE), BASE, LogPosition.ZERO, List.of(entry), 0), 1);
+  }
+
+  static List<Object> hosted(ActorRef<Object> replyTo) {
+    return List.of(
+        stateWithHostedEntry(),
+        new ProposeHosted(
+            -5, List.of(Payload.of(new HostedEntry.Open(9).encode())), replyTo.narrow()),
+        new HostedResult(
+            -5,
+            3,
+            List.of(
+                new ProposalResult.Committed<>(Outcome.of(Outcome.Kind.NEVER).encode(), token()),
+                new ProposalResult.Unknown<>(UnknownReason.STOPPED))));
   }
 
   static List<Object> refusals() {

@@ -25,6 +25,10 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.codec.StoredEvents;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -291,5 +295,25 @@ class ReplicaDataTest {
         .hasMessageContaining("storage of its own");
     assertThat(machine.state).isEmpty();
     assertThat(machine.closed).isOne();
+  }
+
+  @Test
+  void state_hasARequestOnce_whenItsCopiesAreInTheLog() throws IOException {
+    Body body = Body.listOf(List.of(Command.of(new byte[] {'e'}), Command.of(new byte[] {'f'})));
+    Payload request = Payload.of(new HostedEntry.Once(5, new Id(1, 2), 3, 60_000, body).encode());
+    List<LogEntry> copies =
+        List.of(
+            new LogEntry(5, 2, 5000, EntryKind.HOSTED, request),
+            new LogEntry(6, 2, 6000, EntryKind.HOSTED, request));
+    add(
+        new Written(
+            new HardState(2, SELF),
+            new SnapshotBase(base, MEMBERS),
+            new LogPosition(4, 2),
+            copies,
+            6));
+
+    assertThat(asOf(6)).isEqualTo("abcdef");
+    assertThat(replica().verify()).isEmpty();
   }
 }
