@@ -69,6 +69,19 @@ class LeaderWorkTest {
   }
 
   @Test
+  void actor_stops_whenItsLeaderLosesTheMajority() {
+    partition.stopAll();
+    TestPartition pair = TestPartition.started(kit, 2);
+    Work work = new Work();
+    pair.stop(pair.other(work.await(1).leadership().replica()));
+
+    TestPartition.await(() -> work.events.contains("stop"));
+    assertThat(pair.crashes()).isEmpty();
+    work.end();
+    pair.stopAll();
+  }
+
+  @Test
   void successor_waitsForTheOldActor_whenTheReplicaIsReplaced() {
     Work work = new Work();
     Work witness = new Work();

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.actor.TestPartition.join;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
@@ -16,9 +18,13 @@ import org.raftactors.ForeignTokenException;
 import org.raftactors.LogCompactedException;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
+import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.Token;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.stream.FollowLog;
+import org.raftactors.stream.FollowedEntry;
+import org.raftactors.stream.FollowedPage;
 
 /** Streams from real replicas. */
 class StreamsTest {
@@ -46,6 +52,22 @@ class StreamsTest {
         .mapConcat(Committed::commands)
         .takeWhile(command -> !command.equals(last), true)
         .runWith(Sink.seq(), kit.system());
+  }
+
+  @Test
+  void waitingRequest_isAnswered_byTheNextEntry() {
+    TestPartition partition = TestPartition.started(kit, 1);
+    Optional<Token> end = Optional.of(partition.commit("a").token());
+    var page =
+        AskPattern.<RaftPartition.Command, FollowedPage>ask(
+            partition.ref(partition.awaitLeader()),
+            replyTo -> new FollowLog("one", 1, FollowLog.Kind.AWAIT, end, replyTo),
+            TestPartition.CEILING,
+            kit.scheduler());
+    long next = partition.commit("b").token().index();
+
+    assertThat(join(page).entries()).extracting(FollowedEntry::index).containsExactly(next);
+    partition.stopAll();
   }
 
   @Test

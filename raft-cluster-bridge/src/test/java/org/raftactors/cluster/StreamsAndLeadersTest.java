@@ -8,19 +8,29 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
 import org.raftactors.Leadership;
+import org.raftactors.LogPage;
+import org.raftactors.LoggedCommand;
 import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.RaftPartition;
+import org.raftactors.ReadLog;
+import org.raftactors.SnapshotResult;
 
 /** Streams, waits for a leader and a leader's work, between nodes. */
 class StreamsAndLeadersTest {
@@ -97,6 +107,78 @@ class StreamsAndLeadersTest {
                   done(first.streams(Register.APPLICATION).fromNow(partition).run(other.system())))
           .hasRootCauseMessage("node a has stopped");
     }
+  }
+
+  @Test
+  void readers_getOnlyWhatHadAnEffect_afterARestartFromASnapshot() {
+    try (TestCluster cluster = new TestCluster(directory, "a")) {
+      TestCluster.Running first = cluster.up("a");
+      PartitionId partition = first.node().partitionFor("k");
+      var live = untilTheTimer(first, partition);
+      cluster.awaitReady();
+      writeAllKinds(first.client());
+      List<Committed<String>> entries = done(live);
+      assertThat(entries)
+          .extracting(Committed::commands)
+          .containsExactly(
+              List.of("k=1", "k=2"), List.of("k=session"), List.of("k=ticket"), List.of("k=timer"));
+      assertThat(entries.get(0).typeNames()).containsExactly(Optional.of("1"), Optional.of("2"));
+      assertThat(entries.get(1).typeNames()).containsExactly(Optional.empty());
+
+      assertThat(done(first.node().takeSnapshot(partition, LONG)))
+          .isInstanceOf(SnapshotResult.Taken.class);
+      cluster.down("a");
+      TestCluster.Running again = cluster.up("a");
+      assertThat(done(untilTheTimer(again, partition))).isEqualTo(entries);
+      LogPage batch = readLog(again, partition, 1);
+      assertThat(batch.commands())
+          .extracting(LoggedCommand::typeName)
+          .isEqualTo(entries.get(0).typeNames());
+      assertThat(readLog(again, partition, batch.nextIndex()).commands())
+          .extracting(LoggedCommand::index)
+          .containsExactly(entries.get(1).token().index());
+    }
+  }
+
+  private static void writeAllKinds(RaftClient<String, String, String> client) {
+    Duration hour = Duration.ofHours(1);
+    Ticket kept = result(client.prepare("k", "k=ticket", hour));
+    Ticket dropped = result(client.prepare("k", "k=rolled back", hour));
+    var typed = client.typed(command -> command.substring(2));
+    result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice")));
+    result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice")));
+    try (RaftSession<String, String> session = client.session()) {
+      result(client.setTimer("k", "t", Instant.now().plus(hour), "k=replaced"));
+      result(session.propose("k", "k=session"));
+      result(client.rollBack(dropped));
+      result(client.commit(dropped));
+      result(client.commit(kept));
+      result(client.commit(kept));
+      result(client.setTimer("k", "t", Instant.now(), "k=timer"));
+    }
+  }
+
+  private static <T> T result(CompletionStage<ProposalResult<T>> stage) {
+    return ((ProposalResult.Committed<T>) done(stage)).result();
+  }
+
+  private static CompletionStage<List<Committed<String>>> untilTheTimer(
+      TestCluster.Running at, PartitionId partition) {
+    return at.node()
+        .streams(Register.APPLICATION)
+        .fromStart(partition)
+        .takeWhile(entry -> !entry.commands().contains("k=timer"), true)
+        .runWith(Sink.seq(), at.system());
+  }
+
+  /** Reads the smallest page. */
+  private static LogPage readLog(TestCluster.Running at, PartitionId partition, long from) {
+    return done(
+        AskPattern.<RaftPartition.Command, LogPage>ask(
+            at.node().partition(partition).orElseThrow(),
+            replyTo -> new ReadLog("test", from, 1, Duration.ZERO, replyTo),
+            LONG,
+            at.system().scheduler()));
   }
 
   private static void writeAndAwait(

@@ -25,6 +25,7 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.jspecify.annotations.NullMarked;
 import org.raftactors.core.RaftCore;
 
@@ -96,7 +97,11 @@ final class BuggyCore extends ClassLoader {
             "-proc:none",
             "-nowarn",
             "-classpath",
-            home(RaftCore.class) + File.pathSeparator + jspecify());
+            String.join(
+                File.pathSeparator,
+                home(RaftCore.class),
+                jspecify(),
+                home(DeadLetterSuppression.class)));
     try (JavaFileManager manager =
         new MemoryFiles(compiler.getStandardFileManager(null, null, null), classes)) {
       boolean compiled = compiler.getTask(errors, manager, null, options, null, files).call();
