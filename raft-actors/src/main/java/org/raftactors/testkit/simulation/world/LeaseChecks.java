@@ -1,8 +1,8 @@
 package org.raftactors.testkit.simulation.world;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Quorum;
@@ -28,9 +28,9 @@ final class LeaseChecks {
   private final World world;
 
   /** Promises whose acknowledgement may still wait for the disk. */
-  private final Map<ReplicaId, Promise> prepared = new HashMap<>();
+  private final Map<ReplicaId, Promise> prepared = new TreeMap<>();
 
-  private final Map<ReplicaId, Promise> given = new HashMap<>();
+  private final Map<ReplicaId, Promise> given = new TreeMap<>();
   private long highestLedTerm;
 
   LeaseChecks(World world) {
