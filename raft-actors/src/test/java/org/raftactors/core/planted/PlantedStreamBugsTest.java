@@ -17,16 +17,20 @@ class PlantedStreamBugsTest {
   void plantedBugs_areFoundByTheModel() throws ReflectiveOperationException {
     List<PlantedBug> bugs = PlantedBug.in(Path.of("src/test/resources/planted-stream-bugs"));
     bugs.forEach(BuggyCore::sources);
+    PlantedBug.Edit any = bugs.get(0).edits().get(0);
+    var unchanged = new PlantedBug.Edit(any.file(), any.original(), any.original());
+    assertThat(isFound(new PlantedBug("no-bug", "nothing", List.of(unchanged)))).isFalse();
     List<PlantedBug> missed = new ArrayList<>();
     for (PlantedBug bug : Boolean.getBoolean("planted.all") ? bugs : bugs.subList(0, 1)) {
-      if (!fails(BuggyCore.with(bug, List.of(PACKAGE)).loadClass(PACKAGE + "StreamModelTest"))) {
+      if (!isFound(bug)) {
         missed.add(bug);
       }
     }
     assertThat(missed).isEmpty();
   }
 
-  private static boolean fails(Class<?> tests) throws ReflectiveOperationException {
+  private static boolean isFound(PlantedBug bug) throws ReflectiveOperationException {
+    Class<?> tests = BuggyCore.with(bug, List.of(PACKAGE)).loadClass(PACKAGE + "StreamModelTest");
     var constructor = tests.getDeclaredConstructor();
     constructor.setAccessible(true);
     for (Method method : tests.getDeclaredMethods()) {
