@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -13,15 +15,21 @@ import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
+import org.raftactors.cluster.RequestIdReusedException;
+import org.raftactors.cluster.SessionExpiredException;
+import org.raftactors.cluster.UpgradeRequiredException;
 
 /**
  * Outcomes as HTTP responses. The one rule that matters: 503 says that the request never happened
  * and never will, 504 that nobody knows.
  */
 final class Answers {
+
+  private static final Duration UPGRADE_RETRY = Duration.ofSeconds(5);
 
   private Answers() {}
 
@@ -77,12 +85,44 @@ final class Answers {
     if (reason == RejectReason.TOO_LARGE) {
       return tooLarge("the command is larger than raft-actors.partition.max-entry-bytes");
     }
-    return json(
-        StatusCodes.SERVICE_UNAVAILABLE,
-        object()
-            .put("error", "rejected")
-            .put("reason", word(reason))
-            .put("retryAfterMs", retryAfter.toMillis()));
+    return unavailable(rejection(word(reason)), retryAfter);
+  }
+
+  private static ObjectNode rejection(String reason) {
+    return object().put("error", "rejected").put("reason", reason);
+  }
+
+  /** The header has whole seconds. It is never 0, which would make clients spin. */
+  private static HttpResponse unavailable(ObjectNode body, Duration retryAfter) {
+    long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
+    return json(StatusCodes.SERVICE_UNAVAILABLE, body.put("retryAfterMs", retryAfter.toMillis()))
+        .addHeader(RawHeader.create("Retry-After", Long.toString(seconds)));
+  }
+
+  /** Returns the answer to a proposal that has failed, if it is certain that it was not applied. */
+  static Optional<HttpResponse> ofRefusal(Throwable failure) {
+    Throwable cause = cause(failure);
+    if (cause instanceof RequestIdReusedException) {
+      return Optional.of(
+          error(
+              StatusCodes.UNPROCESSABLE_CONTENT,
+              "idempotency-key-reused",
+              "this Idempotency-Key was used for another request to this key"));
+    }
+    if (cause instanceof UpgradeRequiredException) {
+      return Optional.of(
+          unavailable(
+              rejection("upgrade-required").put("message", cause.getMessage()), UPGRADE_RETRY));
+    }
+    return cause instanceof SessionExpiredException
+        ? Optional.of(rejected(RejectReason.UNAVAILABLE, Duration.ZERO))
+        : Optional.empty();
+  }
+
+  /** Unwraps the failure of a stage. */
+  static Throwable cause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   static HttpResponse ofProposal(ProposalResult<KvResult> outcome) {
@@ -97,6 +137,19 @@ final class Answers {
 
   private static HttpResponse ofCommitted(KvResult result, Token token) {
     ObjectNode body = object();
+    if (result instanceof KvResult.Added added) {
+      body.put("value", added.value()).put("version", added.version());
+    }
+    if (result instanceof KvResult.NotANumber) {
+      body.put("error", "not-a-number")
+          .put("message", "the key holds a value that is not " + Decimal.RULE);
+    }
+    if (result instanceof KvResult.Overflow overflow) {
+      body.put("error", "overflow")
+          .put(
+              "message",
+              "the key holds " + overflow.actual() + ", and the sum must be " + Decimal.RULE);
+    }
     if (result instanceof KvResult.Compared compared) {
       body.put("swapped", compared.swapped()).put("actual", compared.actual());
     }
@@ -112,12 +165,24 @@ final class Answers {
     if (result instanceof KvResult.Deleted deleted) {
       body.put("deleted", deleted.existed());
     }
-    return withToken(
-        json(result instanceof KvResult.NotText ? StatusCodes.CONFLICT : StatusCodes.OK, body),
-        token);
+    return withToken(json(body.has("error") ? StatusCodes.CONFLICT : StatusCodes.OK, body), token);
   }
 
-  static HttpResponse ofRead(ReadResult<KvResult> outcome) {
+  /** The library refuses a foreign token as too large. No value of the service is. */
+  static HttpResponse ofRead(ReadResult<KvResult> outcome, ReadLevel level) {
+    if (outcome instanceof ReadResult.Rejected<KvResult> rejected
+        && rejected.reason() == RejectReason.TOO_LARGE
+        && level instanceof ReadLevel.Stale stale
+        && stale.token().isPresent()) {
+      return error(
+          StatusCodes.BAD_REQUEST,
+          "unknown-token",
+          "token " + stale.token().get().asText() + " is not in the history of its partition");
+    }
+    return ofRead(outcome);
+  }
+
+  private static HttpResponse ofRead(ReadResult<KvResult> outcome) {
     if (outcome instanceof ReadResult.Rejected<KvResult> rejected) {
       return rejected(rejected.reason(), rejected.retryAfter());
     }

@@ -1,11 +1,7 @@
 package org.raftactors.examples.kv;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.util.Iterator;
+import java.util.Set;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -17,37 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 record CasRequest(@Nullable String expect, String update) {
 
-  private static final JsonMapper STRICT =
-      JsonMapper.builder()
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .build();
-
   /**
    * Reads the JSON form.
    *
    * @throws IllegalArgumentException saying what is wrong with it
    */
   static CasRequest parse(ByteString body) {
-    String text = Utf8.decode(body);
-    if (text == null) {
-      throw new IllegalArgumentException("the body is not UTF-8");
-    }
-    JsonNode json;
-    try {
-      json = STRICT.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("the body is not JSON: " + e.getOriginalMessage(), e);
-    }
-    if (!json.isObject()) {
-      throw new IllegalArgumentException("the body is not a JSON object");
-    }
-    for (Iterator<String> names = json.fieldNames(); names.hasNext(); ) {
-      String name = names.next();
-      if (!name.equals("expect") && !name.equals("update")) {
-        throw new IllegalArgumentException("the body has an unknown field '" + name + "'");
-      }
-    }
+    JsonNode json = JsonBody.parse(body, Set.of("expect", "update"));
     JsonNode expect = json.get("expect");
     JsonNode update = json.get("update");
     if (expect == null || !(expect.isNull() || expect.isTextual())) {

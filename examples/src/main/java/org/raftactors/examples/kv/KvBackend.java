@@ -7,12 +7,16 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.RequestId;
 
-/** The node behind the routes. A stage that fails means the same as no answer at all. */
+/** The node behind the routes. Its stages fail as those of the library's client do. */
 interface KvBackend {
 
   /** Proposes a command to the partition of its key, wherever that one's leader is. */
   CompletionStage<ProposalResult<KvResult>> propose(KvCommand command);
+
+  /** Proposes a command, unless its id is known for its key: then the first result comes again. */
+  CompletionStage<ProposalResult<KvResult>> propose(KvCommand command, RequestId id);
 
   /** Reads a key at the demanded level. */
   CompletionStage<ReadResult<KvResult>> read(String key, ReadLevel level);

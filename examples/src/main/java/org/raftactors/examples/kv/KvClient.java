@@ -18,26 +18,36 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.admin.cli.NodeAddresses;
 
 /**
  * The command {@code kv}: one request to the service. Asks the nodes in turn until one accepts the
- * connection; a request that was sent is never sent again.
+ * connection; a request that was sent is sent again only if it has an idempotency key.
  */
 final class KvClient {
 
   private static final String USAGE =
       """
       Usage: kv put KEY [VALUE]             stores VALUE, or what stdin has
-             kv get [--stale] KEY           writes the value to stdout
+             kv get [LEVEL] KEY             writes the value to stdout
+             kv add KEY NUMBER              adds to the number that the key holds, or to 0
              kv del KEY                     removes the key
              kv cas KEY EXPECT UPDATE       stores UPDATE if the key holds EXPECT
              kv cas --absent KEY UPDATE     stores UPDATE if the key is absent
              kv status                      shows the partitions of every node
+
+      LEVEL is --lease, --at-least TOKEN or --stale; without it, a read is linearizable.
+
+      Before the command:
+        --id ID         the Idempotency-Key of a write: repeated with the same ID within ten minutes,
+                        it is applied once. Without a definite answer, the next node is asked
+        --show-token    writes the Raft-Token of the answer to stderr, for --at-least
 
       Asks the first node that can be reached of those in KV_NODES
       (default: http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083).
@@ -64,6 +74,8 @@ final class KvClient {
   private final PrintStream out;
   private final PrintStream err;
   private List<String> nodes = List.of();
+  private Optional<IdempotencyKey> id = Optional.empty();
+  private boolean showsToken;
 
   KvClient(String nodeList, InputStream in, PrintStream out, PrintStream err) {
     this.nodeList = nodeList;
@@ -86,7 +98,7 @@ final class KvClient {
   int run(List<String> arguments) throws IOException, InterruptedException {
     String command = arguments.isEmpty() ? "" : arguments.get(0);
     List<String> rest = arguments.isEmpty() ? List.of() : arguments.subList(1, arguments.size());
-    boolean stale = command.equals("get") && rest.size() == 2 && rest.get(0).equals("--stale");
+
     boolean absent = command.equals("cas") && rest.size() == 3 && rest.get(0).equals("--absent");
     String shape = command + " " + rest.size();
     if (command.equals("--help")) {
@@ -96,12 +108,17 @@ final class KvClient {
     try {
       nodes = NodeAddresses.parse("KV_NODES", nodeList);
       refuseLostCharacters(rest);
+      if (command.equals("--id") && !rest.isEmpty()) {
+        id = Optional.of(new IdempotencyKey(rest.get(0)));
+        return run(rest.subList(1, rest.size()));
+      }
     } catch (BadArgumentException | IllegalArgumentException e) {
       err.println("kv: " + e.getMessage());
       return BAD;
     }
-    if (stale) {
-      return get(rest.get(1), "?level=stale");
+    if (command.equals("--show-token")) {
+      showsToken = true;
+      return run(rest);
     }
     if (absent) {
       return compareAndSet(rest.get(1), json.createObjectNode().putNull("expect"), rest.get(2));
@@ -110,16 +127,20 @@ final class KvClient {
       case "put 1" -> put(rest.get(0), in.readAllBytes());
       case "put 2" -> put(rest.get(0), rest.get(1).getBytes(StandardCharsets.UTF_8));
       case "get 1" -> get(rest.get(0), "");
+      case "get 2", "get 3" -> getAtLevel(rest);
+      case "add 2" -> add(rest.get(0), rest.get(1));
       case "del 1" -> print(send(key(rest.get(0)), HttpRequest.Builder::DELETE));
       case "cas 3" ->
           compareAndSet(
               rest.get(0), json.createObjectNode().put("expect", rest.get(1)), rest.get(2));
       case "status 0" -> status();
-      default -> {
-        err.print(USAGE);
-        yield BAD;
-      }
+      default -> usage();
     };
+  }
+
+  private int usage() {
+    err.print(USAGE);
+    return BAD;
   }
 
   /** Java decodes arguments by the locale, and replaces the characters that it does not know. */
@@ -139,6 +160,36 @@ final class KvClient {
     return print(send(key(key), request -> request.PUT(BodyPublishers.ofByteArray(value))));
   }
 
+  private int add(String key, String number) throws InterruptedException {
+    OptionalLong by = Decimal.parse(ByteString.fromString(number));
+    if (by.isEmpty()) {
+      err.println("kv: NUMBER is '" + number + "', but must be " + Decimal.RULE);
+      return BAD;
+    }
+    return print(post(key(key) + "/add", json.createObjectNode().put("by", by.getAsLong())));
+  }
+
+  private Reply post(String path, ObjectNode body) throws InterruptedException {
+    return send(
+        path,
+        request ->
+            request
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(body.toString())));
+  }
+
+  private int getAtLevel(List<String> words) throws IOException, InterruptedException {
+    return switch (words.get(0) + " " + words.size()) {
+      case "--stale 2" -> get(words.get(1), "?level=stale");
+      case "--lease 2" -> get(words.get(1), "?level=lease");
+      case "--at-least 3" ->
+          get(
+              words.get(2),
+              "?level=at-least&token=" + URLEncoder.encode(words.get(1), StandardCharsets.UTF_8));
+      default -> usage();
+    };
+  }
+
   private int get(String key, String parameters) throws IOException, InterruptedException {
     Reply reply = send(key(key) + parameters, HttpRequest.Builder::GET);
     if (reply.status() == 200) {
@@ -150,14 +201,7 @@ final class KvClient {
 
   private int compareAndSet(String key, ObjectNode body, String update)
       throws IOException, InterruptedException {
-    String text = body.put("update", update).toString();
-    Reply reply =
-        send(
-            key(key) + "/cas",
-            request ->
-                request
-                    .header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofString(text)));
+    Reply reply = post(key(key) + "/cas", body.put("update", update));
     int status = print(reply);
     boolean swapped = status == DONE && json.readTree(reply.body()).path("swapped").asBoolean();
     return status == DONE && !swapped ? NOT_SO : status;
@@ -175,7 +219,7 @@ final class KvClient {
           case 200 -> DONE;
           case 404 -> reply.text().startsWith("{\"error\":\"absent\"") ? NOT_SO : BAD;
           case 503 -> REJECTED;
-          case 400, 401, 403, 405, 409, 413 -> BAD;
+          case 400, 401, 403, 405, 409, 413, 422 -> BAD;
           default -> UNKNOWN;
         };
     (status == DONE ? out : err).println(reply.text());
@@ -193,24 +237,49 @@ final class KvClient {
 
   private Reply send(HttpClient http, String path, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
+    Reply last = NOBODY;
     for (String node : nodes) {
       HttpRequest.Builder request =
           credentials.request(URI.create(node + path)).timeout(Duration.ofSeconds(60));
-      try {
-        HttpResponse<byte[]> response =
-            http.send(method.apply(request).build(), HttpResponse.BodyHandlers.ofByteArray());
-        return new Reply(response.statusCode(), response.body());
-      } catch (ConnectException | HttpConnectTimeoutException e) {
-        err.println(node + " cannot be reached");
-      } catch (IOException e) {
-        Optional<String> distrust = ClientCredentials.distrust(e);
-        if (distrust.isEmpty()) {
-          return Reply.of(504, "unknown", node + ": " + e);
-        }
-        err.println(node + ": " + distrust.get());
+      id.ifPresent(key -> request.header(IdempotencyKey.HEADER, key.quoted()));
+      Reply reply = ask(http, node, method.apply(request).build());
+      if (reply == null) {
+        continue;
+      }
+      if (id.isEmpty() || reply.status() == 200 || reply.status() == 409) {
+        return reply;
+      }
+      // A refusal speaks for one attempt: an earlier one stays in doubt.
+      last = last.status() == 504 ? last : reply;
+      if (reply.status() != 503 && reply.status() != 504) {
+        break;
       }
     }
-    return NOBODY;
+    return last;
+  }
+
+  /** Returns null if the request was not sent. */
+  private @Nullable Reply ask(HttpClient http, String node, HttpRequest request)
+      throws InterruptedException {
+    try {
+      HttpResponse<byte[]> response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+      if (showsToken) {
+        response
+            .headers()
+            .firstValue("Raft-Token")
+            .ifPresent(token -> err.println("Raft-Token: " + token));
+      }
+      return new Reply(response.statusCode(), response.body());
+    } catch (ConnectException | HttpConnectTimeoutException e) {
+      err.println(node + " cannot be reached");
+    } catch (IOException e) {
+      Optional<String> distrust = ClientCredentials.distrust(e);
+      if (distrust.isEmpty()) {
+        return Reply.of(504, "unknown", node + ": " + e);
+      }
+      err.println(node + ": " + distrust.get());
+    }
+    return null;
   }
 
   private static String key(String key) {

@@ -15,6 +15,7 @@ final class KvCodecs {
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int COMPARE_AND_SET = 3;
+    private static final int ADD = 4;
 
     @Override
     public byte[] encode(KvCommand command) {
@@ -23,6 +24,9 @@ final class KvCodecs {
       }
       if (command instanceof KvCommand.Delete delete) {
         return new FieldWriter(DELETE).text(delete.key()).toBytes();
+      }
+      if (command instanceof KvCommand.Add add) {
+        return new FieldWriter(ADD).text(add.key()).number(add.by()).toBytes();
       }
       KvCommand.CompareAndSet cas = (KvCommand.CompareAndSet) command;
       return new FieldWriter(COMPARE_AND_SET)
@@ -42,6 +46,7 @@ final class KvCodecs {
         case PUT -> new KvCommand.Put(in.text(), in.bytes());
         case DELETE -> new KvCommand.Delete(in.text());
         case COMPARE_AND_SET -> new KvCommand.CompareAndSet(in.text(), in.textOrNull(), in.text());
+        case ADD -> new KvCommand.Add(in.text(), in.number());
         default -> throw in.malformed("unknown kind " + in.kind());
       };
     }
@@ -81,6 +86,9 @@ final class KvCodecs {
     private static final int FOUND = 5;
     private static final int ABSENT = 6;
     private static final int DIGEST = 7;
+    private static final int ADDED = 8;
+    private static final int NOT_A_NUMBER = 9;
+    private static final int OVERFLOW = 10;
 
     @Override
     public byte[] encode(KvResult result) {
@@ -106,6 +114,15 @@ final class KvCodecs {
       if (result instanceof KvResult.Absent) {
         return new FieldWriter(ABSENT).toBytes();
       }
+      if (result instanceof KvResult.Added added) {
+        return new FieldWriter(ADDED).number(added.value()).number(added.version()).toBytes();
+      }
+      if (result instanceof KvResult.NotANumber) {
+        return new FieldWriter(NOT_A_NUMBER).toBytes();
+      }
+      if (result instanceof KvResult.Overflow overflow) {
+        return new FieldWriter(OVERFLOW).number(overflow.actual()).toBytes();
+      }
       KvResult.Digest digest = (KvResult.Digest) result;
       return new FieldWriter(DIGEST)
           .number(digest.index())
@@ -129,6 +146,9 @@ final class KvCodecs {
         case NOT_TEXT -> new KvResult.NotText();
         case FOUND -> new KvResult.Found(in.bytes(), in.number(), in.number());
         case ABSENT -> new KvResult.Absent();
+        case ADDED -> new KvResult.Added(in.number(), in.number());
+        case NOT_A_NUMBER -> new KvResult.NotANumber();
+        case OVERFLOW -> new KvResult.Overflow(in.number());
         case DIGEST ->
             new KvResult.Digest(in.number(), in.number(), in.number(), in.number(), in.number());
         default -> throw in.malformed("unknown kind " + in.kind());

@@ -24,4 +24,7 @@ sealed interface KvCommand {
    * {@code expect} means that the key must be absent.
    */
   record CompareAndSet(String key, @Nullable String expect, String update) implements KvCommand {}
+
+  /** Adds to the number that the key holds; an absent key holds 0. */
+  record Add(String key, long by) implements KvCommand {}
 }

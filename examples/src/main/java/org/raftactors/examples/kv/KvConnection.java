@@ -24,6 +24,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.util.ByteString;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
 final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
+
+  private static final HttpResponse NO_MEMORY =
+      Answers.rejected(RejectReason.OVERLOADED, Duration.ofSeconds(1));
 
   /** Events of a server that stops. */
   enum Stop {
@@ -61,6 +65,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final ServerSettings settings;
   private final PekkoRoutes routes;
   private final HttpResponses responses;
+  private final BodyBudget.Share memory;
   private final ConnectionTimer timer = new ConnectionTimer();
 
   private Phase phase = Phase.IDLE;
@@ -74,11 +79,16 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean pipelines;
 
   KvConnection(
-      KvLimits limits, ServerSettings settings, PekkoRoutes routes, HttpResponses responses) {
+      KvLimits limits,
+      ServerSettings settings,
+      PekkoRoutes routes,
+      HttpResponses responses,
+      BodyBudget budget) {
     this.limits = limits;
     this.settings = settings;
     this.routes = routes;
     this.responses = responses;
+    this.memory = budget.newShare();
   }
 
   @Override
@@ -143,7 +153,10 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
       refuse(context, 0);
     } else if (length > maxBodyBytes()) {
       refuse(context, length);
+    } else if (!memory.hasRoomFor(length)) {
+      respondLast(context, NO_MEMORY);
     } else {
+      memory.hold(length);
       body.writeBytes(part.content());
       if (part instanceof LastHttpContent) {
         context.channel().config().setAutoRead(!pipelines);
@@ -165,7 +178,8 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     var unused =
         routes
             .answer(request, data, length)
-            .thenAcceptAsync(response -> respond(context, response), context.executor())
+            .thenAcceptAsync(
+                response -> respond(context, withinBudget(response)), context.executor())
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
@@ -174,11 +188,26 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
                 });
   }
 
+  /** Refuses a read whose value there is no room for. A write must be told its outcome. */
+  private HttpResponse withinBudget(HttpResponse response) {
+    return !memory.hasRoomFor(bytesOf(response)) && isRead() && request.uri().startsWith("/kv/")
+        ? NO_MEMORY
+        : response;
+  }
+
+  private static int bytesOf(HttpResponse response) {
+    return response.entity() instanceof HttpEntity.Strict whole ? whole.getData().length() : 0;
+  }
+
   /** The answer if there is none in time: only reads have certainly changed nothing. */
   private HttpResponse timedOut() {
-    return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD)
+    return isRead()
         ? Answers.rejected(RejectReason.UNAVAILABLE, Duration.ZERO)
         : Answers.unknown("timed-out");
+  }
+
+  private boolean isRead() {
+    return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
   }
 
   private static HttpResponse incomplete(String reason) {
@@ -201,6 +230,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     phase = Phase.RESPONDING;
     body = Unpooled.EMPTY_BUFFER;
+    memory.hold(bytesOf(response));
     timer.clear();
     isLast |= !responses.canFollow(request, response);
     var unused =
@@ -210,6 +240,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void responded(ChannelHandlerContext context, @Nullable Throwable failure) {
+    memory.hold(0);
     phase = isLast ? Phase.DISCARDING : Phase.IDLE;
     if (failure != null) {
       inputEnded = true; // the client has gone, or must see that its response is incomplete
@@ -270,6 +301,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     phase = Phase.DISCARDING;
+    memory.hold(0);
     timer.close();
   }
 

@@ -32,6 +32,24 @@ sealed interface KvResult {
   record NotText() implements KvResult {}
 
   /**
+   * An addition was done.
+   *
+   * @param value the sum, which the key holds now
+   * @param version number of writes to the key since it was created, this one included
+   */
+  record Added(long value, long version) implements KvResult {}
+
+  /** An addition met a value that is no {@link Decimal}; nothing was changed. */
+  record NotANumber() implements KvResult {}
+
+  /**
+   * The sum of an addition needs more than 64 bits; nothing was changed.
+   *
+   * @param actual the number that the key holds
+   */
+  record Overflow(long actual) implements KvResult {}
+
+  /**
    * The key is there.
    *
    * @param value value of the key

@@ -1,19 +1,27 @@
 package org.raftactors.examples.kv;
 
 import java.time.Duration;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -48,10 +56,13 @@ final class KvRoutes extends AllDirectives {
         path(
             PathMatchers.segment().slash(PathMatchers.remaining()),
             (key, rest) ->
-                rest.equals("cas")
-                    ? post(() -> compareAndSet(key))
-                    : complete(
-                        Answers.bad("a key is one segment of the path: its / is written %2F"))));
+                switch (rest) {
+                  case "cas" -> post(() -> compareAndSet(key));
+                  case "add" -> post(() -> add(key));
+                  default ->
+                      complete(
+                          Answers.bad("a key is one segment of the path: its / is written %2F"));
+                }));
   }
 
   private Route store(String key) {
@@ -85,66 +96,83 @@ final class KvRoutes extends AllDirectives {
         });
   }
 
-  private Route write(String key, KvCommand command) {
-    return checked(key, () -> completeWithFuture(write(command)));
+  private Route add(String key) {
+    return body(
+        AddRequest.MAX_BYTES,
+        "the body",
+        body -> {
+          try {
+            return write(key, new KvCommand.Add(key, AddRequest.parse(body).by()));
+          } catch (IllegalArgumentException e) {
+            return complete(Answers.bad(e));
+          }
+        });
   }
 
-  /** Has a command applied; its key and value are within the limits. */
-  CompletionStage<HttpResponse> write(KvCommand command) {
-    return backend
-        .propose(command)
-        .handle(
-            (outcome, failure) -> {
-              if (failure == null) {
-                return Answers.ofProposal(outcome);
-              }
+  private Route write(String key, KvCommand command) {
+    return checked(
+        key,
+        () ->
+            extractRequest(
+                request -> completeWithFuture(write(command, idempotencyKeys(request)))));
+  }
+
+  private static List<String> idempotencyKeys(HttpRequest request) {
+    List<String> values = new ArrayList<>();
+    for (HttpHeader header : request.getHeaders()) {
+      if (header.name().equalsIgnoreCase(IdempotencyKey.HEADER)) {
+        values.add(header.value());
+      }
+    }
+    return values;
+  }
+
+  /**
+   * Has a command applied; its key and value are within the limits.
+   *
+   * @param idempotencyKeys the values of the request's headers of that name
+   */
+  CompletionStage<HttpResponse> write(KvCommand command, List<String> idempotencyKeys) {
+    if (idempotencyKeys.isEmpty()) {
+      return backend.propose(command).handle(KvRoutes::written);
+    }
+    RequestId id;
+    try {
+      id = IdempotencyKey.parse(idempotencyKeys).idOf(command);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.completedStage(Answers.bad(e));
+    }
+    return backend.propose(command, id).handle(KvRoutes::written);
+  }
+
+  private static HttpResponse written(
+      ProposalResult<KvResult> outcome, @Nullable Throwable failure) {
+    if (failure == null) {
+      return Answers.ofProposal(outcome);
+    }
+    return Answers.ofRefusal(failure)
+        .orElseGet(
+            () -> {
               LOG.warn("A proposal failed without an outcome", failure);
               return Answers.unknown("failed");
             });
   }
 
   private Route read(String key) {
-    return checked(
-        key,
-        () ->
-            parameterOptional(
-                "level", level -> parameterOptional("maxLagMs", lag -> read(key, level, lag))));
+    return checked(key, () -> parameterList(parameters -> read(key, parameters)));
   }
 
-  private Route read(String key, Optional<String> level, Optional<String> maxLagMs) {
-    ReadLevel readLevel;
+  private Route read(String key, List<Map.Entry<String, String>> parameters) {
     try {
-      readLevel = level(level.orElse("linearizable"), maxLagMs);
+      return completeWithFuture(read(key, ReadLevels.parse(parameters, limits.maxStaleness())));
     } catch (IllegalArgumentException e) {
       return complete(Answers.bad(e));
     }
-    return completeWithFuture(read(key, readLevel));
   }
 
   /** Reads a key, which is within the limits. */
   CompletionStage<HttpResponse> read(String key, ReadLevel level) {
-    return answer(backend.read(key, level), Answers::ofRead);
-  }
-
-  private ReadLevel level(String level, Optional<String> maxLagMs) {
-    if (level.equals("linearizable") && maxLagMs.isEmpty()) {
-      return ReadLevel.LINEARIZABLE;
-    }
-    if (level.equals("stale")) {
-      return ReadLevel.stale(maxLagMs.map(KvRoutes::millis).orElse(limits.maxStaleness()));
-    }
-    throw new IllegalArgumentException(
-        level.equals("linearizable")
-            ? "parameter maxLagMs is for level=stale"
-            : "parameter level is '" + level + "', but must be linearizable or stale");
-  }
-
-  private static Duration millis(String text) {
-    if (!text.matches("[0-9]{1,12}")) {
-      throw new IllegalArgumentException(
-          "parameter maxLagMs is '" + text + "', but must be a number of milliseconds");
-    }
-    return Duration.ofMillis(Long.parseLong(text));
+    return answer(backend.read(key, level), outcome -> Answers.ofRead(outcome, level));
   }
 
   /** A read that got no answer has changed nothing: it counts as refused. */

@@ -64,6 +64,7 @@ final class KvServer {
           1, (ThreadFactory) this::newThread, NioIoHandler.newFactory());
   private final EventLoop loop = threads.next();
   private final ChannelGroup connections = new DefaultChannelGroup(loop);
+  private final BodyBudget budget = BodyBudget.ofHeap();
   private final int maxConnections;
   private final Optional<Https> https;
   private final Channel socket;
@@ -121,7 +122,7 @@ final class KvServer {
                     access.ifPresent(client.pipeline()::addLast);
                     client
                         .pipeline()
-                        .addLast(new KvConnection(limits, settings, routes, responses));
+                        .addLast(new KvConnection(limits, settings, routes, responses, budget));
                     https.ifPresent(tls -> tls.secure(client));
                   }
                 })

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.ApplyContext;
@@ -44,7 +45,26 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
       remember('D', delete.key(), ByteString.emptyByteString());
       return new KvResult.Deleted(store.remove(delete.key()) != null);
     }
+    if (command instanceof KvCommand.Add add) {
+      remember('A', add.key(), Decimal.format(add.by()));
+      return add(add.key(), add.by());
+    }
     return compareAndSet((KvCommand.CompareAndSet) command);
+  }
+
+  private KvResult add(String key, long by) {
+    Stored stored = store.get(key);
+    OptionalLong actual = stored == null ? OptionalLong.of(0) : Decimal.parse(stored.value());
+    if (actual.isEmpty()) {
+      return new KvResult.NotANumber();
+    }
+    long sum;
+    try {
+      sum = Math.addExact(actual.getAsLong(), by);
+    } catch (ArithmeticException overflow) {
+      return new KvResult.Overflow(actual.getAsLong());
+    }
+    return new KvResult.Added(sum, write(key, Decimal.format(sum)));
   }
 
   private KvResult compareAndSet(KvCommand.CompareAndSet command) {

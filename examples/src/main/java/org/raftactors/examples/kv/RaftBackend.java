@@ -19,10 +19,11 @@ import org.raftactors.RejectReason;
 import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.metrics.MetricsRoute;
 
 /** A real node behind the routes. */
-final class RaftBackend implements KvBackend {
+class RaftBackend implements KvBackend {
 
   /** Longest wait for a digest from the replica on this node. */
   private static final Duration LOCAL = Duration.ofSeconds(10);
@@ -33,6 +34,7 @@ final class RaftBackend implements KvBackend {
   private final ActorSystem<?> system;
   private final RaftNode node;
   private final RaftClient<KvCommand, KvQuery, KvResult> client;
+  private final SharedSession session;
   private final Duration deadline;
 
   RaftBackend(
@@ -43,12 +45,21 @@ final class RaftBackend implements KvBackend {
     this.system = system;
     this.node = node;
     this.client = client;
+    this.session = new SharedSession(client);
     this.deadline = deadline;
   }
 
   @Override
   public CompletionStage<ProposalResult<KvResult>> propose(KvCommand command) {
-    return client.propose(command.key(), command, deadline);
+    // The first release cannot decode an addition. Sessions begin only when no node runs it.
+    return command instanceof KvCommand.Add
+        ? session.propose(command, deadline)
+        : client.propose(command.key(), command, deadline);
+  }
+
+  @Override
+  public CompletionStage<ProposalResult<KvResult>> propose(KvCommand command, RequestId id) {
+    return client.propose(command.key(), command, id, deadline);
   }
 
   @Override

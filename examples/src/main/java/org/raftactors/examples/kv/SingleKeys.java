@@ -3,6 +3,7 @@ package org.raftactors.examples.kv;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ import org.raftactors.ReadLevel;
  */
 final class SingleKeys {
 
+  private static final AsciiString IDEMPOTENCY_KEY = AsciiString.cached(IdempotencyKey.HEADER);
   private static final Pattern TARGET = Pattern.compile("/kv/([A-Za-z0-9_-][A-Za-z0-9._-]*)");
   private static final Pattern HOST =
       Pattern.compile("[A-Za-z0-9.-]+(:([0-9]{1,4}|[1-5][0-9]{4}))?");
@@ -46,10 +48,14 @@ final class SingleKeys {
     }
     String key = target.group(1);
     return switch (request.method().name()) {
-      case "PUT" -> routes.write(new KvCommand.Put(key, body));
-      case "DELETE" -> routes.write(new KvCommand.Delete(key));
+      case "PUT" -> write(request, new KvCommand.Put(key, body));
+      case "DELETE" -> write(request, new KvCommand.Delete(key));
       case "GET" -> routes.read(key, ReadLevel.LINEARIZABLE);
       default -> null;
     };
+  }
+
+  private CompletionStage<HttpResponse> write(HttpRequest request, KvCommand command) {
+    return routes.write(command, request.headers().getAll(IDEMPOTENCY_KEY));
   }
 }

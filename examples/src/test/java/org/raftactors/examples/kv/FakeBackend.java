@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -14,6 +15,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
+import org.raftactors.cluster.RequestId;
 
 /**
  * One replica without replication; answers what a test sets, or else what the state machine says.
@@ -21,6 +23,7 @@ import org.raftactors.Token;
 final class FakeBackend implements KvBackend {
 
   final KvStateMachine machine = new KvStateMachine();
+  final List<RequestId> ids = new CopyOnWriteArrayList<>();
   final List<ReadLevel> levels = new ArrayList<>();
   volatile @Nullable CompletionStage<ProposalResult<KvResult>> nextProposal;
   volatile @Nullable CompletionStage<ReadResult<KvResult>> nextRead;
@@ -37,6 +40,12 @@ final class FakeBackend implements KvBackend {
     }
     KvResult result = machine.apply(new FixedContext(++index, 5), command);
     return CompletableFuture.completedFuture(new ProposalResult.Committed<>(result, token()));
+  }
+
+  @Override
+  public CompletionStage<ProposalResult<KvResult>> propose(KvCommand command, RequestId id) {
+    ids.add(id);
+    return propose(command);
   }
 
   @Override

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
+import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.examples.released.Released;
 
@@ -107,6 +109,40 @@ class KvClientTest {
     assertThat(kv("put", "a", "1")).isEqualTo(4);
     assertThat(kv(List.of(nodes.get(0)), "", "put", "a", "1")).isEqualTo(3);
     assertThat(err()).contains("no node can be reached");
+  }
+
+  @Test
+  void add_isReadAtEachLevel() throws Exception {
+    assertThat(kv("--show-token", "add", "a/b", "-3")).isZero();
+    assertThat(err()).contains("Raft-Token: 1.1.5.1");
+    assertThat(kv("get", "--lease", "a/b")).isZero();
+    assertThat(kv("get", "--at-least", "1.1.5.1", "a/b")).isZero();
+    assertThat(out()).isEqualTo("-3");
+    assertThat(backend.levels)
+        .containsExactly(ReadLevel.LEASE, ReadLevel.atLeast(Token.parse("1.1.5.1")));
+    assertThat(kv("add", "a", "1.5")).isEqualTo(2);
+    assertThat(err()).contains("'1.5'");
+  }
+
+  @Test
+  void writeWithAnId_goesToTheNextNodeAndStaysUnknown_ifThatRefuses() throws Exception {
+    FakeBackend next = new FakeBackend();
+    ServerSettings settings = ServerSettings.create(system.classicSystem());
+    KvServer server = new KvServer(system, "127.0.0.1", 0, settings, next, FakeBackend.limits());
+    nodes = List.of(nodes.get(1), "http://127.0.0.1:" + server.port());
+    backend.nextProposal =
+        CompletableFuture.completedFuture(new ProposalResult.Unknown<>(UnknownReason.STOPPED));
+    assertThat(kv("add", "a", "1")).isEqualTo(4);
+    assertThat(next.asked).isNotDone();
+
+    assertThat(kv("--id", "order 7", "add", "a", "1")).isZero();
+    assertThat(next.ids).hasSize(1).isEqualTo(backend.ids);
+
+    next.nextProposal =
+        CompletableFuture.completedFuture(
+            new ProposalResult.Rejected<>(
+                RejectReason.NOT_LEADER, Optional.empty(), Duration.ZERO));
+    assertThat(kv("--id", "order 8", "add", "a", "1")).isEqualTo(4);
   }
 
   @Test

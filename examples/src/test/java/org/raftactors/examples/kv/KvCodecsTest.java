@@ -15,6 +15,7 @@ class KvCodecsTest {
           new KvCommand.Put("k", ByteString.fromInts(0, 255, 7)),
           new KvCommand.Put("", ByteString.emptyByteString()),
           new KvCommand.Delete("grün/€"),
+          new KvCommand.Add("k", Long.MIN_VALUE),
           new KvCommand.CompareAndSet("k", null, ""),
           new KvCommand.CompareAndSet("k", "", "𝄞"));
 
@@ -28,6 +29,9 @@ class KvCodecsTest {
           new KvResult.Compared(true, null),
           new KvResult.Compared(false, "x"),
           new KvResult.NotText(),
+          new KvResult.Added(-1, 2),
+          new KvResult.NotANumber(),
+          new KvResult.Overflow(3),
           new KvResult.Found(ByteString.fromString("v"), 7, 8),
           new KvResult.Absent(),
           new KvResult.Digest(1, 2, 3, -4, 5));

@@ -18,6 +18,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -113,6 +114,71 @@ class KvRoutesTest {
     badRequest(get("/kv/a?level=fresh"), "'fresh'");
     badRequest(get("/kv/a?maxLagMs=1"), "maxLagMs");
     badRequest(get("/kv/a?level=stale&maxLagMs=soon"), "'soon'");
+  }
+
+  @Test
+  void get_takesALeaseOrAToken() throws Exception {
+    get("/kv/a?level=lease");
+    get("/kv/a?level=at-least&token=1.1.5.7");
+    assertThat(backend.levels)
+        .containsExactly(ReadLevel.LEASE, ReadLevel.atLeast(Token.parse("1.1.5.7")));
+    badRequest(get("/kv/a?level=at-least"), "Raft-Token");
+    badRequest(get("/kv/a?level=at-least&token=7"), "'7'");
+    badRequest(get("/kv/a?level=stale&token=1.1.5.7"), "level=at-least");
+    badRequest(get("/kv/a?level=lease&maxLagMs=1"), "level=stale");
+
+    backend.nextRead =
+        CompletableFuture.completedFuture(
+            new ReadResult.Rejected<>(RejectReason.TOO_LARGE, Optional.empty(), Duration.ZERO));
+    HttpResponse<byte[]> foreign = get("/kv/a?level=at-least&token=1.1.5.7");
+    assertThat(foreign.statusCode()).isEqualTo(400);
+    assertThat(json(foreign).toString()).contains("unknown-token", "1.1.5.7");
+  }
+
+  @Test
+  void add_beginsAtZeroAndLeavesDecimalText() throws Exception {
+    assertThat(json(add("a%2Fadd", "{\"by\":5}")).toString())
+        .isEqualTo("{\"value\":5,\"version\":1,\"index\":1,\"term\":5,\"partition\":1}");
+    add("a%2Fadd", "\uFEFF{ \"by\": -17.0 }\r\n");
+    add("a%2Fadd", "{\"by\":1e1}");
+    assertThat(get("/kv/a%2Fadd").body()).asString(UTF_8).isEqualTo("-2");
+
+    put("/kv/add", "+041\r\n");
+    assertThat(json(add("add", "{\"by\":1}")).get("value").asLong()).isEqualTo(42);
+  }
+
+  @Test
+  void add_isRefusedWith409_whereNoSumCanBeStored() throws Exception {
+    for (String value : List.of("", "one", "1.5", "1 2", "٣", "9223372036854775808")) {
+      assertConflict(value, 1, "not-a-number");
+    }
+    assertConflict(Long.toString(Long.MAX_VALUE), 1, "overflow");
+    assertConflict("-1", Long.MIN_VALUE, "overflow");
+  }
+
+  private void assertConflict(String value, long by, String error) throws Exception {
+    put("/kv/a", value);
+    HttpResponse<byte[]> response = add("a", "{\"by\":" + by + "}");
+    assertThat(response.statusCode()).as(value).isEqualTo(409);
+    assertThat(json(response).get("error").asText()).isEqualTo(error);
+    assertThat(get("/kv/a").body()).asString(UTF_8).isEqualTo(value);
+  }
+
+  @Test
+  void badAddBody_isRefusedWith400AndTheReason() throws Exception {
+    for (String by :
+        List.of("1.5", "\"1\"", "null", "9223372036854775808", "1e999999999", "1e-999999999")) {
+      badRequest(add("a", "{\"by\":" + by + "}"), "must be a whole number");
+    }
+    badRequest(add("a", "{}"), "'by' is missing");
+    badRequest(add("a", "{\"bye\":1}"), "'bye'");
+    badRequest(add("a", "1"), "object");
+    badRequest(add("a/b", "{\"by\":1}"), "%2F");
+    assertThat(backend.asked).isNotDone();
+  }
+
+  private HttpResponse<byte[]> add(String key, String body) throws Exception {
+    return send("POST", "/kv/" + key + "/add", body);
   }
 
   @Test
@@ -239,6 +305,7 @@ class KvRoutesTest {
                 RejectReason.NOT_LEADER, Optional.empty(), Duration.ofMillis(150)));
     HttpResponse<byte[]> rejected = put("/kv/a", "x");
     assertThat(rejected.statusCode()).isEqualTo(503);
+    assertThat(header(rejected, "Retry-After")).isEqualTo("1");
     assertThat(json(rejected).toString())
         .isEqualTo("{\"error\":\"rejected\",\"reason\":\"not-leader\",\"retryAfterMs\":150}");
 

@@ -138,25 +138,30 @@ class SecuredClusterTest {
     return node;
   }
 
-  private HttpResponse<String> send(int port, String role, String request) throws Exception {
+  private HttpResponse<String> send(int port, String role, String request, String... ids)
+      throws Exception {
     String[] words = request.split(" ", 3);
     var credentials =
         new ClientCredentials(
             Map.of("RAFT_TOKEN_FILE", role.isEmpty() ? "" : file(role + ".token")));
+    HttpRequest.Builder builder =
+        credentials.request(URI.create("https://" + HOST + ":" + port + words[1]));
+    for (String id : ids) {
+      builder.header("idempotency-key", id);
+    }
     return http.send(
-        credentials
-            .request(URI.create("https://" + HOST + ":" + port + words[1]))
+        builder
             .timeout(CEILING)
             .method(words[0], HttpRequest.BodyPublishers.ofString(words.length > 2 ? words[2] : ""))
             .build(),
         HttpResponse.BodyHandlers.ofString());
   }
 
-  private String awaitStatus(Node node, String role, String request, int status) {
+  private String awaitStatus(Node node, String role, String request, int status, String... ids) {
     return await(request)
         .atMost(CEILING)
         .pollInterval(Duration.ofMillis(250))
-        .until(() -> send(node.port(), role, request), answer -> answer.statusCode() == status)
+        .until(() -> send(node.port(), role, request, ids), answer -> answer.statusCode() == status)
         .body();
   }
 
@@ -182,6 +187,8 @@ class SecuredClusterTest {
     awaitStatus(n3, "write", "PUT /kv/a first", 200);
     checkNodePorts(n1);
     checkRoles(n1);
+    checkRepeatedWrites(n1, n2);
+    String added = awaitStatus(n3, "write", "POST /kv/d/add {\"by\":1}", 200, "kept");
     checkTokensChange(n1);
 
     ca.revoke("n3");
@@ -202,6 +209,32 @@ class SecuredClusterTest {
     n1.awaitRefusal("wrong-name", "does not name node n3");
     ca.issue("n4", "n3");
     assertThat(awaitStatus(n4, "read", "GET /kv/a", 200)).isEqualTo("second");
+    assertThat(awaitStatus(n4, "write", "POST /kv/d/add {\"by\": 1}", 200, "kept"))
+        .isEqualTo(added);
+  }
+
+  private void checkRepeatedWrites(Node one, Node other) {
+    List<String> writes =
+        List.of(
+            "PUT /kv/c x",
+            "POST /kv/c/add {\"by\":1}",
+            "DELETE /kv/c",
+            "POST /kv/c/cas {\"expect\":null,\"update\":\"5\"}",
+            "POST /kv/c/add {\"by\":2}");
+    List<Integer> statuses = List.of(200, 409, 200, 200, 200);
+    List<String> answers = new ArrayList<>();
+    for (int i = 0; i < writes.size(); i++) {
+      answers.add(awaitStatus(one, "write", writes.get(i), statuses.get(i), "id-" + i));
+    }
+    for (int i = writes.size() - 1; i >= 0; i--) {
+      assertThat(awaitStatus(other, "write", writes.get(i), statuses.get(i), "\"id-" + i + "\""))
+          .isEqualTo(answers.get(i));
+    }
+    assertThat(awaitStatus(other, "write", "PUT /kv/c y", 422, "id-0"))
+        .contains("idempotency-key-reused");
+    awaitStatus(other, "write", "PUT /kv/c y", 400, "\"id-0");
+    assertThat(awaitStatus(other, "write", "POST /kv/c/add {\"by\":0}", 200))
+        .startsWith("{\"value\":7,");
   }
 
   /** No node can be replaced before that. */
@@ -270,7 +303,13 @@ class SecuredClusterTest {
       assertThat(send(port, "", "GET /ui/..%2Fraft%2Fbackup").statusCode()).isEqualTo(404);
     }
     assertNeeds(node.port(), "read", "GET /kv/a", "GET /kv/a%20b", "GET /kv-digest?partition=1");
-    assertNeeds(node.port(), "write", "PUT /kv/b 1", "DELETE /kv/b", "POST /kv/b/cas {}");
+    assertNeeds(
+        node.port(),
+        "write",
+        "PUT /kv/b 1",
+        "DELETE /kv/b",
+        "POST /kv/b/cas {}",
+        "POST /kv/b/add {}");
     assertNeeds(node.port(), "monitor", "GET /metrics");
     assertThat(
             exchange(
