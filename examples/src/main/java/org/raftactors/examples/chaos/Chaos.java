@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.NodeProcess;
@@ -25,6 +27,9 @@ public final class Chaos {
   private final ChaosCluster cluster;
   private final Waiting waiting;
   private final Findings findings = new Findings();
+
+  /** Of each partition, the index of its last command when its replicas last agreed. */
+  private final Map<Integer, Long> lastIndexes = new HashMap<>();
 
   private Chaos(ChaosOptions options, ChaosCluster cluster) {
     this.options = options;
@@ -63,7 +68,7 @@ public final class Chaos {
     }
     ChaosOptions options;
     try {
-      Path script = Path.of(System.getProperty("chaos.kv-node", "bin/kv-node"));
+      Path script = Path.of(System.getProperty("chaos.node", "bin/chaos-node"));
       options = ChaosOptions.parse(script, arguments);
     } catch (IllegalArgumentException e) {
       System.err.println("chaos: " + e.getMessage() + " (--help shows what there is)");
@@ -141,25 +146,18 @@ public final class Chaos {
             options.seed(), options.places(), options.faults(), options.seconds() * 1_000L);
     Clock clock = new Clock();
     try (Load load = new Load(cluster, clock, waiting);
+        OnceLoad once = new OnceLoad(options, cluster, clock, waiting, findings);
         LeaderWatch watch = new LeaderWatch(cluster, clock);
         Strikes strikes = new Strikes(cluster, options.seed(), clock);
         Members members = new Members(cluster, options.seed(), clock, waiting)) {
       load.start(options.seed());
+      once.start();
       strikes.schedule(faults);
       if (options.membersChange()) {
         members.start();
       }
-      while (clock.nowMillis() < options.seconds() * 1_000L) {
-        waiting.pass(Math.min(PROGRESS_MILLIS, options.seconds() * 1_000L - clock.nowMillis()));
-        System.err.printf(
-            Locale.ROOT,
-            "chaos: %d of %d s, %d operations succeeded %s %s%n",
-            clock.nowMillis() / 1_000,
-            options.seconds(),
-            load.succeeded(),
-            strikes.underWay(),
-            members.underWay());
-      }
+      showProgress(clock, load, strikes, members);
+      once.stop();
       if (!strikes.awaitEnd(waiting)) {
         findings.doubt("a fault did not come to its end");
       }
@@ -170,7 +168,10 @@ public final class Chaos {
       if (!load.stop()) {
         findings.violation("a client still waits for an answer a minute after the load");
       }
+      once.settle();
       long commands = heal(load);
+      long additions = once.judgeValues();
+      once.judgeStreams(lastIndexes, commands, load.placed());
       Recording recording =
           new Recording(
               options,
@@ -182,13 +183,29 @@ public final class Chaos {
                   .toList(),
               strikes.endedByThemselves(),
               watch.claims(),
-              commands);
+              commands - additions);
       findings.violations(load.wrongAnswers());
       findings.doubts(load.problems());
       findings.doubts(strikes.problems());
       findings.doubts(members.problems());
       readLogs();
-      return judge(recording);
+      return judge(recording, commands, once.figures());
+    }
+  }
+
+  /** Returns when the time of the load is up. */
+  private void showProgress(Clock clock, Load load, Strikes strikes, Members members)
+      throws InterruptedException {
+    while (clock.nowMillis() < options.seconds() * 1_000L) {
+      waiting.pass(Math.min(PROGRESS_MILLIS, options.seconds() * 1_000L - clock.nowMillis()));
+      System.err.printf(
+          Locale.ROOT,
+          "chaos: %d of %d s, %d operations succeeded %s %s%n",
+          clock.nowMillis() / 1_000,
+          options.seconds(),
+          load.succeeded(),
+          strikes.underWay(),
+          members.underWay());
     }
   }
 
@@ -242,7 +259,9 @@ public final class Chaos {
           () -> cluster.digests(asked).size() == 1);
       Set<JsonNode> digests = cluster.digests(asked);
       findings.replicas(asked, digests);
-      commands += digests.iterator().next().path("commands").asLong();
+      JsonNode digest = digests.iterator().next();
+      commands += digest.path("commands").asLong();
+      lastIndexes.put(asked, digest.path("lastCommandIndex").asLong());
     }
     return commands;
   }
@@ -256,8 +275,9 @@ public final class Chaos {
             .toList());
   }
 
-  private Result judge(Recording run) throws IOException {
+  private Result judge(Recording run, long commands, ObjectNode more) throws IOException {
     Judge.judge(run, findings);
+    Judge.levels(run, findings);
     Findings.Verdict verdict = findings.verdict();
     long took = run.strikes().stream().filter(strike -> strike.effect().took()).count();
     ObjectNode line =
@@ -275,7 +295,7 @@ public final class Chaos {
             .put("refused", run.count(Sample.Outcome.REFUSED))
             .put("notSent", run.count(Sample.Outcome.NOT_SENT))
             .put("keys", run.keys())
-            .put("commands", run.commands())
+            .put("commands", commands)
             .put("faults", run.strikes().size())
             .put("faultsInEffect", took)
             .put("elections", run.elections())
@@ -283,7 +303,11 @@ public final class Chaos {
             .put("snapshots", cluster.snapshots())
             .put("snapshotsSent", cluster.snapshotsSent())
             .put("damage", damage(run))
-            .put("losses", String.join("; ", cluster.losses()));
+            .put("losses", String.join("; ", cluster.losses()))
+            .put("leaseReads", run.reads(Level.Kind.LEASE))
+            .put("atLeastReads", run.reads(Level.Kind.AT_LEAST))
+            .put("staleReads", run.reads(Level.Kind.STALE));
+    line.setAll(more);
     if (!options.report().equals(ChaosOptions.NONE)) {
       Files.writeString(options.report(), new Report(run, findings, line).html());
     }

@@ -18,18 +18,22 @@ import org.raftactors.examples.Arguments;
  * @param seconds seconds of load and faults
  * @param faults kinds of faults that may strike the nodes
  * @param snapshots settings for the frequency of snapshots and the length of the log behind them
+ * @param increments number of increments of the counter; 0 for as many as the time allows
+ * @param driftPercent by how much the slowest clock is slower than the fastest
  * @param seed of the faults and of the load
  * @param report path of the report; empty for none
  * @param dataDir directory of the nodes' data and logs; empty for a temporary one
  * @param patienceSeconds seconds within which all nodes must be back, once all is well
  * @param keep true if that directory stays even if all is well
- * @param script {@code kv-node}
+ * @param script {@code chaos-node}
  */
 record ChaosOptions(
     int nodes,
     int seconds,
     Set<Fault.Kind> faults,
     Snapshots snapshots,
+    int increments,
+    int driftPercent,
     long seed,
     Path report,
     Path dataDir,
@@ -73,12 +77,14 @@ record ChaosOptions(
   static final String USAGE =
       """
       Usage: chaos [--nodes 3|5] [--seconds N] [--faults LIST] [--snapshots usual|eager] [--seed N]
-                   [--report FILE] [--data-dir DIR] [--patience N] [--keep]
+                   [--increments N] [--drift N] [--report FILE] [--data-dir DIR] [--patience N] [--keep]
 
       Starts nodes of the key-value service on this machine, strikes them at random under load, and
       then checks all that the clients were told: linearizability of each key, one log per partition
       that explains every answer, nothing acknowledged lost, nothing applied twice, stale reads within
-      their bound, one leader per term, an answer to every request in time, and equal replicas.
+      their bound, one leader per term, an answer to every request in time, and equal replicas. It
+      checks reads under a lease and with a token, too, and that ids, sessions, batches, tickets, timers
+      and streams give each effect once.
 
         --nodes N        3 or 5 (3)
         --seconds N      how long load and faults last, 10 to 86400 (60)
@@ -90,6 +96,10 @@ record ChaosOptions(
                          and are replaced. Begins with three nodes, and not together with damage
         --snapshots S    usual: the defaults; eager: a snapshot every 200 entries of a partition, and
                          hardly any log kept, so that whoever was away is sent one (usual)
+        --increments N   how often one counter is incremented, with retries; the run goes on until all
+                         are made (up to 10 a second, until the time is up)
+        --drift N        the percentage by which the monotonic clock of every other node is slow, 0 to
+                         90. Leases are promised to hold up to 10 (10)
         --seed N         repeats a schedule of faults and a load; process timing stays real (by the clock)
         --report FILE    writes a page with a timeline of faults, leaders, operations and latencies
         --data-dir DIR   where the nodes keep their data and logs (a temporary directory)
@@ -133,6 +143,8 @@ record ChaosOptions(
         builder.seconds,
         builder.faults,
         builder.snapshots,
+        builder.increments,
+        builder.driftPercent,
         builder.seed,
         builder.report,
         builder.dataDir,
@@ -146,6 +158,8 @@ record ChaosOptions(
     private int seconds = 60;
     private Set<Fault.Kind> faults = Fault.Kind.usual();
     private Snapshots snapshots = Snapshots.USUAL;
+    private int increments;
+    private int driftPercent = 10;
     private long seed = System.nanoTime();
     private Path report = NONE;
     private Path dataDir = NONE;
@@ -162,6 +176,8 @@ record ChaosOptions(
           }
         }
         case "--seconds" -> seconds = integer(name, value, 10, 86_400);
+        case "--increments" -> increments = integer(name, value, 1, 1_000_000);
+        case "--drift" -> driftPercent = integer(name, value, 0, 90);
         case "--patience" -> patienceSeconds = integer(name, value, 10, 3_600);
         case "--seed" -> seed = number(name, value, 0, Long.MAX_VALUE);
         case "--faults" -> faults = faults(value);

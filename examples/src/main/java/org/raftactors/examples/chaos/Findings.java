@@ -1,11 +1,14 @@
 package org.raftactors.examples.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Violations and doubts gathered during a run, and the verdict that follows from them. */
+/**
+ * Violations and doubts gathered during a run, and the verdict that follows from them. Thread-safe.
+ */
 final class Findings {
 
   enum Verdict {
@@ -14,8 +17,10 @@ final class Findings {
     INCONCLUSIVE
   }
 
-  private final List<String> violations = new ArrayList<>();
-  private final List<String> doubts = new ArrayList<>();
+  private static final int SHOWN = 5;
+
+  private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+  private final Queue<String> doubts = new ConcurrentLinkedQueue<>();
 
   /** Something that may never happen. */
   void violation(String text) {
@@ -24,6 +29,14 @@ final class Findings {
 
   void violations(List<String> texts) {
     violations.addAll(texts);
+  }
+
+  /** Reports all cases of one kind as one violation, if there are any. */
+  void violations(String what, List<String> texts) {
+    if (!texts.isEmpty()) {
+      String first = String.join("\n  ", texts.subList(0, Math.min(SHOWN, texts.size())));
+      violation("%s, %d times:%n  %s".formatted(what, texts.size(), first));
+    }
   }
 
   /** Something because of which nobody can say that all is well. */

@@ -50,6 +50,15 @@ final class Judge {
     }
   }
 
+  /** A run shows nothing about a level at which no read was answered. */
+  static void levels(Recording run, Findings findings) {
+    for (Level.Kind level : Level.Kind.values()) {
+      if (run.reads(level) == 0) {
+        findings.doubt("no read of the level " + level + " succeeded");
+      }
+    }
+  }
+
   static void linearizability(
       List<Operation<RegisterInput, RegisterOutput>> history, Findings findings) {
     Map<String, List<Operation<RegisterInput, RegisterOutput>>> keys = new TreeMap<>();

@@ -3,6 +3,7 @@ package org.raftactors.examples.chaos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.raftactors.Token;
 
 /**
  * A few keys in use at a time, so that clients get in each other's way. A key that has had many
@@ -21,6 +22,7 @@ final class Keys {
     private int operations;
     private int unknown;
     private volatile String guess = "";
+    private volatile Level sinceLastAnswer = Level.STALE;
 
     Key(String name) {
       this.name = name;
@@ -30,8 +32,14 @@ final class Keys {
       return guess;
     }
 
-    void saw(String value) {
+    /** Returns the level that includes the last answer of any node; stale before the first one. */
+    Level sinceLastAnswer() {
+      return sinceLastAnswer;
+    }
+
+    void saw(String value, Token token) {
       guess = value;
+      sinceLastAnswer = Level.atLeast(token);
     }
   }
 

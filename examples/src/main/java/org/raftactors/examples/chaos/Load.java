@@ -9,6 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.raftactors.Token;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.Reply;
 import org.raftactors.testkit.linearizability.History;
@@ -18,9 +20,9 @@ import org.raftactors.testkit.linearizability.RegisterOutput;
 
 /**
  * Clients, two or three for each node, each of which does one thing after the other: put, get,
- * compare-and-set and delete on a few keys, with values that nothing else writes, and stale reads.
- * Every request is sent once. What the clients were told goes into the history; a client whose
- * write has an unknown outcome goes on as if it were another one.
+ * compare-and-set and delete on a few keys, with values that nothing else writes, and reads at the
+ * other levels. Every request is sent once. What the clients were told goes into the history; a
+ * client whose write has an unknown outcome goes on as if it were another one.
  */
 final class Load implements AutoCloseable {
 
@@ -28,6 +30,7 @@ final class Load implements AutoCloseable {
   private static final int CLIENTS_OF_EACH = 3;
   private static final int PAUSE_MILLIS = 40;
   private static final int NOBODY_THERE_MILLIS = 200;
+  private static final int LEASE_READ_MILLIS = 150;
 
   private final ChaosCluster cluster;
   private final Clock clock;
@@ -50,7 +53,7 @@ final class Load implements AutoCloseable {
     this.waiting = waiting;
     int nodes = cluster.nodes().size();
     this.clients = Math.min(CLIENTS_AT_MOST, nodes * CLIENTS_OF_EACH);
-    this.threads = Executors.newFixedThreadPool(clients);
+    this.threads = Executors.newCachedThreadPool();
   }
 
   void start(long seed) {
@@ -59,6 +62,32 @@ final class Load implements AutoCloseable {
       Random random = new Random(seed * 31 + client + 1);
       threads.execute(() -> runClient(client, random));
     }
+    threads.execute(() -> readUnderLeases(new Random(seed)));
+  }
+
+  /**
+   * Sends lease reads to all nodes without waiting for answers. Clients that wait are stuck just
+   * when it counts: while their node is paused or cut off, and another one has begun to lead.
+   */
+  private void readUnderLeases(Random random) {
+    NodeClient http = new NodeClient();
+    try {
+      while (sendLeaseReads(http, keys.next(random))) {
+        waiting.pass(LEASE_READ_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns false if the load is over. */
+  private synchronized boolean sendLeaseReads(NodeClient http, Keys.Key key) {
+    if (over.get()) {
+      return false;
+    }
+    IntStream.range(0, cluster.nodes().size())
+        .forEach(node -> threads.execute(() -> read(node, http, key, Level.LEASE)));
+    return true;
   }
 
   private void runClient(int client, Random random) {
@@ -68,8 +97,11 @@ final class Load implements AutoCloseable {
       while (!over.get()) {
         Keys.Key key = keys.next(random);
         RegisterInput input = draw(key, random);
-        boolean stale = input instanceof RegisterInput.Get && random.nextInt(3) == 0;
-        boolean sent = stale ? readStale(node, http, key) : attempt(client, node, http, key, input);
+        boolean other = input instanceof RegisterInput.Get && random.nextBoolean();
+        boolean sent =
+            other
+                ? read(node, http, key, random.nextBoolean() ? Level.STALE : key.sinceLastAnswer())
+                : attempt(client, node, http, key, input);
         waiting.pass(sent ? random.nextInt(PAUSE_MILLIS) : NOBODY_THERE_MILLIS);
       }
     } catch (InterruptedException e) {
@@ -108,8 +140,8 @@ final class Load implements AutoCloseable {
     if (output != null) {
       call.complete(ended, output);
       succeeded.incrementAndGet();
-      key.saw(Requests.seen(input, output));
-      place(input, answer, false, began, ended);
+      key.saw(Requests.seen(input, output), Token.parse(reply.header("Raft-Token")));
+      place(input, answer, Level.LINEARIZABLE, began, ended);
       return true;
     }
     switch (answer.outcome()) {
@@ -124,29 +156,29 @@ final class Load implements AutoCloseable {
     return answer.outcome() != Sample.Outcome.NOT_SENT;
   }
 
-  /** A stale read is no part of the history, but its place in the log says how old it was. */
-  private boolean readStale(int node, NodeClient http, Keys.Key key) {
+  /** Such a read is no part of the history, but its place in the log says how old it was. */
+  private boolean read(int node, NodeClient http, Keys.Key key, Level level) {
     RegisterInput get = new RegisterInput.Get(key.name);
     long began = clock.now();
-    Reply reply = Requests.sendStale(http, cluster.nodes().get(node).process(), key.name);
+    Reply reply = Requests.read(http, cluster.nodes().get(node).process(), key.name, level);
     long ended = clock.now();
     Requests.Answer answer = Requests.answer(get, reply);
-    samples.add(new Sample(node, "stale " + get, began, ended, answer.outcome()));
+    samples.add(new Sample(node, get + level.parameters(), began, ended, answer.outcome()));
     if (answer.output() != null) {
       succeeded.incrementAndGet();
-      place(get, answer, true, began, ended);
+      place(get, answer, level, began, ended);
     } else if (answer.outcome() == Sample.Outcome.WRONG) {
-      wrong.add("n" + (node + 1) + " answered a stale " + get + " with " + reply);
+      wrong.add("n" + (node + 1) + " answered " + get + level.parameters() + " with " + reply);
     }
     return answer.outcome() != Sample.Outcome.NOT_SENT;
   }
 
   private void place(
-      RegisterInput input, Requests.Answer answer, boolean stale, long began, long ended) {
+      RegisterInput input, Requests.Answer answer, Level level, long began, long ended) {
     RegisterOutput output = answer.output();
     Placed.Place place = answer.place();
     if (output != null && place != null) {
-      placed.add(new Placed(input, output, stale, place, began, ended));
+      placed.add(new Placed(input, output, level, place, began, ended));
     }
   }
 
@@ -176,7 +208,7 @@ final class Load implements AutoCloseable {
                 }
                 long ended = clock.now();
                 call.complete(ended, output);
-                place(get, answer, false, began, ended);
+                place(get, answer, Level.LINEARIZABLE, began, ended);
                 return true;
               });
       if (!answered) {
@@ -188,7 +220,9 @@ final class Load implements AutoCloseable {
 
   /** Ends the load and waits for the answers that are missing. */
   boolean stop() throws InterruptedException {
-    over.set(true);
+    synchronized (this) {
+      over.set(true);
+    }
     threads.shutdown();
     return threads.awaitTermination(60, TimeUnit.SECONDS);
   }

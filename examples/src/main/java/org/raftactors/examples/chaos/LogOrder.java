@@ -19,8 +19,6 @@ import org.raftactors.testkit.linearizability.RegisterOutput;
  */
 final class LogOrder {
 
-  private static final int SHOWN = 5;
-
   private final List<Placed> placed;
   private final Set<String> perhapsDeleted;
   private final Findings findings;
@@ -47,18 +45,12 @@ final class LogOrder {
         .forEach(operation -> perhapsDeleted.add(operation.input().key()));
     LogOrder order = new LogOrder(run.placed(), perhapsDeleted, findings);
     order.realTime();
+    order.readsReachTheirToken();
     order.onePlaceEach();
     order.oneTermEach();
     order.valuesStay();
     order.readsShowTheLastWrite();
     order.staleReadsAreNotTooOld(run.strikes());
-  }
-
-  private void violations(String what, List<String> texts) {
-    if (!texts.isEmpty()) {
-      String first = String.join("\n  ", texts.subList(0, Math.min(SHOWN, texts.size())));
-      findings.violation("%s, %d times:%n  %s".formatted(what, texts.size(), first));
-    }
   }
 
   /** The highest index of a partition that an answer named before a time. */
@@ -69,18 +61,27 @@ final class LogOrder {
 
   /**
    * Checks that an operation stands behind every answer that was there before it began. A read may
-   * stand at the same place. Stale reads are exempt.
+   * stand at the same place. Stale reads and those with a token are exempt.
    */
   private void realTime() {
     List<String> texts = new ArrayList<>();
     for (Placed one : placed) {
       long floor = knownBefore(one.place().partition(), one.began());
       long index = one.place().index();
-      if (!one.stale() && (one.isWrite() ? index <= floor : index < floor)) {
+      if (one.level().isLinearizable() && (one.isWrite() ? index <= floor : index < floor)) {
         texts.add(one + ", but index " + floor + " was known before it began");
       }
     }
-    violations("out of order in the log", texts);
+    findings.violations("out of order in the log", texts);
+  }
+
+  private void readsReachTheirToken() {
+    findings.violations(
+        "a read is older than its token",
+        placed.stream()
+            .filter(one -> one.place().index() < one.level().lowestIndex())
+            .map(Placed::toString)
+            .toList());
   }
 
   private void onePlaceEach() {
@@ -94,7 +95,7 @@ final class LogOrder {
         }
       }
     }
-    violations("two writes were acknowledged at one place", texts);
+    findings.violations("two writes were acknowledged at one place", texts);
   }
 
   /** An entry that somebody was told of is never replaced by one of another term. */
@@ -107,7 +108,7 @@ final class LogOrder {
         texts.add(one + " and " + other);
       }
     }
-    violations("two terms at one place", texts);
+    findings.violations("two terms at one place", texts);
   }
 
   /** A value, which is written once at most, has one place in the log: it never moves. */
@@ -130,7 +131,7 @@ final class LogOrder {
         texts.add(one + " has the value at index " + index + ", others at " + before);
       }
     }
-    violations("a value has moved in the log", texts);
+    findings.violations("a value has moved in the log", texts);
   }
 
   /**
@@ -159,7 +160,7 @@ final class LogOrder {
         }
       }
     }
-    violations("a read does not show the last write", texts);
+    findings.violations("a read does not show the last write", texts);
   }
 
   private @Nullable String contradiction(
@@ -187,7 +188,7 @@ final class LogOrder {
     Lateness lateness = new Lateness(strikes);
     List<String> texts = new ArrayList<>();
     for (Placed one : placed) {
-      if (one.stale()) {
+      if (one.level().kind() == Level.Kind.STALE) {
         long covered = lateness.oldest(one.began() - Requests.MAX_LAG_NANOS, one.ended());
         long floor = knownBefore(one.place().partition(), covered);
         if (one.place().index() < floor) {
@@ -197,6 +198,6 @@ final class LogOrder {
         }
       }
     }
-    violations("a stale read is older than its bound", texts);
+    findings.violations("a stale read is older than its bound", texts);
   }
 }

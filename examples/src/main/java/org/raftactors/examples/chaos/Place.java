@@ -71,6 +71,10 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     if (options.faults().contains(Fault.Kind.FULL)) {
       settings.addAll(SmallDisk.SETTINGS);
     }
+    settings.add("raft-actors.partition.lease-reads=on");
+    if (number % 2 == 1) {
+      settings.add("raftactors.test.clock-drift-ppm=" + -10_000 * options.driftPercent());
+    }
     settings.add("pekko.remote.artery.advanced.tcp.outbound-client-hostname=" + bound());
     settings.add("raft-actors.replication-link.port=" + linkPort);
     return settings;

@@ -8,18 +8,13 @@ import org.raftactors.testkit.linearizability.RegisterOutput;
  *
  * @param input the request
  * @param output the result
- * @param stale true for a stale read, which may show an old value
+ * @param level the freshness that it asked for
  * @param place place in the log that the answer names
  * @param began when it was sent, in nanoseconds of the run
  * @param ended when its answer was there
  */
 record Placed(
-    RegisterInput input,
-    RegisterOutput output,
-    boolean stale,
-    Place place,
-    long began,
-    long ended) {
+    RegisterInput input, RegisterOutput output, Level level, Place place, long began, long ended) {
 
   /**
    * A place in a log.
@@ -50,6 +45,6 @@ record Placed(
   @Override
   public String toString() {
     return "%s%s -> %s at %s [%d, %d]"
-        .formatted(stale ? "stale " : "", input, output, place, began, ended);
+        .formatted(input, level.parameters(), output, place, began, ended);
   }
 }

@@ -11,11 +11,13 @@ import org.raftactors.testkit.linearizability.RegisterOutput;
  * @param options command line of the run
  * @param history requests and answers, as the clients saw them
  * @param samples every request
- * @param placed operations with a result, stale reads included, with their places in the log
+ * @param placed operations with a result, reads of all levels included, with their places in the
+ *     log
  * @param strikes faults as they really happened
  * @param ended nodes that ended by themselves
  * @param claims claims of nodes to lead a partition
- * @param commands number of commands that the replicas have applied, all partitions together
+ * @param commands number of commands that the replicas have applied to these keys, all partitions
+ *     together
  */
 record Recording(
     ChaosOptions options,
@@ -38,6 +40,11 @@ record Recording(
 
   long count(Sample.Outcome outcome) {
     return samples.stream().filter(sample -> sample.outcome() == outcome).count();
+  }
+
+  /** Number of reads that were answered at a level. */
+  long reads(Level.Kind level) {
+    return placed.stream().filter(one -> !one.isWrite() && one.level().kind() == level).count();
   }
 
   long keys() {

@@ -23,15 +23,15 @@ final class Requests {
   record Answer(
       Sample.Outcome outcome, @Nullable RegisterOutput output, Placed.@Nullable Place place) {}
 
-  private static final int MAX_LAG_MILLIS = 1_000;
+  static final int MAX_LAG_MILLIS = 1_000;
 
   /** Greatest lag behind its leader of a replica that serves a stale read. */
   static final long MAX_LAG_NANOS = MAX_LAG_MILLIS * 1_000_000L;
 
   private Requests() {}
 
-  static Reply sendStale(NodeClient client, NodeProcess node, String key) {
-    return client.get(node, "/kv/" + key + "?level=stale&maxLagMs=" + MAX_LAG_MILLIS);
+  static Reply read(NodeClient client, NodeProcess node, String key, Level level) {
+    return client.get(node, "/kv/" + key + level.parameters());
   }
 
   static Reply send(NodeClient client, NodeProcess node, RegisterInput input) {

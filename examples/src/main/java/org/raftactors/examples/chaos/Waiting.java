@@ -1,8 +1,12 @@
 package org.raftactors.examples.chaos;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Waits for conditions, not for ever. */
 final class Waiting {
@@ -32,6 +36,13 @@ final class Waiting {
       pass(POLL_MILLIS);
     }
     return true;
+  }
+
+  /** Polls until there is a value; nothing if there is none in time. */
+  <T> Optional<T> value(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
+    List<T> found = new ArrayList<>();
+    until(what, () -> attempt.get().map(found::add).isPresent());
+    return found.stream().findFirst();
   }
 
   /** Lets time pass. */

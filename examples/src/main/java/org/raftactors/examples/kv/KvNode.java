@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvNode {
 
+  static final RaftApplication<KvCommand, KvQuery, KvResult> APPLICATION =
+      RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine());
+
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
 
   /** Longest time for a clean stop; after it the process just ends. */
@@ -42,6 +45,15 @@ public final class KvNode {
 
   private static volatile boolean signalled;
 
+  /** Makes what stands behind the routes. */
+  interface Backends {
+    KvBackend create(
+        ActorSystem<?> system,
+        RaftNode node,
+        RaftClient<KvCommand, KvQuery, KvResult> client,
+        Duration deadline);
+  }
+
   private KvNode() {}
 
   /**
@@ -50,6 +62,10 @@ public final class KvNode {
    * @param arguments see {@code --help}
    */
   public static void main(String[] arguments) {
+    run(arguments, RaftBackend::new);
+  }
+
+  static void run(String[] arguments, Backends backends) {
     if (List.of(arguments).contains("--help")) {
       System.out.print(NodeArguments.USAGE);
       return;
@@ -86,7 +102,7 @@ public final class KvNode {
       return;
     }
     try {
-      serve(system, parsed, limits, node);
+      serve(system, parsed, limits, node, backends);
     } catch (RuntimeException | ExecutionException e) {
       if (signalled) {
         return; // A start that was cut short: the shutdown knows how to end.
@@ -101,12 +117,15 @@ public final class KvNode {
   }
 
   private static void serve(
-      ActorSystem<Void> system, NodeArguments arguments, KvLimits limits, RaftNode node)
+      ActorSystem<Void> system,
+      NodeArguments arguments,
+      KvLimits limits,
+      RaftNode node,
+      Backends backends)
       throws ExecutionException, InterruptedException {
-    RaftApplication<KvCommand, KvQuery, KvResult> application =
-        RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine());
-    RaftClient<KvCommand, KvQuery, KvResult> client = node.client(application);
-    KvBackend backend = new RaftBackend(system, node, client, limits.requestTimeout());
+
+    RaftClient<KvCommand, KvQuery, KvResult> client = node.client(APPLICATION);
+    KvBackend backend = backends.create(system, node, client, limits.requestTimeout());
     // HTTP comes first: a node that waits for others can say so.
     KvServer server =
         new KvServer(
@@ -123,7 +142,7 @@ public final class KvNode {
         server.scheme(),
         arguments.host(),
         arguments.httpPort());
-    node.start(application).toCompletableFuture().get();
+    node.start(APPLICATION).toCompletableFuture().get();
     system.getWhenTerminated().toCompletableFuture().get();
   }
 

@@ -70,6 +70,21 @@ public final class NodeClient {
   }
 
   /**
+   * Asks for a change.
+   *
+   * @param node the node to ask
+   * @param path path of the URL
+   * @param body the body
+   * @param headers further headers
+   * @return the answer, or the failure to get one
+   */
+  public Reply post(NodeProcess node, String path, String body, Map<String, String> headers) {
+    HttpRequest.Builder request = HttpRequest.newBuilder().POST(BodyPublishers.ofString(body));
+    headers.forEach(request::header);
+    return send(node, path, request);
+  }
+
+  /**
    * Compares and sets.
    *
    * @param node the node to ask

@@ -20,7 +20,7 @@ class ChaosIT {
     SharedClasses.prepare();
     ChaosOptions options =
         ChaosOptions.parse(
-            Path.of("bin", "kv-node"),
+            Path.of("bin", "chaos-node"),
             "--nodes",
             "3",
             "--seconds",

@@ -36,7 +36,7 @@ class JudgeTest {
           new Placed(
               put,
               new RegisterOutput.Written(),
-              false,
+              Level.LINEARIZABLE,
               new Placed.Place(1, 1, i + 1, 0),
               i * 10L,
               i * 10L + 5));
@@ -111,7 +111,7 @@ class JudgeTest {
         new Placed(
             new RegisterInput.Get("k"),
             new RegisterOutput.Value("seen"),
-            false,
+            Level.LINEARIZABLE,
             new Placed.Place(1, 1, WRITES + 1, WRITES + 1),
             9_000,
             9_001));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.raftactors.Token;
 import org.raftactors.testkit.linearizability.Operation;
 import org.raftactors.testkit.linearizability.RegisterInput;
 import org.raftactors.testkit.linearizability.RegisterOutput;
@@ -29,7 +30,8 @@ class LogOrderTest {
 
   private void add(
       RegisterInput input, RegisterOutput output, Placed.Place place, long began, long ended) {
-    placed.add(new Placed(input, output, false, place, began * SECOND, ended * SECOND));
+    placed.add(
+        new Placed(input, output, Level.LINEARIZABLE, place, began * SECOND, ended * SECOND));
   }
 
   private void put(String key, String value, Placed.Place place, long began, long ended) {
@@ -45,7 +47,7 @@ class LogOrderTest {
         new Placed(
             new RegisterInput.Get(key),
             new RegisterOutput.Value(value),
-            true,
+            Level.STALE,
             place,
             began * SECOND,
             end * SECOND));
@@ -102,6 +104,34 @@ class LogOrderTest {
     assertThat(judge()).isEmpty();
     read("b", null, at(8), 3, 4);
     assertViolation("out of order in the log", "Get[key=b]");
+  }
+
+  @Test
+  void judge_findsALeaseReadOfADeposedLeader() {
+    put("a", "1", at(9), 1, 2);
+    readNothing(Level.LEASE, 8);
+    assertViolation("out of order in the log", "level=lease");
+  }
+
+  @Test
+  void judge_findsAReadBelowItsTokenButAllowsAnyAge() {
+    put("a", "1", at(9), 1, 2);
+    Level level = Level.atLeast(Token.parse("1.1.1.8"));
+    readNothing(level, 8);
+    assertThat(judge()).isEmpty();
+    readNothing(level, 7);
+    assertViolation("a read is older than its token", "index 7");
+  }
+
+  private void readNothing(Level level, long index) {
+    placed.add(
+        new Placed(
+            new RegisterInput.Get("a"),
+            new RegisterOutput.Value(null),
+            level,
+            at(index),
+            60 * SECOND,
+            61 * SECOND));
   }
 
   @Test

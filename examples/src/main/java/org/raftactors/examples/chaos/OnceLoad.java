@@ -1,0 +1,268 @@
+package org.raftactors.examples.chaos;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.raftactors.Token;
+
+/**
+ * The clients of all that is promised exactly once: increments with ids, trials, and streams. The
+ * run's own thread starts, stops, settles and judges them, in this order. Streams go on to the end.
+ */
+final class OnceLoad implements AutoCloseable {
+
+  private static final int COUNTER_CLIENTS = 8;
+  private static final int CLIENTS_OF_A_KIND = 2;
+  private static final int PAUSE_MILLIS = 400;
+  private static final int KEYS_IN_A_CALL = 200;
+
+  private interface Client {
+    void run(Random random) throws InterruptedException;
+  }
+
+  private final ChaosOptions options;
+  private final Waiting waiting;
+  private final Findings findings;
+  private final Random random;
+  private final Calls calls;
+  private final Increments increments;
+  private final Trials trials;
+  private final List<StreamReader> readers = new ArrayList<>();
+  private final ExecutorService writing = Executors.newCachedThreadPool();
+  private final ExecutorService reading = Executors.newCachedThreadPool();
+  private final Map<String, Long> values = new HashMap<>();
+  private final Set<StreamJudge.Write> lastWrites = new HashSet<>();
+  private final ObjectNode figures = Calls.arguments();
+
+  OnceLoad(
+      ChaosOptions options, ChaosCluster cluster, Clock clock, Waiting waiting, Findings findings) {
+    this.options = options;
+    this.waiting = waiting;
+    this.findings = findings;
+    this.random = new Random(options.seed());
+    this.calls = new Calls(cluster, waiting, findings);
+    this.increments = new Increments(calls, waiting, clock, findings);
+    this.trials = new Trials(calls, waiting, findings);
+    for (ChaosNode node : cluster.nodes()) {
+      for (int partition = 1; partition <= ChaosCluster.PARTITIONS; partition++) {
+        readers.add(new StreamReader(calls, node, partition));
+      }
+    }
+  }
+
+  void start() {
+    for (int i = 0; i < COUNTER_CLIENTS; i++) {
+      launch(writing, own -> increments.run(options, own));
+    }
+    for (Trial.Kind kind : Trial.Kind.values()) {
+      for (int i = 0; i < CLIENTS_OF_A_KIND; i++) {
+        launch(writing, own -> runTrials(kind, own));
+      }
+    }
+    readers.forEach(reader -> launch(reading, own -> follow(reader)));
+  }
+
+  private void launch(ExecutorService threads, Client client) {
+    Random own = new Random(random.nextLong());
+    threads.execute(
+        () -> {
+          try {
+            client.run(own);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException e) {
+            findings.doubt("a client failed: " + e);
+          }
+        });
+  }
+
+  private void runTrials(Trial.Kind kind, Random own) throws InterruptedException {
+    while (!writing.isShutdown()) {
+      trials.run(kind, own);
+      waiting.pass(own.nextInt(PAUSE_MILLIS));
+    }
+  }
+
+  private void follow(StreamReader reader) throws InterruptedException {
+    while (!reading.isShutdown()) {
+      if (!reader.read()) {
+        waiting.pass(PAUSE_MILLIS);
+      }
+    }
+  }
+
+  /** Lets no more trials begin. */
+  void stop() {
+    writing.shutdown();
+  }
+
+  /** Waits until nothing more will be applied: all increments are made, and no timer is pending. */
+  void settle() throws InterruptedException {
+    while (!writing.awaitTermination(5, TimeUnit.SECONDS)) { // each client has its own patience
+      System.err.printf("chaos: waiting for clients, %d increments are sent%n", increments.sent());
+    }
+    List<Trial> timers = new ArrayList<>(trials.done());
+    timers.removeIf(trial -> trial.kind() != Trial.Kind.TIMER);
+    for (Trial timer : timers) {
+      if (mayBePending(timer)
+          && calls
+              .result(random, "cancel-timer", Calls.arguments().put("key", timer.key()))
+              .isEmpty()) {
+        findings.violation("after the last fault, " + timer.key() + " cannot be cancelled");
+        return;
+      }
+    }
+    waiting.until(
+        "all timers to fire",
+        () -> {
+          read(timers.stream().map(Trial::key).toList());
+          timers.removeIf(timer -> !timer.isPending(values.getOrDefault(timer.key(), 0L)));
+          return timers.isEmpty();
+        });
+  }
+
+  /** True if no answer tells whether a timer will fire. */
+  private static boolean mayBePending(Trial timer) {
+    List<Trial.Promise> promises = timer.steps().stream().map(Trial.Step::promise).toList();
+    return !promises.contains(Trial.Promise.ONCE) && !promises.equals(List.of(Trial.Promise.NEVER));
+  }
+
+  /** Reads keys through one node; false if a read is not answered. */
+  private boolean read(List<String> keys) {
+    ChaosNode node = calls.anyNode(random);
+    for (int from = 0; from < keys.size(); from += KEYS_IN_A_CALL) {
+      List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_IN_A_CALL));
+      JsonNode answers = calls.once(node, "values", Calls.arguments().putPOJO("keys", some));
+      for (int i = 0; i < some.size(); i++) {
+        JsonNode answer = answers.path(i);
+        if (answer.isEmpty()) {
+          return false;
+        }
+        values.put(some.get(i), answer.path("value").asLong());
+        if (answer.has("index")) {
+          lastWrites.add(
+              new StreamJudge.Write(
+                  answer.get("partition").asLong(), answer.get("index").asLong(), some.get(i)));
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Reads all its keys and judges them. Returns the number of commands that were applied to them.
+   */
+  long judgeValues() throws InterruptedException {
+    List<Trial> done = trials.done();
+    List<String> keys =
+        Stream.concat(Stream.of(Increments.KEY), done.stream().map(Trial::key)).toList();
+    if (!waiting.until("the values of all trials", () -> read(keys))) {
+      findings.violation("in the end, the counter and the keys of the trials cannot be read");
+      return 0;
+    }
+    long counter = values.getOrDefault(Increments.KEY, 0L);
+    OnceJudge.counter(increments.sent(), increments.answers(), counter, findings);
+    OnceJudge.trials(done, values, findings);
+    figures
+        .put("increments", increments.sent())
+        .put("counter", counter)
+        .put("attemptsInDoubt", increments.inDoubt())
+        .put("incrementsUnknown", unknownIncrements());
+    for (Trial.Kind kind : Trial.Kind.values()) {
+      String name = kind.name().toLowerCase(Locale.ROOT);
+      long once = steps(kind, Trial.Promise.ONCE);
+      figures.put(name + "Commands", once);
+      if (once == 0) {
+        findings.doubt("no " + name + " succeeded");
+      }
+    }
+    figures
+        .put("sessionUnknown", steps(Trial.Kind.SESSION, Trial.Promise.UNKNOWN))
+        .put("sessionLost", steps(Trial.Kind.SESSION, Trial.Promise.OPEN));
+    return counter
+        + done.stream()
+            .mapToLong(trial -> trial.commands(values.getOrDefault(trial.key(), 0L)))
+            .sum();
+  }
+
+  private long unknownIncrements() {
+    return increments.sent()
+        - increments.answers().stream().map(Increments.Answer::id).distinct().count();
+  }
+
+  private long steps(Trial.Kind kind, Trial.Promise promise) {
+    return trials.done().stream()
+        .filter(trial -> trial.kind() == kind)
+        .flatMap(trial -> trial.steps().stream())
+        .filter(step -> step.promise() == promise)
+        .count();
+  }
+
+  /**
+   * Lets the streams come to the end, and judges them.
+   *
+   * @param lastIndexes that of the last command of each partition
+   * @param commands number of all commands that were applied
+   * @param placed the operations of the other clients
+   */
+  void judgeStreams(Map<Integer, Long> lastIndexes, long commands, List<Placed> placed)
+      throws InterruptedException {
+    Supplier<List<StreamReader>> behind =
+        () -> readers.stream().filter(reader -> reader.isBehind(lastIndexes)).toList();
+    if (!waiting.until("all streams to reach the end", () -> behind.get().isEmpty())) {
+      findings.violation("streams do not reach " + lastIndexes + ": " + behind.get());
+    }
+    reading.shutdownNow();
+    List<StreamJudge.Write> writes = new ArrayList<>(lastWrites);
+    for (Placed one : placed) {
+      if (one.isWrite()) {
+        writes.add(
+            new StreamJudge.Write(one.place().partition(), one.place().index(), one.input().key()));
+      }
+    }
+    Set<Long> incremented = new HashSet<>();
+    for (Increments.Answer answer : increments.answers()) {
+      Token token = answer.token();
+      writes.add(new StreamJudge.Write(token.partition().value(), token.index(), Increments.KEY));
+      incremented.add(token.index());
+    }
+    int gaps = readers.stream().mapToInt(StreamReader::gaps).sum();
+    StreamJudge streams =
+        new StreamJudge(
+            readers.stream().flatMap(reader -> reader.runs().stream()).toList(), findings);
+    streams.alike();
+    streams.contain(writes);
+    streams.count(commands, gaps == 0);
+    streams.showOnlyEffects(trials.done(), values);
+    if (unknownIncrements() == 0) {
+      streams.showOnlyAt(Increments.KEY, incremented);
+    }
+    if (streams.commands() == 0) {
+      findings.doubt("no stream has emitted anything");
+    }
+    figures.put("streamedCommands", streams.commands()).put("streamGaps", gaps);
+  }
+
+  /** Returns what the judging has counted. */
+  ObjectNode figures() {
+    return figures;
+  }
+
+  @Override
+  public void close() {
+    writing.shutdownNow();
+    reading.shutdownNow();
+  }
+}
