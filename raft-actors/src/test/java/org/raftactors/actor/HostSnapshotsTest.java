@@ -464,6 +464,9 @@ class HostSnapshotsTest {
             };
     DurableState state = durable(twenty.header().base(), 30);
     assertThat(start(kept, state).position().index()).isEqualTo(25);
+    assertThat(outcome(blueprint(kept), state).hostedIndex())
+        .as("a log without hosted entries is not read back")
+        .isEqualTo(25);
     assertThat(outcome(blueprint(kept), state).timestampMillis())
         .as("its clock does not go back behind the snapshot that it began with")
         .isEqualTo(twenty.header().timestampMillis())

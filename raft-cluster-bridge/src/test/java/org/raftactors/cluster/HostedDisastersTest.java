@@ -1,0 +1,76 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.backup.BackupFile;
+import org.raftactors.cluster.recovery.ClusterRecovery;
+
+/** Request ids and tickets in a cluster that was restored from a backup, or recovered. */
+class HostedDisastersTest {
+  private static final String KEY = "key";
+  private static final List<String> REQUESTS = List.of("in a snapshot", "in the log");
+
+  @TempDir private Path directory;
+
+  private static <T> T committed(CompletionStage<ProposalResult<T>> stage) {
+    ProposalResult<T> result = done(stage);
+    assertThat(result).isInstanceOf(ProposalResult.Committed.class);
+    return ((ProposalResult.Committed<T>) result).result();
+  }
+
+  private static void write(TestCluster cluster, String text) {
+    committed(cluster.get("n1").client().propose(KEY, KEY + "=" + text, RequestId.of(text), LONG));
+  }
+
+  private static void assertRemembers(TestCluster cluster, List<String> requests, Ticket ticket) {
+    cluster.up("n1");
+    cluster.awaitReady();
+    write(cluster, "later");
+    requests.forEach(each -> write(cluster, each));
+    assertThat(cluster.read("n1", KEY, ReadLevel.LINEARIZABLE)).isEqualTo("later");
+    committed(cluster.get("n1").client().commit(ticket, LONG));
+    assertThat(cluster.read("n1", KEY, ReadLevel.LINEARIZABLE)).isEqualTo("prepared");
+  }
+
+  @Test
+  void idsAndTickets_outliveTheirCluster() throws Exception {
+    Path backup = directory.resolve("b.backup");
+    Ticket ticket;
+    try (TestCluster old = new TestCluster(directory, "n1", "n2")) {
+      old.up("n1");
+      old.up("n2");
+      old.awaitReady();
+      write(old, REQUESTS.get(0));
+      ticket =
+          committed(
+              old.get("n1").client().prepare(KEY, KEY + "=prepared", Duration.ofHours(1), LONG));
+      try (InputStream stream = old.get("n1").node().backup(LONG)) {
+        BackupFile.write(stream, backup);
+      }
+      write(old, REQUESTS.get(1));
+      old.down("n2");
+      old.down("n1");
+
+      ClusterRecovery survivor = ClusterRecovery.of(directory.resolve("n1"));
+      survivor.apply(ClusterRecovery.plan(List.of(survivor.collect()), Set.of()));
+      assertRemembers(old, REQUESTS, ticket);
+    }
+    Path elsewhere = directory.resolve("elsewhere");
+    Restore.restore(backup, elsewhere.resolve("n1"));
+    try (TestCluster restored = new TestCluster(elsewhere, "n1")) {
+      assertRemembers(restored, REQUESTS.subList(0, 1), ticket);
+    }
+  }
+}
