@@ -162,7 +162,7 @@ class HostedEntriesTest {
   }
 
   @Test
-  void manyTimers_takeOneEntryEach_whenTheLeaderHasRoomForFew() {
+  void manyTimers_takeOneEntryEach_withOrWithoutRoomAtTheLeader() {
     create(
         1,
         TestPartition.PATIENT
@@ -177,8 +177,12 @@ class HostedEntriesTest {
     }
 
     TestPartition.await(() -> partition.ledger(ONE).applied().size() >= 10);
+    for (int i = 10; i < 20; i++) { // with room for more, each is due until its entry is applied
+      client.send(new SetTimer(i, ID, ID, HOUR, 0, 0, body("small")));
+    }
+    TestPartition.await(() -> partition.ledger(ONE).applied().size() >= 20);
     client.idle();
-    assertThat(log(ONE)).filteredOn(Fire.class::isInstance).hasSize(10);
+    assertThat(log(ONE)).filteredOn(Fire.class::isInstance).hasSize(20);
   }
 
   @Test
