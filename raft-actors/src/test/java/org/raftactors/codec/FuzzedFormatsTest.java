@@ -55,7 +55,7 @@ class FuzzedFormatsTest {
   }
 
   static Stream<String> manifests() {
-    return Stream.of("m", "t", "w", "s", "p", "b", "r", "j", "k", "u", "c", "d", "a");
+    return Stream.of("m", "t", "w", "s", "p", "b", "r", "j", "k", "u", "c", "d", "a", "h", "i");
   }
 
   private static Map<String, List<Object>> samples() {
