@@ -37,6 +37,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   private int clients = 4;
   private int operations = 100;
   private Set<Fault> faults = EnumSet.allOf(Fault.class);
+  private Set<Feature> features = Set.of();
   private boolean snapshots = true;
   private boolean replicasAgree;
   private boolean deterministicApply;
@@ -157,6 +158,18 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   public StateMachineSimulation<C, Q, R, M> without(Fault... kinds) {
     faults = EnumSet.copyOf(faults);
     faults.removeAll(List.of(kinds));
+    return this;
+  }
+
+  /**
+   * Sets what the clients use, instead of plain proposals and reads alone. If some of the features
+   * carry commands, each command goes by one of these, and none ends as unknown.
+   *
+   * @param used the features, such as {@code Feature.values()}
+   * @return this
+   */
+  public StateMachineSimulation<C, Q, R, M> using(Feature... used) {
+    features = Set.copyOf(List.of(used));
     return this;
   }
 
@@ -305,7 +318,8 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
             snapshotRoundTrip,
             digest,
             model,
-            first);
+            first,
+            features);
     SimulationReport sum = SimulationReport.EMPTY;
     try (SimulatedSystem system = SimulatedSystem.start()) {
       Run.RunResult last = null;

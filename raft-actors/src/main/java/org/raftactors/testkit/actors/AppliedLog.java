@@ -38,6 +38,7 @@ final class AppliedLog {
   }
 
   private final TreeMap<Long, Entry> entries = new TreeMap<>();
+  private final Map<String, Entry> byName = new TreeMap<>();
   private final List<Gap> gaps = new ArrayList<>();
   private final Findings findings;
   private final boolean compareResults;
@@ -60,6 +61,27 @@ final class AppliedLog {
 
   @Nullable Entry at(long index) {
     return entries.get(index);
+  }
+
+  /** The entry of a command that a {@link HostedClient} has named; null until it is applied. */
+  @Nullable Entry named(String name) {
+    return byName.get(name);
+  }
+
+  /** The first one behind an index. */
+  @Nullable Entry after(long index) {
+    Map.Entry<Long, Entry> next = entries.higherEntry(index);
+    return next == null ? null : next.getValue();
+  }
+
+  private void name(String name, Entry entry) {
+    Entry first = byName.putIfAbsent(name, entry);
+    if (first != null) {
+      findings.violated(
+          Checks.EXACTLY_ONCE,
+          "%s is applied at index %d, and again at index %d"
+              .formatted(name, first.index(), entry.index()));
+    }
   }
 
   /** Those up to an index. */
@@ -166,6 +188,7 @@ final class AppliedLog {
     Entry known = entries.putIfAbsent(entry.index(), entry);
     if (known == null) {
       firsts.accept(entry.index());
+      context.typeName().ifPresent(name -> name(name, entry));
     } else if (!known.progress().equals(progress)) {
       findings.violated(
           Checks.SAME_LOG,

@@ -13,6 +13,9 @@ final class Checks {
   static final String TRUE_ANSWERS = "trueAnswers";
   static final String LINEARIZABLE = "linearizable";
   static final String STALE_READS = "staleReads";
+  static final String EXACTLY_ONCE = "exactlyOnce";
+  static final String TOKEN_READS = "tokenReads";
+  static final String STREAMS = "streams";
   static final String NO_REPLICA_FAILS = "noReplicaFails";
   static final String ONE_STATE_MACHINE = "oneStateMachine";
   static final String LIVENESS = "liveness";

@@ -3,14 +3,8 @@ package org.raftactors.testkit.actors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.ProposalResult;
@@ -22,8 +16,10 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.StateMachine;
+import org.raftactors.Token;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.Operation;
 
 /**
@@ -38,23 +34,32 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
   private static final long MAX_TRAVEL = 5 * MILLI;
   private static final long ATTEMPT_NANOS = 8 * SECOND;
   private static final long OPERATION_NANOS = 20 * SECOND;
+  private static final Duration ANY_LAG = Duration.ofDays(1);
   private static final List<Duration> MAX_LAGS =
-      List.of(Duration.ofMillis(200), Duration.ofSeconds(1), Duration.ofDays(1));
+      List.of(Duration.ofMillis(200), Duration.ofSeconds(1), ANY_LAG);
 
   private final int number;
   private final Cluster<C, Q, R, M> cluster;
   private final RandomGenerator random;
   private final long meanPause;
   private final History<C, Q, R> history;
-  private final Serialization serialization;
+  private final Endpoints endpoints;
+  private final HostedClient<C, Q> hosted;
   private final List<Operation<C, Q>> operations;
-  private final List<ActorRef<?>> actors = new ArrayList<>();
   private final List<Attempt> attempts = new ArrayList<>();
   private int next;
   private int underWay;
   private long lastBatch;
   private boolean done;
   private int preferred;
+
+  /** The level of the read that is under way. */
+  private ReadLevel level = ReadLevel.LINEARIZABLE;
+
+  /** The least index that the level of that read asks for by a token. */
+  private long leastIndex;
+
+  private @Nullable Token lastToken;
 
   Client(
       int number,
@@ -69,7 +74,8 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
     this.meanPause = meanPause;
     this.operations = operations;
     this.history = history;
-    this.serialization = SerializationExtension.get(cluster.system().classic());
+    this.endpoints = new Endpoints(cluster.system());
+    this.hosted = new HostedClient<>(name(), cluster, endpoints, random, meanPause, this::settled);
     this.preferred = random.nextInt(cluster.nodes().size());
   }
 
@@ -88,11 +94,11 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
         return attempt.record + ", sent to r" + node.id();
       }
     }
-    return null;
+    return hosted.unanswered();
   }
 
   List<ActorRef<?>> actors() {
-    return actors;
+    return endpoints.actors();
   }
 
   void start() {
@@ -126,10 +132,12 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
   }
 
   private void begin(List<Operation<C, Q>> together) {
-    if (together.size() == 1) {
+    long now = cluster.system().loop().now();
+    if (hosted.isUsed() && together.get(0) instanceof Operation.Command) {
+      hosted.begin(together.stream().map(each -> history.begin(number, each, null, now)).toList());
+    } else if (together.size() == 1) {
       begin(together.get(0));
     } else {
-      long now = cluster.system().loop().now();
       attemptTogether(
           together.stream().map(each -> history.begin(number, each, null, now)).toList());
     }
@@ -138,6 +146,20 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
   private void begin(Operation<C, Q> operation) {
     boolean stale = operation instanceof Operation.Query && random.nextInt(10) == 0;
     Duration maxLag = stale ? MAX_LAGS.get(random.nextInt(MAX_LAGS.size())) : null;
+    level = maxLag == null ? ReadLevel.LINEARIZABLE : ReadLevel.stale(maxLag);
+    leastIndex = 0;
+    if (operation instanceof Operation.Query && !stale) {
+      Token token = lastToken;
+      if (cluster.plan().uses(Feature.TOKEN_READS) && token != null && random.nextInt(3) == 0) {
+        level = ReadLevel.atLeast(token);
+        leastIndex = token.index();
+        maxLag = ANY_LAG;
+        preferred = random.nextInt(cluster.nodes().size());
+      } else if (cluster.plan().uses(Feature.LEASE_READS) && random.nextInt(4) > 0) {
+        level = ReadLevel.LEASE;
+        preferred = random.nextInt(cluster.nodes().size()); // so also at a leader that is cut off
+      }
+    }
     attempt(history.begin(number, operation, maxLag, cluster.system().loop().now()));
   }
 
@@ -221,7 +243,7 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
     boolean remote = random.nextBoolean();
     Attempt attempt = new Attempt(record, node.process(), remote);
-    ActorRef<Object> replyTo = waiting(remote, attempt::onAnswer);
+    ActorRef<Object> replyTo = endpoints.waiting(remote, attempt::onAnswer);
     send(target, request(record, remote, replyTo), List.of(attempt));
   }
 
@@ -238,26 +260,11 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
         records.stream().map(record -> new Attempt(record, node.process(), true)).toList();
     long id = ++lastBatch;
     SentBatch batch = new SentBatch(id, sent, cluster.findings());
-    ActorRef<Object> replyTo = waiting(remote, batch::onAnswer);
+    ActorRef<Object> replyTo = endpoints.waiting(remote, batch::onAnswer);
     List<Payload> commands =
         records.stream().map(record -> Payload.of(record.bytes().clone())).toList();
     ProposeBatch request = new ProposeBatch(id, commands, replyTo.narrow());
-    send(target, remote ? (RaftPartition.Command) throughBytes(request) : request, sent);
-  }
-
-  private ActorRef<Object> waiting(boolean remote, Consumer<Object> answered) {
-    ActorRef<Object> replyTo =
-        cluster
-            .system()
-            .spawn(
-                Behaviors.receiveMessage(
-                    answer -> {
-                      answered.accept(remote ? throughBytes(answer) : answer);
-                      return Behaviors.same();
-                    }),
-                "request");
-    actors.add(replyTo);
-    return replyTo;
+    send(target, remote ? (RaftPartition.Command) endpoints.throughBytes(request) : request, sent);
   }
 
   private void send(
@@ -280,25 +287,24 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
       request = new Propose(Payload.of(bytes), remote, replyTo);
     } else {
       byte[] bytes = codecs.query().encode(((Operation.Query<C, Q>) record.operation()).query());
-      Duration maxLag = record.maxLag();
-      ReadLevel level = maxLag == null ? ReadLevel.LINEARIZABLE : ReadLevel.stale(maxLag);
       request = new Read(Payload.of(bytes), level, remote, replyTo);
     }
-    return remote ? (RaftPartition.Command) throughBytes(request) : request;
-  }
-
-  private Object throughBytes(Object message) {
-    Serializer serializer = serialization.findSerializerFor(message);
-    return serialization
-        .deserialize(
-            serializer.toBinary(message),
-            serializer.identifier(),
-            Serializers.manifestFor(serializer, message))
-        .get();
+    return remote ? (RaftPartition.Command) endpoints.throughBytes(request) : request;
   }
 
   private void hear(History.Recorded<C, Q> record, Object answer, History.@Nullable Answer said) {
     cluster.trace().add(name(), record + " <- " + (said == null ? answer : said));
+    boolean foreign =
+        answer instanceof ReadResult.Rejected<?> no && no.reason() == RejectReason.TOO_LARGE;
+    if (!record.isCommand()
+        && leastIndex > 0
+        && (said == null ? foreign : said.token().index() < leastIndex)) {
+      cluster
+          .findings()
+          .violated(
+              Checks.TOKEN_READS,
+              record + " with the token of index " + leastIndex + " gets " + answer);
+    }
     if (said != null) {
       finish(record, History.Outcome.DONE, said);
     } else if (answer instanceof ProposalResult.Unknown<?>) {
@@ -337,9 +343,21 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
+  private void settled(
+      History.Recorded<C, Q> record, ProposalResult.@Nullable Committed<byte[]> committed) {
+    if (committed == null) {
+      finish(record, History.Outcome.REFUSED, null);
+    } else {
+      finish(record, History.Outcome.DONE, history.answered(record, committed, true));
+    }
+  }
+
   private void finish(
       History.Recorded<C, Q> record, History.Outcome outcome, History.@Nullable Answer answer) {
     history.end(record, outcome, answer, cluster.system().loop().now());
+    if (answer != null) {
+      lastToken = answer.token();
+    }
     if (--underWay == 0) {
       pauseThenNext();
     }

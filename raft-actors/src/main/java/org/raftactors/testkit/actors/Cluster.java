@@ -11,11 +11,14 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.StateMachine;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.testkit.Fault;
+import org.raftactors.testkit.Feature;
 
 /** The nodes of a run, and what they share. */
 final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   private static final long CONNECT_NANOS = 20_000_000;
+  private static final long TRAVEL_NANOS = 5_000_000;
+  private static final long LATE_NANOS = 10_000_000_000L;
   private static final double MAX_DRIFT = 0.05;
 
   private final SimulatedSystem system;
@@ -52,7 +55,7 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
     this.stallNanos = conditions.stallNanos();
     this.network = new Network(system, randoms.of("network"), conditions, trace);
     this.config =
-        ConfigFactory.parseString(conditions.settings(load.largestCommand()))
+        ConfigFactory.parseString(settings(plan, conditions, load, randoms.of("features")))
             .withFallback(system.classic().settings().config());
     PartitionSettings settings = PartitionSettings.of(config);
     boolean slow = stallNanos > 0;
@@ -80,6 +83,19 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
+  private static String settings(
+      Plan<?, ?, ?, ?> plan, Conditions conditions, Load<?, ?> load, RandomGenerator random) {
+    boolean hosted = !HostedClient.waysOf(plan).isEmpty();
+    return String.join(
+        "\n",
+        conditions.settings(load.largestCommand() + (hosted ? HostedClient.OVERHEAD_BYTES : 0)),
+        "raft-actors.partition {",
+        "hosted-entries = " + hosted,
+        "lease-reads = " + plan.uses(Feature.LEASE_READS),
+        random.nextInt(4) == 0 ? "kept-results-bytes = 300" : "",
+        "}");
+  }
+
   private PartitionSettings withThreadsForMachines(long node) {
     String dispatcher = SimulatedSystem.machines(node);
     return PartitionSettings.of(
@@ -103,6 +119,19 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
       calls.calm();
     }
     return calls;
+  }
+
+  /** Carries a message between a replica and a client that can bear its loss. */
+  void carry(RandomGenerator chance, Runnable arrival) {
+    if (!strikes(Fault.LOST_MESSAGES, chance)) {
+      long most = strikes(Fault.REORDERED_MESSAGES, chance) ? LATE_NANOS : TRAVEL_NANOS;
+      system.loop().after(Randoms.skewed(chance, 0, most), arrival);
+    }
+  }
+
+  /** Draws if a client meets a fault. */
+  boolean strikes(Fault fault, RandomGenerator chance) {
+    return chance.nextInt(10) == 0 && !calm && plan.has(fault);
   }
 
   /** From now on no call of a state machine blocks, but for one that hangs. */

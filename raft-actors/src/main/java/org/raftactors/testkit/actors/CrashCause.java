@@ -1,5 +1,7 @@
 package org.raftactors.testkit.actors;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.actor.StorageStalled;
 
@@ -32,6 +34,13 @@ final class CrashCause {
       cause = cause.getCause();
     }
     return false;
+  }
+
+  /** Tells if entries could not be read back. That may end a start, but no running replica. */
+  static boolean isFailedReadBack(@Nullable Throwable crash) {
+    return Stream.iterate(crash, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_DEPTH)
+        .anyMatch(SimulatedReadJournal.ReadFailure.class::isInstance);
   }
 
   static String stackTrace(@Nullable Throwable crash) {

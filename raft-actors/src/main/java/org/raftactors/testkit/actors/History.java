@@ -66,6 +66,10 @@ final class History<C, Q, R> {
       this.floor = floor;
     }
 
+    int number() {
+      return number;
+    }
+
     Operation<C, Q> operation() {
       return operation;
     }

@@ -50,6 +50,10 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
   private Network.Sender process;
   private @Nullable ActorRef<RaftPartition.Command> parent;
   private @Nullable M machine;
+
+  /** True from the making of a state machine with a stored state until its first use. */
+  private boolean resuming;
+
   private @Nullable ObservedMachine<C, Q, R> observed;
   private @Nullable BlockingThreads threads;
   private @Nullable MachineCalls calls;
@@ -197,6 +201,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
                   + " gets another state machine while the one before, or a view of it, is in use");
     }
     M made = machines.get();
+    resuming = made.durableIndex() > 0;
     if (machine == null) {
       machine = made;
     }
@@ -233,6 +238,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
     return new ObservedMachine.Use() {
       @Override
       public void used() {
+        resuming = false;
         machine = made;
       }
 
@@ -259,7 +265,8 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
     boolean stoodStill = Math.max(pausedUntil, disk().hungUntil()) >= now - stall - stall / 4;
     machine = null;
     cluster.trace().add("r" + id, "has crashed: " + cause);
-    if (!CrashCause.isExplained(cause, stoodStill)) {
+    if (!CrashCause.isExplained(cause, stoodStill)
+        && !(resuming && CrashCause.isFailedReadBack(cause))) {
       cluster
           .findings()
           .violated(

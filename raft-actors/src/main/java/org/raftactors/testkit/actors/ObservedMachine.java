@@ -1,6 +1,8 @@
 package org.raftactors.testkit.actors;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -25,6 +27,29 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     public String toString() {
       return "applies %d %s -> %s"
           .formatted(index, ReadableBytes.text(command), ReadableBytes.text(result));
+    }
+  }
+
+  /** Hides the type name, by which the simulation tells equal commands apart. */
+  private record Unnamed(ApplyContext context) implements ApplyContext {
+    @Override
+    public long index() {
+      return context.index();
+    }
+
+    @Override
+    public long term() {
+      return context.term();
+    }
+
+    @Override
+    public Instant timestamp() {
+      return context.timestamp();
+    }
+
+    @Override
+    public RandomGenerator random() {
+      return context.random();
     }
   }
 
@@ -101,7 +126,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     R result;
     byte[] encoded;
     try {
-      result = machine.apply(context, decoded);
+      result = machine.apply(new Unnamed(context), decoded);
       encoded = resultCodec.encode(result);
     } catch (RuntimeException | Error e) {
       findings.violated(

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
 import org.raftactors.testkit.Fault;
+import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.linearizability.SequentialModel;
@@ -29,6 +30,7 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * @param digest gives the part of a state that is compared besides its answers, null for nothing
  * @param model specification that the answers to clients must fit, null for none
  * @param first the part of a run that is done at all
+ * @param features that the clients use
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -48,7 +50,61 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
     boolean snapshotRoundTrip,
     @Nullable Function<? super M, ?> digest,
     @Nullable SequentialModel<?, Operation<C, Q>, R> model,
-    Prefix first) {
+    Prefix first,
+    Set<Feature> features) {
+
+  /**
+   * A plan with plain proposals and reads alone.
+   *
+   * @param codecs of the state machine
+   * @param machines makes, for each replica of a run, what makes its state machines: fresh ones, or
+   *     such as find what the one before has stored
+   * @param replicas number of replicas
+   * @param clients number of clients that work at the same time
+   * @param operations number of operations that all of them do together
+   * @param load makes the operations
+   * @param faults that may happen
+   * @param snapshots true if replicas take snapshots
+   * @param replicasAgree true if the replicas' states are compared at the end
+   * @param deterministicApply true if results are compared between replicas and with a fresh
+   *     instance
+   * @param snapshotRoundTrip true if a snapshot is taken and restored at the end
+   * @param digest gives the part of a state that is compared besides its answers, null for nothing
+   * @param model specification that the answers to clients must fit, null for none
+   * @param first the part of a run that is done at all
+   */
+  public Plan(
+      Codecs<C, Q, R> codecs,
+      Supplier<Supplier<M>> machines,
+      int replicas,
+      int clients,
+      int operations,
+      LoadGenerator<C, Q> load,
+      Set<Fault> faults,
+      boolean snapshots,
+      boolean replicasAgree,
+      boolean deterministicApply,
+      boolean snapshotRoundTrip,
+      @Nullable Function<? super M, ?> digest,
+      @Nullable SequentialModel<?, Operation<C, Q>, R> model,
+      Prefix first) {
+    this(
+        codecs,
+        machines,
+        replicas,
+        clients,
+        operations,
+        load,
+        faults,
+        snapshots,
+        replicasAgree,
+        deterministicApply,
+        snapshotRoundTrip,
+        digest,
+        model,
+        first,
+        Set.of());
+  }
 
   /**
    * The beginning of a run. The pace, and what is drawn, are those of the whole run.
@@ -85,7 +141,12 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         snapshotRoundTrip,
         digest,
         model,
-        prefix);
+        prefix,
+        features);
+  }
+
+  boolean uses(Feature feature) {
+    return features.contains(feature);
   }
 
   boolean has(Fault fault) {

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
+import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationFailure;
 
@@ -37,6 +38,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final StatusPoller<C, Q, R, M> statuses;
   private final Nemesis<C, Q, R, M> nemesis;
   private final List<Client<C, Q, R, M>> clients = new ArrayList<>();
+  private final List<LogFollower> followers = new ArrayList<>();
 
   private Run(SimulatedSystem system, Plan<C, Q, R, M> plan, long seed)
       throws InterruptedException {
@@ -59,6 +61,11 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     this.statuses = new StatusPoller<>(cluster);
     this.nemesis = new Nemesis<>(cluster, conditions, randoms.of("nemesis"));
     makeClients(randoms);
+    if (plan.uses(Feature.STREAMS)) {
+      for (String name : List.of("stream 0", "stream 1")) {
+        followers.add(new LogFollower(name, cluster, randoms.of(name)));
+      }
+    }
   }
 
   private void makeClients(Randoms randoms) {
@@ -156,6 +163,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     cluster.startAll();
     statuses.start();
     clients.forEach(Client::start);
+    followers.forEach(LogFollower::start);
     nemesis.start();
     system.loop().runUntil(this::isDisturbed, conditions.loadNanos());
     failIfViolated();
@@ -184,6 +192,11 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
     if (!loop.runUntil(() -> isDisturbed() || unanswered() == null, limit)) {
       findings.violated(Checks.ONE_ANSWER, "there is no answer to " + unanswered());
+    }
+    for (LogFollower follower : followers) {
+      if (!loop.runUntil(() -> isDisturbed() || follower.hasAll(), limit)) {
+        findings.violated(Checks.LIVENESS, follower + " gets no further although all is healed");
+      }
     }
   }
 
@@ -258,6 +271,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     system.stop(statuses.actor());
     system.stop(nemesis.actor());
     clients.forEach(client -> client.actors().forEach(system::stop));
+    followers.forEach(follower -> follower.actors().forEach(system::stop));
     system.loop().drain();
     system.loop().open();
   }

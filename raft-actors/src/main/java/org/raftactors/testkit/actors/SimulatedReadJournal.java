@@ -50,11 +50,20 @@ public final class SimulatedReadJournal implements ReadJournal, CurrentEventsByP
     this.disks = ((VirtualScheduler) system.scheduler()).disks();
   }
 
+  /** A read fails because the simulation wants it to. */
+  static final class ReadFailure extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    ReadFailure() {
+      super("the simulated read fails");
+    }
+  }
+
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
       String persistenceId, long fromSequenceNr, long toSequenceNr) {
     if (disks.failsRead()) {
-      return Source.failed(new IllegalStateException("the simulated read fails"));
+      return Source.failed(new ReadFailure());
     }
     Serialization serialization = SerializationExtension.get(system);
     return Source.from(disks.of(persistenceId).events())

@@ -8,15 +8,17 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
+import org.raftactors.Token;
 import org.raftactors.actor.EntryContext;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.stream.LogFeed;
 
 /** Applies what the replicas have applied in other instances, and compares instances. */
 final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
 
-  private static final PartitionId PARTITION = new PartitionId(1);
+  static final PartitionId PARTITION = new PartitionId(1);
 
   private final Plan<C, Q, R, M> plan;
   private final Collection<Q> questions;
@@ -34,6 +36,10 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     this.questions = questions;
     this.log = log;
     this.findings = findings;
+  }
+
+  static Token token(long term, long index) {
+    return new Token(PARTITION, LogFeed.start(PARTITION).generation(), term, index);
   }
 
   /** An instance that has nothing, and shares nothing with those of the replicas. */
