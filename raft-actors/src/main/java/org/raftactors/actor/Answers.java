@@ -29,7 +29,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 import org.raftactors.stream.FollowLog;
 
 /** Turns what the core says about a request into the answer that its sender gets. */

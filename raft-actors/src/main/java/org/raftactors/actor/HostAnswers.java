@@ -18,9 +18,9 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
-import org.raftactors.link.LargeMessages;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.remoting.LargeMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

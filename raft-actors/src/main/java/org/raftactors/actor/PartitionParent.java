@@ -21,11 +21,11 @@ import org.raftactors.RejectReason;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.link.LargeMessages;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.remoting.LargeMessages;
 import org.raftactors.snapshot.TimerLimit;
 
 /**

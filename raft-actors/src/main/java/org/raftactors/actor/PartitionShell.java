@@ -16,7 +16,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 
 /**
  * One incarnation of a replica: takes every message of ours before the event-sourced {@link

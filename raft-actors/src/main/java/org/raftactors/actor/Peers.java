@@ -21,7 +21,6 @@ import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
-import org.raftactors.link.LargeMessages;
 import org.raftactors.link.ReplicaLinks;
 
 /**

@@ -7,7 +7,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.Propose;
 import org.raftactors.UnknownReason;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 
 /**
  * Tells proposers their outcomes: whoever proposed alone at once, and those of a batch together, as

@@ -15,8 +15,8 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.link.LargeMessages;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.remoting.LargeMessages;
 
 /**
  * Takes proposals in: a leader looks at each command first, see {@link CommandCheck}. While its

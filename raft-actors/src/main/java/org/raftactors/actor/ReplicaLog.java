@@ -17,7 +17,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.TermRanges;
 import org.raftactors.core.write.DurableState;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.stream.FollowLog;
 import org.raftactors.stream.FollowedEntry;

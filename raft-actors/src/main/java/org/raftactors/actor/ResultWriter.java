@@ -6,7 +6,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,6 @@
 package org.raftactors.core;
 
 import java.util.ArrayDeque;
-import org.raftactors.core.replication.DrainRate;
 
 /**
  * The time that a leader's proposals wait, from their admission until they are applied. Bounds in

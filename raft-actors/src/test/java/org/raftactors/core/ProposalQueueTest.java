@@ -3,7 +3,6 @@ package org.raftactors.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.replication.DrainRate;
 
 class ProposalQueueTest {
 

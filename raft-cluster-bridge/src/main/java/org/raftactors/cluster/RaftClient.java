@@ -52,13 +52,14 @@ import org.raftactors.cluster.system.MappedPartition;
  *
  * <p><b>Batches.</b> There is no need to gather commands: one that is proposed while none is under
  * way to its partition is sent at once; those that are proposed meanwhile leave in few messages, of
- * up to half of {@code raft-actors.partition.max-entry-bytes}. Each has its own outcome.
+ * up to 64 KiB. Each has its own outcome.
  *
- * <p><b>Bounds.</b> Requests beyond {@code raft-actors.node.client.max-in-flight} are rejected as
- * overloaded; commands and queries beyond {@code raft-actors.partition.max-entry-bytes} as too
- * large, which the log says with their size. A result that comes from another node must fit a frame
- * of Pekko's remoting, less 4 KiB ({@code pekko.remote.artery.advanced.maximum-frame-size}): that
- * of a command is lost otherwise ({@code RESULT_LOST}), and a query is rejected as too large.
+ * <p><b>Bounds.</b> Requests beyond {@code raft-actors.node.client.max-in-flight} or {@code
+ * max-in-flight-bytes} are rejected as overloaded. So is a proposal that would wait for more than
+ * an eighth of its deadline while its leader is overloaded. Commands and queries beyond {@code
+ * raft-actors.partition.max-entry-bytes} are rejected as too large, which the log says with their
+ * size. A result from another node has at most 16 MiB: that of a command is lost otherwise ({@code
+ * RESULT_LOST}), and a query is rejected as too large.
  *
  * <p>Callbacks on the stages run on the actor system's default dispatcher and must not block.
  *

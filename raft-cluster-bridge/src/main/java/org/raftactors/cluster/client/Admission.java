@@ -3,7 +3,7 @@ package org.raftactors.cluster.client;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import org.raftactors.core.replication.DrainRate;
+import org.raftactors.core.DrainRate;
 
 /**
  * Bounds the requests that a client has under way, in number and in bytes, and measures how fast

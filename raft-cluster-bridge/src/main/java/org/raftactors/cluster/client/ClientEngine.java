@@ -25,7 +25,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
 public final class ClientEngine {

@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.raftactors.cluster.settings.ClientSettings;
-import org.raftactors.link.LargeMessages;
+import org.raftactors.remoting.LargeMessages;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**

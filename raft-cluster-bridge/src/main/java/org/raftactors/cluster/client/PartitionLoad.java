@@ -1,7 +1,7 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
-import org.raftactors.core.replication.DrainRate;
+import org.raftactors.core.DrainRate;
 
 /**
  * Congestion control of one sender to one partition, without I/O, clock or threads. It limits
@@ -19,7 +19,7 @@ final class PartitionLoad {
   private static final double INCREASE_PER_COMMIT = 0.125;
 
   /** A proposal may be expected to wait for one in so many parts of its time. */
-  private static final int PARTS_OF_DEADLINE = 4;
+  private static final int PARTS_OF_DEADLINE = 8;
 
   private final DrainRate rate = new DrainRate();
   private double window = OPEN;

@@ -11,6 +11,7 @@ import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,8 @@ public final class Preconditions {
   private static final String TRANSPORT = "pekko.remote.artery.transport";
   private static final String ENGINES = "pekko.remote.artery.ssl.ssl-engine-provider";
   private static final String LINKS = "raft-actors.replication-link.enabled";
+  private static final String MAX_ENTRY = "raft-actors.partition.max-entry-bytes";
+
   private static final String INCLUDE =
       "put include classpath(\"raft-node.conf\") at the top of the configuration file (include"
           + " \"raft-node\" finds nothing in a file that -Dconfig.file names without a folder)";
@@ -36,6 +39,7 @@ public final class Preconditions {
     checkProvider(system);
     checkAddress(system, settings);
     checkCompression(system.settings().config());
+    checkStoreQueue(system.settings().config());
     checkFormation(system.settings().config(), settings);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");
     checkEncryption(system, bind.isEmpty() ? system.address().getHost().orElse("") : bind);
@@ -52,6 +56,20 @@ public final class Preconditions {
           missed,
           NodePlugins.JOURNAL,
           NodePlugins.SNAPSHOT);
+    }
+  }
+
+  /** No refusal: a small queue works as long as the commands are small. */
+  private static void checkStoreQueue(Config config) {
+    String queue = StorageSettings.storePath(config) + ".max-queued-bytes";
+    if (config.hasPath(queue) && config.getBytes(queue) < 2 * config.getBytes(MAX_ENTRY)) {
+      LOG.warn(
+          "{} = {} should be several times {} = {}: a write that the store refuses restarts its"
+              + " replica",
+          queue,
+          config.getString(queue),
+          MAX_ENTRY,
+          config.getString(MAX_ENTRY));
     }
   }
 

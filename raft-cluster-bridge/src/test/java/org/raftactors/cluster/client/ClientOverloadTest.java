@@ -51,14 +51,14 @@ class ClientOverloadTest extends PipelineFixture {
         if (submit().answer.getNow(null) instanceof ProposalResult.Rejected<byte[]> no) {
           refusedAtOnce++;
           assertThat(no.reason()).isEqualTo(RejectReason.OVERLOADED);
-          assertThat(no.retryAfter().toMillis()).as("half of the queue").isBetween(600L, 700L);
+          assertThat(no.retryAfter().toMillis()).as("half of the queue").isBetween(300L, 350L);
         }
       }
       step();
     }
     assertThat(committed()).isGreaterThan(steps * 95L / 100);
 
-    for (int i = 0; i < 700; i++) {
+    for (int i = 0; i < 350; i++) {
       step();
     }
     assertThat(committed() + refusedAtOnce).as("all others").isEqualTo(proposals.size());

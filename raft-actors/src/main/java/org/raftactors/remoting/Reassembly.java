@@ -1,4 +1,4 @@
-package org.raftactors.link;
+package org.raftactors.remoting;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

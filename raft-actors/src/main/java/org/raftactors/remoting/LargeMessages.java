@@ -1,4 +1,4 @@
-package org.raftactors.link;
+package org.raftactors.remoting;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
@@ -92,22 +92,38 @@ public final class LargeMessages implements Extension {
     return config.getBytes(ARTERY + "advanced." + frame) - MessagePart.ENVELOPE_BYTES;
   }
 
-  /** Returns that of an actor system, which takes large answers from the first call on. */
+  /**
+   * Returns that of an actor system, which takes large answers from the first call on.
+   *
+   * @param system the actor system
+   * @return always the same
+   */
   public static LargeMessages get(ActorSystem<?> system) {
     return ID.apply(system);
   }
 
-  /** Returns the size of the largest result that can reach another actor system. */
+  /** {@return the size of the largest result that can reach another actor system} */
   public long maxResultBytes() {
     return Math.max(MessagePart.MAX_PAYLOAD_BYTES, Math.max(frameRoom, largeFrameRoom));
   }
 
-  /** Tells whether a payload of this size is too much for one frame of remoting. */
+  /**
+   * Tells whether a payload of this size is too much for one frame of remoting.
+   *
+   * @param payloadBytes size of the command, query or result
+   * @return false without remoting
+   */
   public boolean exceedsFrame(long payloadBytes) {
     return payloadBytes > frameRoom;
   }
 
-  /** Tells whether a message with a payload of this size goes to an actor in parts. */
+  /**
+   * Tells whether a message with a payload of this size goes to an actor in parts.
+   *
+   * @param to the receiver
+   * @param payloadBytes size of the command, query or result
+   * @return false within an actor system
+   */
   public boolean needsParts(ActorRef<?> to, long payloadBytes) {
     return exceedsFrame(payloadBytes)
         && payloadBytes <= MessagePart.MAX_PAYLOAD_BYTES
@@ -117,6 +133,9 @@ public final class LargeMessages implements Extension {
   /**
    * Prepares a message for a replica: if it needs parts, sends all but the last.
    *
+   * @param replica the receiver
+   * @param message for it
+   * @param payloadBytes size of the command, query or result
    * @return the message or its last part, which the caller sends next, by a tell or an ask
    */
   public RaftPartition.Command fit(
@@ -126,7 +145,12 @@ public final class LargeMessages implements Extension {
         : message;
   }
 
-  /** Takes a part that a replica has got; returns the whole message with its last part. */
+  /**
+   * Takes a part that a replica has got.
+   *
+   * @param part the next one of its message
+   * @return the whole message with its last part, else null
+   */
   public RaftPartition.@Nullable Command join(MessagePart part) {
     return whole(part) instanceof RaftPartition.Command command ? command : null;
   }
@@ -134,6 +158,10 @@ public final class LargeMessages implements Extension {
   /**
    * Sends the outcome of a command. Later answers may overtake a large one.
    *
+   * @param <T> answers
+   * @param to the asker
+   * @param answer the message
+   * @param payloadBytes size of its result
    * @param lost sent instead if the other side takes no parts, or too much is on its way
    */
   public <T> void answerCommand(ActorRef<T> to, T answer, long payloadBytes, T lost) {
@@ -149,6 +177,10 @@ public final class LargeMessages implements Extension {
   /**
    * Sends the answer to a read. Reads can be repeated, so they leave most of the room to commands.
    *
+   * @param <T> answers
+   * @param to the asker
+   * @param answer the message
+   * @param payloadBytes size of its result
    * @param tooLarge sent instead if the other side takes no parts
    * @param busy sent instead if too much is on its way
    */

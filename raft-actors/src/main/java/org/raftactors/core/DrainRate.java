@@ -1,4 +1,4 @@
-package org.raftactors.core.replication;
+package org.raftactors.core;
 
 /**
  * The measured rate at which a queue is worked off. Only time in which the queue holds something
@@ -15,12 +15,24 @@ public final class DrainRate {
   private long nanos;
   private long progressAt;
 
-  /** Notes that the queue was empty until now. */
+  /** Makes one that has measured nothing. */
+  public DrainRate() {}
+
+  /**
+   * Notes that the queue was empty until now.
+   *
+   * @param now the time
+   */
   public void filled(long now) {
     progressAt = now;
   }
 
-  /** Notes that items have left the queue. */
+  /**
+   * Notes that items have left the queue.
+   *
+   * @param count of the items
+   * @param now the time
+   */
   public void drained(long count, long now) {
     items += count;
     nanos += Math.max(0, now - progressAt);
@@ -33,7 +45,13 @@ public final class DrainRate {
     }
   }
 
-  /** Estimates the time that queued items take: at least as long as the queue has stood still. */
+  /**
+   * Estimates the time that queued items take: at least as long as the queue has stood still.
+   *
+   * @param queued number of items
+   * @param now the time
+   * @return nanoseconds
+   */
   public long timeFor(long queued, long now) {
     if (queued == 0) {
       return 0;
@@ -43,7 +61,13 @@ public final class DrainRate {
     return Math.max((long) (each * (double) queued), now - progressAt);
   }
 
-  /** Suggests a pause after a refusal: the time for half of the queue, from 1 ms to 1 s. */
+  /**
+   * Suggests a pause after a refusal: the time for half of the queue, from 1 ms to 1 s.
+   *
+   * @param queued number of items
+   * @param now the time
+   * @return nanoseconds
+   */
   public long retryAfter(long queued, long now) {
     return Math.max(1_000_000, Math.min(1_000_000_000, timeFor(queued, now) / 2));
   }

@@ -1,4 +1,4 @@
-package org.raftactors.link;
+package org.raftactors.remoting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

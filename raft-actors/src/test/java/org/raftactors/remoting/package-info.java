@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.remoting;
+
+import org.jspecify.annotations.NullMarked;
