@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-stream_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
@@ -98,7 +102,7 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <excludePackageNames>org.raftactors.core.invariant:org.raftactors.core.message:org.raftactors.core.replication:org.raftactors.core.write:org.raftactors.actor:org.raftactors.actor.*:org.raftactors.codec:org.raftactors.codec.*:org.raftactors.link:org.raftactors.recovery:org.raftactors.testkit.actors:org.raftactors.testkit.simulation.*</excludePackageNames>
+          <excludePackageNames>org.raftactors.core.invariant:org.raftactors.core.message:org.raftactors.core.replication:org.raftactors.core.write:org.raftactors.actor:org.raftactors.actor.*:org.raftactors.codec:org.raftactors.codec.*:org.raftactors.link:org.raftactors.recovery:org.raftactors.stream:org.raftactors.testkit.actors:org.raftactors.testkit.simulation.*</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>
@@ -166,7 +170,7 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <test>PlantedBugsTest</test>
+              <test>Planted*BugsTest</test>
               <systemPropertyVariables>
                 <planted.all>true</planted.all>
               </systemPropertyVariables>
