@@ -132,6 +132,13 @@ final class Compounds {
     int to = random.nextInt(world.nodes().size());
     ask(new Question(node.index(), Request.Kind.TRANSFER, to));
     long timeout = world.plan().parameters().settings().electionTimeoutMin();
+    if (world.plan().parameters().settings().hasLeases() && random.nextBoolean()) {
+      // The word comes when the leader has given up, and the leader misses what follows.
+      long late = world.now() + timeout + random.nextLong(2 * timeout);
+      world.network().holdTimeoutNow(late);
+      later(late, Fault.Kind.DEAF, node.index(), duration, random);
+      return;
+    }
     long within = 1 + (timeout >> random.nextInt(8));
     Fault.Kind kind = STRIKES.get(random.nextInt(STRIKES.size()));
     int hit = random.nextInt(3) == 0 ? node.index() : to;

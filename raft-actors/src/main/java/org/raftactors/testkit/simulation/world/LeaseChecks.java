@@ -1,7 +1,6 @@
 package org.raftactors.testkit.simulation.world;
 
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.log.LogPosition;
@@ -63,7 +62,11 @@ final class LeaseChecks {
 
   void leaves(Node node, ReplicaId to, RaftMessage message) {
     if (message instanceof HeartbeatAck ack && ack.promiseNanos() > 0) {
-      given.put(node.id(), Objects.requireNonNull(prepared.get(node.id())));
+      Promise promise = prepared.get(node.id());
+      if (promise == null) {
+        throw new Violation(Property.LEASE, node.id() + " promises without leases or a heartbeat");
+      }
+      given.put(node.id(), promise);
     } else if (message instanceof PreVoteResponse response && response.granted()) {
       checkMayHelp(node, to);
     }

@@ -17,6 +17,7 @@ final class Network {
   private final EventQueue queue;
   private final Link[][] links;
   private long sent;
+  private long timeoutNowHeldUntil;
 
   Network(Parameters parameters, int size, Seeds seeds, EventQueue queue) {
     this.queue = queue;
@@ -43,6 +44,11 @@ final class Network {
     send(from, to, Event.Kind.POST, post, isAnswer, now);
   }
 
+  /** Lets all other messages overtake the word to campaign, which has a way of its own. */
+  void holdTimeoutNow(long until) {
+    timeoutNowHeldUntil = until;
+  }
+
   /** Sends a message; returns whether it will arrive. */
   boolean send(int from, int to, RaftMessage message, long now) {
     return send(from, to, Event.Kind.MESSAGE, message, isAnswer(message), now);
@@ -54,6 +60,10 @@ final class Network {
     Link link = links[from][to];
     if (link.isCut() || link.loses()) {
       return false;
+    }
+    if (message instanceof TimeoutNow && now < timeoutNowHeldUntil) {
+      queue.add(timeoutNowHeldUntil, kind, to, from, 0, message);
+      return true;
     }
     queue.add(link.arrival(now, isAnswer), kind, to, from, 0, message);
     long again = link.secondArrival(now);
