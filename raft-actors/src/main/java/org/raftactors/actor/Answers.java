@@ -29,16 +29,10 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.remoting.LargeMessages;
 import org.raftactors.stream.FollowLog;
 
 /** Turns what the core says about a request into the answer that its sender gets. */
 final class Answers {
-
-  private static final ReadResult<Object> ANSWER_TOO_LARGE =
-      refused(RejectReason.TOO_LARGE, Duration.ZERO);
-  private static final ReadResult<Object> TOO_MANY_LARGE_ANSWERS =
-      refused(RejectReason.OVERLOADED, Duration.ofMillis(100));
 
   private final Duration soon;
   private final Duration afterElection;
@@ -186,17 +180,6 @@ final class Answers {
 
   static void transferEnded(TransferLeadership request, TransferOutcome outcome) {
     request.replyTo().tell(outcome);
-  }
-
-  /** Sends the answer to a read, which may be larger than a frame. */
-  static void tellReader(Read read, ReadResult<Object> result, LargeMessages large) {
-    int bytes =
-        result instanceof ReadResult.Answered<Object> answered
-                && answered.result() instanceof byte[] encoded
-            ? encoded.length
-            : 0;
-    large.answerRead(
-        read.replyTo().unsafeUpcast(), result, bytes, ANSWER_TOO_LARGE, TOO_MANY_LARGE_ANSWERS);
   }
 
   /** Sends an answer. The request fixes its type, which the compiler cannot check. */

@@ -49,7 +49,7 @@ final class HostAnswers<Q, R> {
   private final ResultWriter<R> results;
   private final UnansweredRequests.Progress progress;
   private final ProposalAnswers proposals;
-  private final LargeMessages large;
+  private final ReadAnswers reads;
 
   HostAnswers(
       ReplicaBlueprint<?, Q, R> blueprint,
@@ -60,7 +60,8 @@ final class HostAnswers<Q, R> {
     this.queries = blueprint.codecs().query();
     this.results = new ResultWriter<>(blueprint.codecs().result(), system, label);
     this.progress = progress;
-    this.large = LargeMessages.get(system);
+    LargeMessages large = LargeMessages.get(system);
+    this.reads = new ReadAnswers(large);
     this.proposals = new ProposalAnswers(large);
   }
 
@@ -129,7 +130,7 @@ final class HostAnswers<Q, R> {
   /** Answers a read. */
   void tellReader(Read read, ReadResult<Object> result) {
     if (progress.mayAnswerRead()) {
-      Answers.tellReader(read, result, large);
+      reads.tell(read, result);
     }
   }
 
@@ -144,6 +145,9 @@ final class HostAnswers<Q, R> {
    * @throws StateMachineFailure if the state machine is broken
    */
   ReadResult<Object> query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
+    if (reads.lacksRoom(read)) {
+      return ReadAnswers.NO_ROOM;
+    }
     Duration again = Duration.ZERO; // another replica may have a release that reads the query
     try {
       Payload payload = read.query();

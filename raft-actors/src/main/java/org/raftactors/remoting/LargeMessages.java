@@ -57,6 +57,8 @@ public final class LargeMessages implements Extension {
   /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
   private static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
 
+  private static final long MAX_READ_BYTES = MAX_BYTES / 4;
+
   /** Time after which a message counts as lost, and its memory as free. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(20);
 
@@ -185,19 +187,34 @@ public final class LargeMessages implements Extension {
    * @param busy sent instead if too much is on its way
    */
   public <T> void answerRead(ActorRef<T> to, T answer, long payloadBytes, T tooLarge, T busy) {
-    if (!answer(to, answer, payloadBytes, tooLarge, MAX_BYTES / 4)) {
+    if (!answer(to, answer, payloadBytes, tooLarge, MAX_READ_BYTES)) {
       to.tell(busy);
     }
   }
 
-  /** Returns false if nothing is sent for want of room. One answer alone always has room. */
+  /**
+   * Tells whether a large answer to a read would be sent now.
+   *
+   * @param payloadBytes size of its result
+   * @return false if too much is on its way
+   */
+  public boolean hasRoomForRead(long payloadBytes) {
+    return fits(leavingBytes.get(), payloadBytes, MAX_READ_BYTES);
+  }
+
+  /** One answer alone always has room. */
+  private static boolean fits(long leaving, long bytes, long room) {
+    return leaving == 0 || leaving + bytes <= room;
+  }
+
+  /** Returns false if nothing is sent for want of room. */
   private <T> boolean answer(ActorRef<T> to, T answer, long bytes, T tooLarge, long room) {
     if (!needsParts(to, bytes)) {
       to.tell(answer);
       return true;
     }
     long before = leavingBytes.getAndAdd(bytes);
-    if (before > 0 && before + bytes > room) {
+    if (!fits(before, bytes, room)) {
       leavingBytes.addAndGet(-bytes);
       return false;
     }

@@ -50,6 +50,7 @@ class DamagedBytesTest {
     messages.addAll(Samples.journal());
     messages.addAll(Samples.requests(kit.createTestProbe().getRef()));
     messages.addAll(Samples.refusals());
+    messages.addAll(Samples.parts(kit.createTestProbe().getRef()));
     messages.addAll(Samples.hosted(kit.createTestProbe().getRef()));
     messages.addAll(Samples.results());
     samples = messages.stream().map(DamagedBytesTest::sample).toList();

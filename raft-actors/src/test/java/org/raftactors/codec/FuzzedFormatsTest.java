@@ -65,6 +65,7 @@ class FuzzedFormatsTest {
     all.addAll(Samples.journal());
     all.addAll(Samples.requests(kit.createTestProbe().getRef()));
     all.addAll(Samples.refusals());
+    all.addAll(Samples.parts(kit.createTestProbe().getRef()));
     all.addAll(Samples.hosted(kit.createTestProbe().getRef()));
     all.addAll(Samples.results());
     Map<String, List<Object>> byManifest = new LinkedHashMap<>();

@@ -60,6 +60,7 @@ class RaftSerializerTest {
     all.addAll(Samples.journal());
     all.addAll(Samples.requests(replyTo));
     all.addAll(Samples.refusals());
+    all.addAll(Samples.parts(kit.createTestProbe().getRef()));
     all.addAll(Samples.hosted(replyTo));
     all.addAll(Samples.results());
     return all;

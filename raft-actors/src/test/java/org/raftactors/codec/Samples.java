@@ -138,6 +138,12 @@ final class Samples {
         .toList();
   }
 
+  static List<Object> parts(ActorRef<Object> recipient) {
+    return List.of(
+        new MessagePart(-7, 817265, "m", null, 9, 0, new byte[] {1, 2, 3}),
+        new MessagePart(7, 4, "", recipient, 8 << 20, 4096, new byte[] {-1}));
+  }
+
   static List<Object> journal() {
     Written first = new Written(new HardState(7, ONE), BASE, LogPosition.ZERO, entries(0, 8), 0);
     Written second = new Written(new HardState(9, null), BASE, new LogPosition(8, 9), List.of(), 3);

@@ -209,9 +209,15 @@ final class BenchmarkServer {
     Map<PartitionId, ReadLevel> levels = new HashMap<>();
     for (int i = 0; levels.size() < tallies.size(); i++) {
       String key = "key" + i;
-      if (!levels.containsKey(node.partitionFor(key))
-          && client.read(key, 0L, ReadLevel.LINEARIZABLE).toCompletableFuture().get()
-              instanceof ReadResult.Answered<Long> answered) {
+      if (!levels.containsKey(node.partitionFor(key))) {
+        ReadResult<Long> read =
+            client
+                .read(key, 0L, ReadLevel.LINEARIZABLE, Duration.ofMinutes(1))
+                .toCompletableFuture()
+                .get();
+        if (!(read instanceof ReadResult.Answered<Long> answered)) {
+          throw new IllegalStateException("no token for " + key + ": " + read);
+        }
         levels.put(node.partitionFor(key), ReadLevel.atLeast(answered.token()));
       }
     }
