@@ -55,7 +55,8 @@ class FuzzedFormatsTest {
   }
 
   static Stream<String> manifests() {
-    return Stream.of("m", "t", "w", "s", "p", "b", "r", "j", "k", "u", "c", "d", "a", "h", "i");
+    return Stream.of(
+        "m", "t", "w", "s", "p", "b", "r", "j", "k", "u", "c", "d", "a", "h", "i", "part");
   }
 
   private static Map<String, List<Object>> samples() {

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -55,8 +57,8 @@ import org.raftactors.cluster.system.MappedPartition;
  * up to 64 KiB. Each has its own outcome.
  *
  * <p><b>Bounds.</b> Requests beyond {@code raft-actors.node.client.max-in-flight} or {@code
- * max-in-flight-bytes} are rejected as overloaded. So is a proposal that would wait for more than
- * an eighth of its deadline while its leader is overloaded. Commands and queries beyond {@code
+ * max-in-flight-bytes} are rejected as overloaded. So is a proposal that would wait for too much of
+ * its deadline while its leader is overloaded. Commands and queries beyond {@code
  * raft-actors.partition.max-entry-bytes} are rejected as too large, which the log says with their
  * size. A result from another node has at most 16 MiB: that of a command is lost otherwise ({@code
  * RESULT_LOST}), and a query is rejected as too large.
@@ -127,6 +129,10 @@ public final class RaftClient<C, Q, R> {
   public CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
     if (typed) {
       return hosted.proposeTyped(key, command, within);
+    }
+    Optional<ProposalResult<R>> refusal = engine.refusalWhileFull();
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(refusal.get());
     }
     byte[] bytes = ReadBack.encode(codecs.command(), command);
     tooLarge.check("command", bytes.length);

@@ -105,6 +105,9 @@ final class OptionsParser {
     if (!sync) {
       jvm.add("-Draft-actors.persistence.rocksdb.store.sync=off");
     }
+    if (scenario == Scenario.OVERLOAD) {
+      jvm.add(0, "-XX:MaxHeapFreeRatio=100"); // measuring the live heap must not shrink it
+    }
     if (applyMicros > 0) {
       jvm.add(
           0,

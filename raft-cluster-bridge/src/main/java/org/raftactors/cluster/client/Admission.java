@@ -52,7 +52,7 @@ final class Admission {
     }
   }
 
-  private boolean hasRoom(int size) {
+  boolean hasRoom(int size) {
     int open = requests.get();
     return open == 0 || (open < maxRequests && bytes + size <= maxBytes);
   }

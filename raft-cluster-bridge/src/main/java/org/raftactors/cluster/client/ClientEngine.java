@@ -104,6 +104,18 @@ public final class ClientEngine {
                 partition, Payload.of(command), environment.now() + deadline.toNanos()));
   }
 
+  /** Refuses a proposal if none has room, so that a flood is not encoded in vain. */
+  public <R> Optional<ProposalResult<R>> refusalWhileFull() {
+    if (closed || admission.hasRoom(0)) {
+      return Optional.empty();
+    }
+    ProposalResult<R> refusal =
+        new ProposalResult.Rejected<>(
+            RejectReason.OVERLOADED, Optional.empty(), admission.retryAfter());
+    counters.count(refusal);
+    return Optional.of(refusal);
+  }
+
   private Optional<ProposalResult<byte[]>> rejection(int bytes) {
     return refusal(bytes)
         .map(reason -> new ProposalResult.Rejected<>(reason, Optional.empty(), retryAfter(reason)));

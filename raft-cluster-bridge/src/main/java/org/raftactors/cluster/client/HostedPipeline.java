@@ -49,7 +49,7 @@ final class HostedPipeline {
   private final Channel<HostedCall> channel;
   private final HostedEffects effects;
   private final BackOff backOff;
-  private final PartitionLoad load = new PartitionLoad();
+  private final PartitionLoad load = new PartitionLoad(0.125); // the deadlines allow for failovers
   private final long suspectAfter;
   private final long maxBatchBytes;
   private final Set<HostedBatch> inFlight = new LinkedHashSet<>();

@@ -9,7 +9,8 @@ import org.raftactors.core.DrainRate;
  * leader took, and grows with each commit until the leader refuses again.
  *
  * <p>A proposal that would wait too long behind the window is refused at once. Otherwise the leader
- * would get only proposals whose deadlines are near, and do all its work in vain.
+ * would get only proposals whose deadlines are near, and do all its work in vain. Once it refuses,
+ * it keeps the queue short: a long one would only add latency.
  */
 final class PartitionLoad {
 
@@ -18,13 +19,22 @@ final class PartitionLoad {
   private static final double DECREASE = 0.75;
   private static final double INCREASE_PER_COMMIT = 0.125;
 
-  /** A proposal may be expected to wait for one in so many parts of its time. */
-  private static final int PARTS_OF_DEADLINE = 8;
+  /** Share of its time that a proposal may be expected to wait while others are being refused. */
+  private static final double SHARE_WHILE_SHEDDING = 0.125;
 
+  private static final long SHEDDING_LASTS = Duration.ofSeconds(1).toNanos();
+
+  private final double tolerated;
   private final DrainRate rate = new DrainRate();
   private double window = OPEN;
   private boolean draining;
   private int committedSinceRefusal;
+  private long sheddingUntil;
+
+  /** Makes one that begins to refuse when a proposal would wait for this share of its time. */
+  PartitionLoad(double tolerated) {
+    this.tolerated = tolerated;
+  }
 
   /** Lifts the limits, and leaves the time until now out of the rate: it was idle, or lost. */
   void restart(long now) {
@@ -79,10 +89,16 @@ final class PartitionLoad {
     return draining || room(inFlight) == 0;
   }
 
-  /** Tells whether a new proposal is refused, behind so many that wait or are in flight. */
+  /** Decides whether a new proposal is refused, behind so many that wait or are in flight. */
   boolean refuses(int queued, long deadline, long now) {
-    return queued >= (draining ? MIN_WINDOW : window)
-        && rate.timeFor(queued, now) > (deadline - now) / PARTS_OF_DEADLINE;
+    double share = now < sheddingUntil ? SHARE_WHILE_SHEDDING : tolerated;
+    boolean refused =
+        queued >= (draining ? MIN_WINDOW : window)
+            && rate.timeFor(queued, now) > share * (deadline - now);
+    if (refused) {
+      sheddingUntil = now + SHEDDING_LASTS;
+    }
+    return refused;
   }
 
   Duration retryAfter(int queued, long now) {

@@ -51,7 +51,9 @@ class ClientOverloadTest extends PipelineFixture {
         if (submit().answer.getNow(null) instanceof ProposalResult.Rejected<byte[]> no) {
           refusedAtOnce++;
           assertThat(no.reason()).isEqualTo(RejectReason.OVERLOADED);
-          assertThat(no.retryAfter().toMillis()).as("half of the queue").isBetween(300L, 350L);
+          assertThat(no.retryAfter().toMillis())
+              .as("half of the queue")
+              .isBetween(300L, i < steps / 2 ? 1000L : 350L);
         }
       }
       step();
@@ -64,6 +66,16 @@ class ClientOverloadTest extends PipelineFixture {
     assertThat(committed() + refusedAtOnce).as("all others").isEqualTo(proposals.size());
     for (int i = 0; i < 2000; i++) {
       assertThat(submit().answer).as("at rest again").isNotDone();
+    }
+  }
+
+  @Test
+  void backlog_isNotRefused_whenItFitsTheDeadline() {
+    for (int i = 0; i < 300; i++) {
+      for (int each = 0; each < 4; each++) {
+        assertThat(submit().answer).isNotDone();
+      }
+      step();
     }
   }
 
