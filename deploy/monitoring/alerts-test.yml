@@ -13,6 +13,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_leaderless_seconds', values: 0x20 90x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftReplicaLeaderless"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'up', values: 1x20 0x40}
       - {series: 'raft_leaders', values: 1x20}
     promql_expr_test:

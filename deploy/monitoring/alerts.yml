@@ -12,6 +12,14 @@ groups:
             Partition {{ $labels.partition }} has no leader and takes no writes, and `kv-admin explain {{
             $labels.partition }}` tells why.
 
+      - alert: RaftReplicaLeaderless
+        expr: raft_leaderless_seconds > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A replica on {{ $labels.node }} knows no leader, and `kv-admin explain` tells which and why.
+
       - alert: RaftNodeNotScraped
         expr: up == 0 and on (job, instance) last_over_time(raft_leaders[1h])
         for: 2m

@@ -59,6 +59,9 @@ public record PartitionStatus(
     long lastReplica)
     implements CborMessage {
 
+  /** The {@link #detail} of a replica that is {@link #deferred}. Other nodes compare it. */
+  public static final String DEFERRED = "not started until it is needed";
+
   /**
    * Of a replica whose partition has always had the same members.
    *
@@ -120,6 +123,16 @@ public record PartitionStatus(
         Optional.empty(),
         false,
         0);
+  }
+
+  /**
+   * Tells whether the replica has not been started, since nothing has needed it yet. Its state is
+   * {@link State#RESTORING} then, and its figures say nothing.
+   *
+   * @return true if the first request will start it
+   */
+  public boolean deferred() {
+    return state == State.RESTORING && detail.equals(DEFERRED);
   }
 
   /** Ability of a replica to serve. */

@@ -24,6 +24,15 @@ public interface ReplicaLookup {
   Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica);
 
   /**
+   * Tells whether the replica waits with its start until it is needed. Asked once.
+   *
+   * @return empty if it starts with its actor
+   */
+  default Optional<DeferredStart> deferredStart() {
+    return Optional.empty();
+  }
+
+  /**
    * Tells whether the others should lead rather than this replica. It then lets three election
    * time-outs pass before it campaigns. Asked as {@link #find} is.
    *

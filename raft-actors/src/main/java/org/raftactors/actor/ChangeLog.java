@@ -37,6 +37,7 @@ final class ChangeLog {
   private long lastLedTerm = NEVER;
   private long leaderlessChanges;
   private boolean stalled;
+  private boolean omitsFirstElection;
 
   ChangeLog(String label, ReplicaMonitor monitor, long term, Configuration members) {
     this.label = label;
@@ -44,6 +45,11 @@ final class ChangeLog {
     this.last = new Effect.LeadershipChanged(term, Role.FOLLOWER, null, false);
     this.members = members;
     monitor.termIs(term);
+  }
+
+  /** Leaves out the lines up to the first leader: those of thousands would bury all others. */
+  void omitFirstElection() {
+    omitsFirstElection = true;
   }
 
   /** Notes the reason for the change that comes next. */
@@ -68,7 +74,7 @@ final class ChangeLog {
                 "{} takes part in elections that nobody wins, now in term {}",
                 label,
                 change.term());
-      } else {
+      } else if (!omitsFirstElection || lastLedTerm != NEVER) {
         monitor.report(
             newRole ? NodeEvent.Kind.ROLE : NodeEvent.Kind.LEADER,
             label + " " + words(change, silence, now));

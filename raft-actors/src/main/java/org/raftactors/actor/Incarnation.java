@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
@@ -17,6 +18,7 @@ import org.raftactors.monitoring.ReplicaMonitor;
  * @param parent told when the replica has recovered
  * @param host awaits the state machine; belongs to the parent, which tells when it is gone
  * @param peers the parents of the other replicas
+ * @param deferredSince monotonic time from which its start was deferred; empty if it was not
  */
 record Incarnation<C, Q, R>(
     ReplicaBlueprint<C, Q, R> blueprint,
@@ -26,4 +28,5 @@ record Incarnation<C, Q, R>(
     StartLimiter.Start start,
     ActorRef<RaftPartition.Command> parent,
     ActorRef<HostMessage> host,
-    Map<ReplicaId, ActorRef<RaftPartition.Command>> peers) {}
+    Map<ReplicaId, ActorRef<RaftPartition.Command>> peers,
+    OptionalLong deferredSince) {}

@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -15,9 +16,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Connect;
+import org.raftactors.DeferredStart;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.StartReplica;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
@@ -33,9 +36,9 @@ import org.raftactors.snapshot.TimerLimit;
  * with a back-off when it crashed. While there is none, it answers clients itself and drops what
  * peers say.
  *
- * <p>States: waiting for its turn to start it; replica running; waiting to start it again; failed
- * for good. Nothing here is durable: an actor system that stops and starts begins with a fresh
- * parent and a fresh replica.
+ * <p>States: deferred, see {@link StartGate}; waiting for its turn to start it; replica running;
+ * waiting to start it again; failed for good. Nothing here is durable: an actor system that stops
+ * and starts begins with a fresh parent and a fresh replica.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -55,6 +58,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   private final StartLimiter starts;
   private final LargeMessages large;
   private final ReplicaMonitor monitor;
+  private final long spawnedAt;
   private final Map<ReplicaId, ActorRef<RaftPartition.Command>> peers;
 
   /** The replica that messages are passed on to. */
@@ -70,6 +74,9 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
 
   /** Of the present incarnation. */
   private @Nullable ActorRef<HostMessage> host;
+
+  /** Null unless the start was deferred and is not over. */
+  private @Nullable StartGate gate;
 
   private long hosts;
   private @Nullable Long recoveredAt;
@@ -96,7 +103,12 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                 Statuses.notRunning(blueprint.spec(), PartitionStatus.State.RESTORING, ""),
                 clock::nanos,
                 clock::wallClockMillis);
-    startReplica();
+    this.spawnedAt = clock.nanos();
+    blueprint
+        .environment()
+        .lookup()
+        .deferredStart()
+        .ifPresentOrElse(this::defer, this::startReplica);
   }
 
   /**
@@ -112,6 +124,27 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   public static <C, Q, R> Behavior<RaftPartition.Command> create(
       ReplicaBlueprint<C, Q, R> blueprint, Map<ReplicaId, ActorRef<RaftPartition.Command>> peers) {
     return Behaviors.setup(context -> new PartitionParent<>(context, blueprint, peers));
+  }
+
+  private void defer(DeferredStart surroundings) {
+    gate =
+        new StartGate(
+            blueprint.spec().self(),
+            surroundings,
+            blueprint.environment().lookup(),
+            this::startDeferred,
+            this::passOn);
+    stateWithout = PartitionStatus.State.RESTORING;
+    publish(statusWithout());
+  }
+
+  private void startDeferred() {
+    getContext()
+        .scheduleOnce(
+            TimerLimit.cut(answers.afterElection()),
+            getContext().getSelf(),
+            StartGate.Overdue.INSTANCE);
+    startReplica();
   }
 
   /** At once, or when others that read their journals just now are done. */
@@ -155,7 +188,8 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                         granted,
                         getContext().getSelf(),
                         newHost,
-                        Map.copyOf(peers))),
+                        Map.copyOf(peers),
+                        gate == null ? OptionalLong.empty() : OptionalLong.of(spawnedAt))),
                 REPLICA,
                 DispatcherSelector.sameAsParent());
     getContext().watch(child);
@@ -185,6 +219,8 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
         .onMessageEquals(ShellMessage.Respawn.INSTANCE, this::onRespawn)
         .onMessage(ShellMessage.Turn.class, this::onTurn)
         .onMessage(ShellMessage.Dying.class, this::onDying)
+        .onMessage(StartGate.Stage.class, this::onStage)
+        .onMessageEquals(StartGate.Overdue.INSTANCE, this::onOverdue)
         .onMessage(Connect.class, this::onConnect)
         .onMessage(MessagePart.class, this::onPart)
         .onMessage(RaftPartition.Command.class, this::onCommand)
@@ -210,7 +246,30 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     return this;
   }
 
+  private Behavior<RaftPartition.Command> onStage(StartGate.Stage stage) {
+    reach(stage);
+    return this;
+  }
+
+  private void reach(StartGate.Stage stage) {
+    if (gate != null) {
+      gate.reached(stage);
+      gate = stage == StartGate.Stage.OVER ? null : gate;
+    }
+  }
+
+  private Behavior<RaftPartition.Command> onOverdue() {
+    if (gate != null) {
+      gate.releaseRequests();
+    }
+    return this;
+  }
+
   private Behavior<RaftPartition.Command> onStop() {
+    replica = null;
+    if (gate != null) {
+      gate.releaseRequests();
+    }
     monitor.close();
     endStart();
     endTenancy();
@@ -243,6 +302,17 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   }
 
   private Behavior<RaftPartition.Command> onCommand(RaftPartition.Command message) {
+    if (gate != null) {
+      gate.receive(message);
+    } else if (message instanceof StartReplica order) {
+      StartGate.decline(order, blueprint.spec().self(), blueprint.environment().lookup());
+    } else {
+      passOn(message);
+    }
+    return this;
+  }
+
+  private void passOn(RaftPartition.Command message) {
     ActorRef<RaftPartition.Command> child = replica;
     if (child != null) {
       child.tell(message);
@@ -254,10 +324,12 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       monitor.rejected(reason, Answers.requestsIn(message));
       Answers.whileWithout(message, reason, retryAfter(), this::statusWithout);
     }
-    return this;
   }
 
   private PartitionStatus statusWithout() {
+    if (gate != null && gate.isDeferred()) {
+      return Statuses.notRunning(blueprint.spec(), stateWithout, PartitionStatus.DEFERRED);
+    }
     return Statuses.notRunning(
         blueprint.spec(),
         stateWithout,
@@ -334,6 +406,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       detail = "crashed: " + (cause == null ? "stopped by itself" : cause.toString());
     }
     publish(statusWithout());
+    reach(StartGate.Stage.OVER);
   }
 
   private void respawnLater() {

@@ -58,6 +58,10 @@ final class ReplicaWatch implements CoreObserver {
             : Counter.LEADERSHIP_TRANSFERS_FAILED);
   }
 
+  void omitFirstElection() {
+    changes.omitFirstElection();
+  }
+
   void count(Counter counter) {
     node.count(counter);
   }

@@ -14,6 +14,7 @@ import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLog;
+import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
 import org.raftactors.codec.PeerMessage;
@@ -62,6 +63,7 @@ final class RunningReplica<C, Q, R> {
   private final MemberChanges memberChanges;
   private final LogReaders logReaders;
   private final MachineWatch machineWatch;
+  private final FirstElection firstElection;
   private final StateMachineRecovery<C, Q, R> recovery;
 
   /**
@@ -92,7 +94,9 @@ final class RunningReplica<C, Q, R> {
     this.core = core(context, blueprint, recovered);
     ReplicaMonitor monitor = incarnation.monitor();
     this.watch = new ReplicaWatch(blueprint.label(), monitor, core);
+    incarnation.deferredSince().ifPresent(since -> watch.omitFirstElection());
     core.observe(watch);
+    this.firstElection = new FirstElection(incarnation, core);
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
     this.proposalIntake =
@@ -183,6 +187,8 @@ final class RunningReplica<C, Q, R> {
       }
     } else if (message instanceof Connect connect) {
       peers.connect(connect.replica(), connect.ref());
+    } else if (message instanceof StartReplica) {
+      firstElection.hurry();
     } else {
       return false;
     }
@@ -322,6 +328,7 @@ final class RunningReplica<C, Q, R> {
 
   /** After each input: does what the core wants, asks for the next write, sets the timer. */
   private void settle(long now) {
+    firstElection.stepEnded(now);
     hosted.stepEnded(now);
     effects.execute(now);
     logReaders.wake();

@@ -380,6 +380,10 @@ final class ReplicaState {
     electionDeadline = now + electionTimeout;
   }
 
+  void expireElectionTimeout() {
+    electionDeadline = now;
+  }
+
   long electionTimeout() {
     return electionTimeout;
   }

@@ -24,6 +24,13 @@ final class VotePromise {
     this.until = durableTerm > 0 ? now + duration : now;
   }
 
+  /** Shortens the promise that a start assumes: the replica has not run since that time. */
+  void madeNoneSince(long time) {
+    if (holder == null) {
+      until = Math.min(until, time + duration);
+    }
+  }
+
   /** Promises, and returns for how many nanoseconds. */
   long give(ReplicaId leader, long now) {
     holder = leader;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
@@ -49,6 +50,7 @@ public final class Monitor implements Extension {
   private final Map<RejectReason, LongAdder> rejections = new EnumMap<>(RejectReason.class);
   private final Map<Distribution, Histogram> histograms = new EnumMap<>(Distribution.class);
   private final Map<PartitionId, ReplicaMonitor> replicas = new ConcurrentHashMap<>();
+  private final Set<ReplicaMonitor> active = ConcurrentHashMap.newKeySet();
   private final RecentEvents events = new RecentEvents(EVENTS_KEPT);
 
   /** Guarded by {@link #events}. */
@@ -108,6 +110,23 @@ public final class Monitor implements Extension {
    */
   public Optional<ReplicaSample> replica(PartitionId partition) {
     return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::sample);
+  }
+
+  /** {@return the last status of each replica that is not at rest; the others cost nothing} */
+  public List<PartitionStatus> active() {
+    return active.stream().map(ReplicaMonitor::status).toList();
+  }
+
+  /**
+   * The status of a replica at rest, which stays true until something needs it.
+   *
+   * @param partition its partition
+   * @return empty unless it waits for its start
+   */
+  public Optional<PartitionStatus> atRest(PartitionId partition) {
+    return Optional.ofNullable(replicas.get(partition))
+        .map(ReplicaMonitor::status)
+        .filter(ReplicaMonitor::isAtRest);
   }
 
   /** {@return the last 1,000 events, oldest first} */
@@ -200,11 +219,21 @@ public final class Monitor implements Extension {
       PartitionStatus first, LongSupplier nanos, LongSupplier wallClockMillis) {
     ReplicaMonitor replica = new ReplicaMonitor(this, first, nanos, wallClockMillis);
     replicas.put(first.partition(), replica);
+    rests(replica, ReplicaMonitor.isAtRest(first));
     return replica;
   }
 
   void remove(PartitionId partition, ReplicaMonitor replica) {
     replicas.remove(partition, replica);
+    active.remove(replica);
+  }
+
+  void rests(ReplicaMonitor replica, boolean atRest) {
+    if (atRest) {
+      active.remove(replica);
+    } else {
+      active.add(replica);
+    }
   }
 
   void rejected(RejectReason reason, int requests) {

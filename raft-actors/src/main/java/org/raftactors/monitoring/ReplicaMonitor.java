@@ -74,8 +74,23 @@ public final class ReplicaMonitor {
             status,
             vitals,
             now,
-            last.status().leader().isPresent() ? now : last.leaderlessSince(),
+            lacksLeader(last.status()) ? last.leaderlessSince() : now,
             last.status().lastIndex() == status.lastIndex() ? last.idleSince() : now);
+    if (isAtRest(status) != isAtRest(last.status())) {
+      node.rests(this, isAtRest(status));
+    }
+  }
+
+  static boolean isAtRest(PartitionStatus status) {
+    return status.deferred();
+  }
+
+  private static boolean lacksLeader(PartitionStatus status) {
+    return status.leader().isEmpty() && !status.deferred();
+  }
+
+  PartitionStatus status() {
+    return published.status();
   }
 
   /**
@@ -158,7 +173,7 @@ public final class ReplicaMonitor {
         last.status(),
         last.vitals(),
         last.vitals().equals(Vitals.NONE) ? 0 : now - last.at(),
-        last.status().leader().isPresent() ? 0 : now - last.leaderlessSince(),
+        lacksLeader(last.status()) ? now - last.leaderlessSince() : 0,
         now - last.idleSince(),
         elections.get(),
         leaderChanges.get(),

@@ -13,6 +13,7 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.StartReplica;
 
 /**
  * One caller's wait for a leader: asks the partition's replicas in rounds, with growing pauses,
@@ -83,7 +84,12 @@ final class LeaderWait {
         AskPattern.<RaftPartition.Command, PartitionStatus>ask(
                 replica, Describe::new, ANSWER_TIMEOUT, system.scheduler())
             .thenAcceptAsync(
-                status -> judge(status, now).ifPresent(result::complete),
+                status -> {
+                  if (status.deferred()) {
+                    replica.tell(StartReplica.now());
+                  }
+                  judge(status, now).ifPresent(result::complete);
+                },
                 system.executionContext());
   }
 

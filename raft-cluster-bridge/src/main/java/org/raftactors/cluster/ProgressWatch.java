@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -93,8 +94,12 @@ final class ProgressWatch {
   }
 
   private NodeProgress draining(ClusterReadiness found) {
+    // With all majorities there, a partition without a leader is one that has not been needed yet.
     Predicate<MappedPartition> waits =
-        partition -> node.equals(found.leaders().getOrDefault(partition.id(), node));
+        partition ->
+            Optional.ofNullable(found.leaders().get(partition.id()))
+                .map(node::equals)
+                .orElse(!found.ready());
     int left = held(waits) + (waits.test(state.map().system()) ? 1 : 0);
     return left == 0 ? DONE : new NodeProgress(Stage.DRAINING, left);
   }

@@ -402,8 +402,7 @@ public final class RaftClient<C, Q, R> {
       PartitionId partition, Q query, ReadLevel level, Duration within) {
     MappedPartition found = node.map().partitions().get(partition);
     if (found == null) {
-      throw new IllegalArgumentException(
-          "partition " + partition + " is none of " + node.keyedPartitions());
+      throw node.noSuchPartition(partition);
     }
     return read(found, query, level, within);
   }

@@ -98,8 +98,7 @@ public final class RaftCluster {
    * @return the number, without the system partition
    */
   public int movingPartitions() {
-    return (int)
-        state.map().partitions().all().stream().filter(each -> each.move().isPresent()).count();
+    return state.map().partitions().moving().size();
   }
 
   /**

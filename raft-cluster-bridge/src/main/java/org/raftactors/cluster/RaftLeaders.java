@@ -106,6 +106,7 @@ public final class RaftLeaders {
     if (!names.add(name)) {
       throw new IllegalArgumentException("name = \"" + name + "\": already runs on this node");
     }
+    replicas.startAll();
     CompletableFuture<Done> stopped = new CompletableFuture<>();
     ActorRef<Done> owner =
         system.systemActorOf(

@@ -421,7 +421,8 @@ public final class RaftNode implements Extension {
 
   /**
    * Tells whether the node can serve: every replica on it knows a leader, and has applied the
-   * commit index of the first leader that it heard after its start.
+   * commit index of the first leader that it heard after its start. Replicas that start when they
+   * are needed count once they have caught up, or failed.
    *
    * @return false also while it is not known; never fails
    */
@@ -466,7 +467,7 @@ public final class RaftNode implements Extension {
           new NodeHealth(
               true, false, List.of("the node has not started its replicas yet" + reason)));
     }
-    return partitions()
+    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
         .handle(
             (statuses, failure) -> {
               List<String> problems =
@@ -475,7 +476,7 @@ public final class RaftNode implements Extension {
                           statuses,
                           starts(),
                           lifecycle.partitionSettings().snapshots().directory(),
-                          Health.expected(state.map(), settings.self(), state.presence()),
+                          Health.byTheMap(state),
                           lifecycle.store())
                       : List.of("a replica did not say how it is: " + failure);
               return new NodeHealth(true, problems.isEmpty(), problems);

@@ -27,6 +27,11 @@ final class ReplicaFinder {
     return find(partition, node -> true);
   }
 
+  /** Has all replicas on this node started soon, asked or not. */
+  void startAll() {
+    state.deferred().needAll();
+  }
+
   /** The replicas that serve streams: this node's first, then those on nodes that are heard. */
   List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition) {
     return find(partition, node -> !state.releases().isFirstRelease(node));
@@ -43,8 +48,7 @@ final class ReplicaFinder {
     }
     MappedPartition partition = state.map().partitions().get(id);
     if (partition == null) {
-      throw new IllegalArgumentException(
-          "partition " + id + " is none of " + state.keyedPartitions());
+      throw state.noSuchPartition(id);
     }
     return partition.replicas().stream()
         .filter(replica -> wanted.test(replica.node()))

@@ -63,7 +63,7 @@ record NodeArguments(
         --replaces ID     with --join: takes the place of a node whose machine or disk is gone for
                           good. That one must have stopped
         --data-dir DIR    where this node keeps its log; made if it is missing
-        --partitions N    number of partitions, 1 to 1024, the same everywhere (default 4)
+        --partitions N    number of partitions, 1 to 100000, the same everywhere (default 4)
         --bind ADDRESS    address to bind instead of HOST, for instance 0.0.0.0
         --bootstrap MODE  'off' once the cluster exists: the node then refuses to start without its
                           data, where 'on' (the default) lets nodes that all find empty directories
@@ -165,7 +165,7 @@ record NodeArguments(
             host("--bind", given.getOrDefault("--bind", host), false),
             seeds(list, required(given, list), hasOthers),
             path(required(given, "--data-dir")),
-            number("--partitions", given.getOrDefault("--partitions", "4"), 1024),
+            number("--partitions", given.getOrDefault("--partitions", "4"), 100_000),
             onOrOff("--bootstrap", given.getOrDefault("--bootstrap", "on")),
             joins,
             joins && given.containsKey("--replaces")

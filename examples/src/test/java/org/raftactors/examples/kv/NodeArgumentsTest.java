@@ -57,7 +57,7 @@ class NodeArgumentsTest {
         "--seeds | n1@127.0.0.1:2551,n1@127.0.0.1:2552 | may occur only once",
         "--seeds | n1@127.0.0.1:2551,n2@127.0.0.1:2551 | may occur only once",
         "--data-dir | ' ' | --data-dir is ' ', but must name a directory",
-        "--partitions | 1025 | --partitions is '1025', but must be a number from 1 to 1024"
+        "--partitions | 100001 | --partitions is '100001', but must be a number from 1 to 100000"
       })
   void badValue_isRefusedNamingArgumentValueAndRule(String name, String value, String message) {
     List<String> line = new ArrayList<>(with("--bind", "0.0.0.0"));

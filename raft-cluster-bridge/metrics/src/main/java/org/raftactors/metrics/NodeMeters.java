@@ -79,7 +79,7 @@ final class NodeMeters {
 
   void refresh() {
     protocol.refresh();
-    replicas.update(Monitor.get(system).replicas());
+    replicas.update(Monitor.get(system), node.partitionIds().size());
     Map<Tags, Duration> silences = new HashMap<>();
     node.cluster()
         .silence()

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
@@ -18,12 +19,23 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 
-/** Meters of each replica, of each follower of a leader, and their sums over the node. */
+/**
+ * Meters of each replica, of each follower of a leader, and their sums over the node. In a large
+ * cluster only the first partitions have meters of their own, and the sums are made when they are
+ * read.
+ */
 final class ReplicaMeters {
 
   private static final long IDLE_AFTER = Duration.ofMinutes(1).toNanos();
+
+  /** Most partitions of a cluster in which each has its own meters. */
+  private static final int ALL_METERED = 1_024;
+
+  /** Highest id with its own meters in a larger one. Alerts need the same choice on all nodes. */
+  private static final int LAST_METERED = 64;
 
   private record Follower(long lagEntries, long silenceNanos) {
     Follower worse(Follower other) {
@@ -35,7 +47,10 @@ final class ReplicaMeters {
   private final BiFunction<PartitionId, ReplicaId, Optional<NodeId>> nodeOf;
   private final MeterFamily<ReplicaSample> replicas;
   private final MeterFamily<Follower> followers;
-  private volatile List<ReplicaSample> samples = List.of();
+  private Supplier<List<ReplicaSample>> source = List::of;
+
+  /** Null until a sum is read after an update. Guarded by this, as is its source. */
+  private @Nullable List<ReplicaSample> samples;
 
   ReplicaMeters(Meters meters, BiFunction<PartitionId, ReplicaId, Optional<NodeId>> nodeOf) {
     this.nodeOf = nodeOf;
@@ -44,11 +59,31 @@ final class ReplicaMeters {
     registerSums(meters);
   }
 
-  void update(List<ReplicaSample> present) {
+  void update(Monitor monitor, int partitions) {
+    if (partitions <= ALL_METERED) {
+      update(monitor.replicas());
+    } else {
+      update(
+          LongStream.rangeClosed(0, LAST_METERED)
+              .mapToObj(PartitionId::new)
+              .flatMap(id -> monitor.replica(id).stream())
+              .toList(),
+          monitor::replicas);
+    }
+  }
+
+  void update(List<ReplicaSample> all) {
+    update(all, () -> all);
+  }
+
+  private void update(List<ReplicaSample> present, Supplier<List<ReplicaSample>> all) {
     Map<Tags, ReplicaSample> byPartition = new HashMap<>();
     Map<Tags, Follower> byFollower = new HashMap<>();
     for (ReplicaSample sample : present) {
       PartitionStatus status = sample.status();
+      if (status.deferred()) {
+        continue; // it would look like one that finds no leader
+      }
       Tags tags = Tags.of("partition", Long.toString(status.partition().value()));
       byPartition.put(tags, sample);
       for (PartitionStatus.Peer peer : status.peers()) {
@@ -65,7 +100,10 @@ final class ReplicaMeters {
             Follower::worse);
       }
     }
-    samples = present;
+    synchronized (this) {
+      source = all;
+      samples = null;
+    }
     replicas.update(byPartition);
     followers.update(byFollower);
   }
@@ -150,7 +188,12 @@ final class ReplicaMeters {
       meters.gauge(
           "raft.replicas",
           "Replicas on the node",
-          () -> count(each -> each.status().state() == state && !each.status().removed()),
+          () ->
+              count(
+                  each ->
+                      each.status().state() == state
+                          && !each.status().removed()
+                          && !each.status().deferred()),
           "state",
           Meters.label(state));
     }
@@ -162,6 +205,14 @@ final class ReplicaMeters {
           "condition",
           Meters.label(condition));
     }
+    meters.gauge(
+        "raft.deferred.replicas",
+        "Replicas that nothing has needed yet",
+        () -> count(each -> each.status().deferred()));
+    meters.time(
+        "raft.leaderless",
+        "Longest time for which a running replica has known no leader",
+        () -> all(each -> each.hasLog() ? each.leaderlessNanos() : 0).max().orElse(0));
     meters.gauge(
         "raft.leaders",
         "Partitions that the node leads",
@@ -188,12 +239,19 @@ final class ReplicaMeters {
         () -> all(ReplicaSample::ageNanos).max().orElse(0));
   }
 
+  private synchronized List<ReplicaSample> samples() {
+    if (samples == null) {
+      samples = source.get();
+    }
+    return samples;
+  }
+
   private long count(Predicate<ReplicaSample> condition) {
-    return samples.stream().filter(condition).count();
+    return samples().stream().filter(condition).count();
   }
 
   private LongStream all(ToLongFunction<ReplicaSample> figure) {
-    return samples.stream().mapToLong(figure);
+    return samples().stream().mapToLong(figure);
   }
 
   private static boolean hasRole(ReplicaSample sample, Role role) {

@@ -100,12 +100,18 @@ public final class Diagnosis {
           + group
               .leader()
               .map(leader -> " is led by " + leader.node() + ". ")
-              .orElse(" has no leader. ")
+              .orElse(group.isDeferred() ? " starts when it is needed. " : " has no leader. ")
           + nodes;
     }
     long led = counted.stream().filter(group -> group.leader().isPresent()).count();
-    return "%d of %d partitions %s a leader. %s"
-        .formatted(led, counted.size(), led == 1 ? "has" : "have", nodes);
+    long deferred = counted.stream().filter(Group::isDeferred).count();
+    return "%d of %d partitions %s a leader%s. %s"
+        .formatted(
+            led,
+            counted.size(),
+            led == 1 ? "has" : "have",
+            deferred == 0 ? "" : ", and %d will start when needed".formatted(deferred),
+            nodes);
   }
 
   private static Explanation.Node node(Survey survey, MappedNode node, List<Group> groups) {
@@ -162,6 +168,8 @@ public final class Diagnosis {
     PartitionStatus status = member.status().orElse(null);
     if (status == null) {
       return group.leads(member) ? "leader" : "unknown";
+    } else if (status.deferred()) {
+      return "deferred";
     } else if (status.state() != PartitionStatus.State.RUNNING) {
       return status.state().name().toLowerCase(Locale.ROOT);
     }

@@ -136,6 +136,11 @@ final class Group {
     return members.stream().flatMap(member -> member.status().stream());
   }
 
+  /** Tells whether nothing has needed the partition yet, as far as its replicas have answered. */
+  boolean isDeferred() {
+    return statuses().findAny().isPresent() && statuses().allMatch(PartitionStatus::deferred);
+  }
+
   boolean votes(ReplicaId id) {
     return quorums.stream().anyMatch(quorum -> quorum.contains(id));
   }
@@ -198,7 +203,7 @@ final class Group {
       case RESTARTING ->
           survey.diskTrouble(node).or(() -> Optional.of("the replica on " + node + " restarts"));
       case RESTORING ->
-          status.term() == 0
+          status.term() == 0 && !status.deferred()
               ? Optional.of("the replica on " + node + " reads its log")
               : Optional.empty();
       case RUNNING -> Optional.empty();

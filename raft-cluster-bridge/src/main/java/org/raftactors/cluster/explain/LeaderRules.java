@@ -25,6 +25,8 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
     } else if (!group.obstacles().isEmpty()
         && !group.isMajority(each -> group.takesPart(each) && !isCautious(each))) {
       group.voters().stream().filter(LeaderRules::isCautious).forEach(this::doubtfulEnd);
+    } else if (group.isDeferred()) {
+      noSpareVoter();
     } else {
       electing();
     }

@@ -29,7 +29,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
               Code.REPLICA_RESTARTING,
               "has crashed and starts again: " + status.detail())
           .remedy("If this repeats, check the node's disk and read its log.");
-    } else {
+    } else if (!status.deferred()) {
       machine(facts);
     }
   }

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
@@ -171,8 +170,7 @@ public final class ClusterReports {
     for (Map.Entry<PartitionId, ActorRef<RaftPartition.Command>> each :
         state.partitions().entrySet()) {
       asked.add(
-          AskPattern.<RaftPartition.Command, PartitionStatus>ask(
-                  each.getValue(), Describe::new, PATIENCE.dividedBy(2), system.scheduler())
+          ReplicaStatuses.one(system, state, each.getKey(), each.getValue(), PATIENCE.dividedBy(2))
               .handle((status, failure) -> Optional.ofNullable(status))
               .toCompletableFuture());
     }
@@ -187,7 +185,8 @@ public final class ClusterReports {
                 Optional<PartitionStatus> status = each.join();
                 status.ifPresent(one -> countMissing(one, missing));
                 leaders += status.filter(one -> one.role() == Role.LEADER).isPresent() ? 1 : 0;
-                caughtUp += status.filter(PartitionStatus::caughtUp).isPresent() ? 1 : 0;
+                caughtUp +=
+                    status.filter(one -> one.caughtUp() || one.deferred()).isPresent() ? 1 : 0;
                 behind +=
                     status
                         .map(one -> Math.max(0, one.commitIndex() - one.appliedIndex()))

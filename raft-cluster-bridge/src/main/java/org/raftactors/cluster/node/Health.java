@@ -1,6 +1,5 @@
 package org.raftactors.cluster.node;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
@@ -50,13 +49,42 @@ public final class Health {
     return List.copyOf(problems);
   }
 
-  /**
-   * Lists replicas that this node is still to get, as one that has joined does.
-   *
-   * @param map of the cluster
-   * @param presence of the nodes
-   */
-  public static List<String> expected(ClusterMap map, NodeId self, Presence presence) {
+  /** Lists what the map and the absence of nodes tell against readiness. */
+  public static List<String> byTheMap(NodeState state) {
+    List<String> problems = new ArrayList<>(expected(state));
+    withoutMajority(state).ifPresent(problems::add);
+    return problems;
+  }
+
+  /** A replica at rest does not notice that the other voters are gone. */
+  private static Optional<String> withoutMajority(NodeState state) {
+    Presence presence = state.presence();
+    List<NodeId> absent =
+        state.holders().stream().filter(node -> !presence.isPresent(node)).toList();
+    if (absent.isEmpty()) {
+      return Optional.empty();
+    }
+    return state.map().partitions().all().stream()
+        .filter(each -> each.move().isEmpty() && each.replicaOn(presence.self()) != null)
+        .filter(each -> lacksMajority(each, absent))
+        .findFirst()
+        .map(each -> "%s has no majority: %s cannot be heard".formatted(each.id(), absent));
+  }
+
+  private static boolean lacksMajority(MappedPartition partition, List<NodeId> absent) {
+    int margin = 0;
+    for (MappedReplica replica : partition.replicas()) {
+      if (replica.role() == ReplicaRole.VOTER) {
+        margin += absent.contains(replica.node()) ? -1 : 1;
+      }
+    }
+    return margin <= 0;
+  }
+
+  /** Lists replicas that this node is still to get, as one that has joined does. */
+  private static List<String> expected(NodeState state) {
+    ClusterMap map = state.map();
+    NodeId self = state.presence().self();
     MappedNode own = map.node(self);
     if (own == null || map.version() < 1 || own.standing() == NodeStanding.GONE) {
       return List.of();
@@ -71,10 +99,10 @@ public final class Health {
               .formatted(replaced.get().id()));
     }
     List<PartitionId> coming = new ArrayList<>();
-    for (MappedPartition partition : map.partitions().all()) {
+    for (MappedPartition partition : map.partitions().moving()) {
       MappedReplica mine = partition.replicaOn(self);
       boolean isFirst = mine != null && partition.genesis().isFounder(mine.id());
-      if (mine != null && !isFirst && partition.move().isPresent()) {
+      if (mine != null && !isFirst) {
         coming.add(partition.id());
       }
     }
@@ -84,7 +112,8 @@ public final class Health {
               .formatted(coming.size(), coming.get(0)));
     }
     boolean more =
-        Planner.next(map, presence.sight(Duration.ofDays(1_000)))
+        state
+            .nextChange(map)
             .filter(SystemCommand.Assign.class::isInstance)
             .flatMap(command -> ((SystemCommand.Assign) command).add())
             .filter(added -> added.node().equals(self))

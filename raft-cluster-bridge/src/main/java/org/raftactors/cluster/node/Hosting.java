@@ -16,6 +16,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.StartProgress;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
@@ -50,6 +51,7 @@ final class Hosting {
   private final SystemSpawner systemSpawner;
   private final Deletions deletions;
   private final ReplicaRefs refs;
+  private final BackgroundStarts starts;
   private final NodeState state;
   private final Map<PartitionId, Hosted> running = new HashMap<>();
 
@@ -58,16 +60,23 @@ final class Hosting {
   private @Nullable NodeRecord cluster;
   private Map<Long, RestoredAt> positions = Map.of();
 
+  /** Replicas that had a journal when the node started. */
+  private Set<StoredReplica> withJournal = Set.of();
+
+  /** Replicas that have left by the last map that was followed, and whose data is still here. */
+  private List<StoredReplica> left = List.of();
+
   Hosting(
       ActorContext<NodeCommand> context,
-      NodeId self,
+      NodeSettings settings,
       PartitionSpawner spawner,
       SystemSpawner systemSpawner,
       ReplicaEnding ending,
       ReplicaRefs refs,
       NodeState state) {
     this.context = context;
-    this.self = self;
+    this.self = settings.self();
+    this.starts = new BackgroundStarts(settings, state);
     this.spawner = spawner;
     this.systemSpawner = systemSpawner;
     this.deletions = new Deletions(context, self, ending);
@@ -97,6 +106,7 @@ final class Hosting {
     cluster = of;
     positions = begun;
     stored.addAll(journals);
+    withJournal = journals;
     follow();
     context
         .getLog()
@@ -123,7 +133,8 @@ final class Hosting {
     all.add(map.system());
     all.forEach(this::note);
     all.forEach(partition -> startMissing(of, partition));
-    deleteNext(of, map);
+    left = stored.stream().filter(each -> !runs(each) && HostingRules.hasLeft(map, each)).toList();
+    deletions.next(of, map, left.stream());
     show();
   }
 
@@ -138,6 +149,8 @@ final class Hosting {
     if (!running.containsKey(partition.id())) {
       HostingRules.replicaHere(partition, self, stored)
           .ifPresent(replica -> running.put(partition.id(), spawn(of, partition, replica)));
+    } else if (BackgroundStarts.isNeeded(partition)) {
+      starts.start(partition.id());
     }
   }
 
@@ -147,7 +160,9 @@ final class Hosting {
     if (of != null) {
       found();
       deletions.tick();
-      deleteNext(of, state.map());
+      deletions.next(of, state.map(), left.stream());
+      StartProgress progress = StartProgress.of(context.getSystem());
+      starts.tick(progress.all() - progress.done() - progress.underWay());
     }
   }
 
@@ -167,15 +182,17 @@ final class Hosting {
   private Hosted spawn(NodeRecord of, MappedPartition partition, ReplicaId id) {
     ActorRef<RaftPartition.Command> actor =
         context.spawn(
-            replica(partition.spec(of.clusterId(), id, beginning(of, partition, id))),
+            replica(partition, partition.spec(of.clusterId(), id, beginning(of, partition, id))),
             Addresses.name(partition, id) + of.nameSuffix(),
             DispatcherSelector.fromConfig(NodeSettings.DISPATCHER));
     context.watchWith(actor, new NodeCommand.PartitionGone(partition.id()));
     return new Hosted(id, actor, false);
   }
 
-  private Behavior<RaftPartition.Command> replica(ReplicaSpec spec) {
-    ReplicaLookup lookup = refs.lookup(spec.partition());
+  private Behavior<RaftPartition.Command> replica(MappedPartition partition, ReplicaSpec spec) {
+    boolean hasJournal =
+        withJournal.contains(new StoredReplica(partition.id().value(), spec.self().value()));
+    ReplicaLookup lookup = refs.lookup(partition.id(), starts.defer(partition, spec, hasJournal));
     return spec.partition().equals(ClusterMap.SYSTEM)
         ? systemSpawner.create(spec, lookup, state::follow)
         : spawner.create(spec, lookup);
@@ -193,11 +210,6 @@ final class Hosting {
       throw new IllegalStateException("a partition would begin without its part of the backup");
     }
     return at == null ? LogPosition.ZERO : new LogPosition(at.index(), at.term());
-  }
-
-  private void deleteNext(NodeRecord of, ClusterMap map) {
-    deletions.next(
-        of, map, stored.stream().filter(each -> !runs(each) && HostingRules.hasLeft(map, each)));
   }
 
   private boolean runs(StoredReplica replica) {
@@ -224,6 +236,7 @@ final class Hosting {
       return false;
     }
     running.remove(partition);
+    state.deferred().remove(partition);
     follow(); // the next replica of the partition has waited
     return true;
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.MappedPartition;
@@ -16,7 +17,8 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * The majority of one partition, judged by the statuses of its replicas. A voter counts if it
- * serves, is in the leader's term, and has applied what was committed when the survey began.
+ * serves, is in the leader's term, and has applied what was committed when the survey began. One
+ * that has not been needed yet counts unless a leader finds it behind.
  *
  * @param statuses of the replicas that have answered
  * @param committed the highest commit index among their first answers
@@ -37,12 +39,16 @@ record Majority(
     return new Majority(partition, later, committed);
   }
 
-  /** Tells whether a running replica is behind, as any follower is for a moment under load. */
+  /** Tells whether a replica is behind, as any is for a moment under load or after its start. */
   boolean isCatchingUp() {
     return statuses.values().stream()
         .anyMatch(
             each ->
-                each.state() == PartitionStatus.State.RUNNING && each.appliedIndex() < committed);
+                switch (each.state()) {
+                  case RUNNING -> each.appliedIndex() < committed || !each.caughtUp();
+                  case RESTORING -> !each.deferred();
+                  case RESTARTING, FAILED -> false;
+                });
   }
 
   /** The node of the leader. */
@@ -59,7 +65,9 @@ record Majority(
   /** The reason why the partition has no majority without some nodes; empty if it has one. */
   Optional<String> problem(Set<NodeId> without) {
     PartitionStatus leader = leader().orElse(null);
-    if (leader == null) {
+    if (!statuses.isEmpty() && statuses.values().stream().allMatch(PartitionStatus::deferred)) {
+      return shortage("voters", plannedVoters(), null, without);
+    } else if (leader == null) {
       List<NodeId> silent =
           partition.replicas().stream()
               .filter(replica -> !statuses.containsKey(replica.id()))
@@ -82,16 +90,18 @@ record Majority(
     if (without.isEmpty() || partition.move().isEmpty()) {
       return Optional.empty();
     }
-    List<ReplicaId> planned =
-        partition.replicas().stream()
-            .filter(replica -> replica.role() == ReplicaRole.VOTER)
-            .map(MappedReplica::id)
-            .toList();
-    return shortage("planned voters", planned, leader, without);
+    return shortage("planned voters", plannedVoters(), leader, without);
+  }
+
+  private List<ReplicaId> plannedVoters() {
+    return partition.replicas().stream()
+        .filter(replica -> replica.role() == ReplicaRole.VOTER)
+        .map(MappedReplica::id)
+        .toList();
   }
 
   private Optional<String> shortage(
-      String kind, List<ReplicaId> voters, PartitionStatus leader, Set<NodeId> without) {
+      String kind, List<ReplicaId> voters, @Nullable PartitionStatus leader, Set<NodeId> without) {
     List<String> missing =
         voters.stream().flatMap(voter -> absence(voter, leader, without).stream()).toList();
     int needed = voters.size() / 2 + 1;
@@ -105,7 +115,8 @@ record Majority(
   }
 
   /** The reason why a voter does not count; empty if it does. */
-  private Optional<String> absence(ReplicaId voter, PartitionStatus leader, Set<NodeId> without) {
+  private Optional<String> absence(
+      ReplicaId voter, @Nullable PartitionStatus leader, Set<NodeId> without) {
     MappedReplica replica = partition.replica(voter);
     if (replica == null) {
       return Optional.of("the node of replica " + voter + " is not known here");
@@ -116,6 +127,13 @@ record Majority(
       return Optional.of(node + " is to stop");
     } else if (status == null) {
       return Optional.of(node + " does not answer");
+    } else if (leader == null || status.deferred()) {
+      boolean lags =
+          leader != null
+              && leader.peers().stream()
+                  .noneMatch(
+                      peer -> peer.replica().equals(voter) && peer.matchIndex() >= committed);
+      return lags ? Optional.of(node + " is catching up") : Optional.empty();
     } else if (status.state() != PartitionStatus.State.RUNNING) {
       return Optional.of(node + " is " + status.state());
     } else if (!status.detail().isEmpty()) {

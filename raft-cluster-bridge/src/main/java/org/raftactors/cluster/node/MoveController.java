@@ -101,6 +101,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private final Supplier<ClusterMap> maps;
   private final Replicas replicas;
   private final Planner.Sight sight;
+  private final Function<ClusterMap, Optional<SystemCommand>> nextChange;
   private final Map<PartitionId, MoveAttempt> attempts = new HashMap<>();
   private ClusterMap confirmed;
 
@@ -121,8 +122,10 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       NodeId self,
       Supplier<ClusterMap> maps,
       Replicas replicas,
-      Planner.Sight sight) {
+      Planner.Sight sight,
+      Function<ClusterMap, Optional<SystemCommand>> nextChange) {
     super(context);
+    this.nextChange = nextChange;
     this.sight = sight;
     context.setLoggerName(MoveController.class);
     this.self = self;
@@ -150,6 +153,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
                         Optional.ofNullable(state.map().partition(partition))
                             .map(found -> addresses.replica(node, found, replica.id()))),
         state.presence().sight(settings.repairAfter()),
+        new NextChange(state.presence(), settings.repairAfter())::of,
         state.stopped());
   }
 
@@ -159,6 +163,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       Supplier<ClusterMap> maps,
       Replicas replicas,
       Planner.Sight sight,
+      Function<ClusterMap, Optional<SystemCommand>> nextChange,
       CompletionStage<Done> end) {
     Behavior<Event> controller =
         Behaviors.setup(
@@ -167,7 +172,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
                     timers -> {
                       timers.startTimerWithFixedDelay(Signal.TICK, PAUSE);
                       context.pipeToSelf(end, (done, failure) -> Signal.STOP);
-                      return new MoveController(context, self, maps, replicas, sight);
+                      return new MoveController(context, self, maps, replicas, sight, nextChange);
                     }));
     return Behaviors.supervise(controller).onFailure(SupervisorStrategy.restart());
   }
@@ -197,7 +202,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     // Nodes that come or fall silent are no matter of moments.
     boolean looks = map.version() != planned || now % LOOK_EVERY == 0;
     planned = map.version();
-    if (!moving.isEmpty() || (looks && Planner.next(map, sight).isPresent())) {
+    if (!moving.isEmpty() || (looks && nextChange.apply(map).isPresent())) {
       askSystem(
           map,
           Describe::new,
@@ -212,11 +217,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     if (map.system().move().isPresent()) {
       moving.add(map.system());
     }
-    for (MappedPartition partition : map.partitions().all()) {
-      if (partition.move().isPresent()) {
-        moving.add(partition);
-      }
-    }
+    moving.addAll(map.partitions().moving());
     return moving;
   }
 

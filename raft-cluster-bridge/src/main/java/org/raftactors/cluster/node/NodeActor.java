@@ -87,7 +87,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     this.hosting =
         new Hosting(
             context,
-            settings.self(),
+            settings,
             setup.spawner(),
             setup.systemSpawner(),
             setup.ending(),

@@ -29,6 +29,7 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -62,6 +63,8 @@ public final class NodeState {
   /** Version of the map that is only configured: any other one counts more. */
   private static final long UNDECIDED = -1;
 
+  private static final int MOST_NAMED = 32;
+
   private volatile Known known;
   private final MapListeners listeners;
   private final CompletableFuture<String> started = new CompletableFuture<>();
@@ -70,6 +73,9 @@ public final class NodeState {
   private final CompletableFuture<@Nullable Void> mapped = new CompletableFuture<>();
   private final Presence presence;
   private final Releases releases;
+  private final int eagerPartitions;
+  private final NextChange withoutRepairs;
+  private final DeferredReplicas deferred = new DeferredReplicas(this);
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
@@ -94,8 +100,10 @@ public final class NodeState {
     ClusterMap map = ClusterMap.initial(configured, settings.roster());
     this.known = Known.of(map.withVersion(UNDECIDED));
     this.listeners = new MapListeners(known.map());
+    this.eagerPartitions = settings.eagerPartitions();
     this.releases = new Releases(settings.self());
     this.presence = new Presence(settings.self(), settings.helloInterval());
+    this.withoutRepairs = new NextChange(presence, Duration.ofDays(1_000));
   }
 
   /**
@@ -109,6 +117,16 @@ public final class NodeState {
   /** The partitions that keys are spread over, by id. */
   public List<PartitionId> keyedPartitions() {
     return known.keyed();
+  }
+
+  /** The error for an id that no partition has. */
+  public IllegalArgumentException noSuchPartition(PartitionId id) {
+    List<PartitionId> all = keyedPartitions();
+    return new IllegalArgumentException(
+        "partition "
+            + id
+            + " is none of "
+            + (all.size() <= MOST_NAMED ? all : all.get(0) + " to " + all.get(all.size() - 1)));
   }
 
   /** The key space of the cluster; until {@link #isMapped} it is as the settings say. */
@@ -250,6 +268,21 @@ public final class NodeState {
   /** The releases that the nodes run. */
   public Releases releases() {
     return releases;
+  }
+
+  /** Tells whether the cluster has too many partitions to start, or to ask, all of them. */
+  boolean isLarge() {
+    return map().partitions().all().size() > eagerPartitions;
+  }
+
+  /** The replicas that start when they are needed. */
+  public DeferredReplicas deferred() {
+    return deferred;
+  }
+
+  /** The next change of a map, unless it is a repair. */
+  Optional<SystemCommand> nextChange(ClusterMap map) {
+    return withoutRepairs.of(map);
   }
 
   /** The nodes that are heard. */

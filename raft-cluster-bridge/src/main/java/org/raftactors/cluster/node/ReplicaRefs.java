@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
@@ -47,11 +48,16 @@ public final class ReplicaRefs {
   }
 
   /** The surroundings of this node's replica of a partition. */
-  ReplicaLookup lookup(PartitionId partition) {
+  ReplicaLookup lookup(PartitionId partition, Optional<DeferredStart> start) {
     return new ReplicaLookup() {
       @Override
       public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
         return ReplicaRefs.this.find(partition, replica);
+      }
+
+      @Override
+      public Optional<DeferredStart> deferredStart() {
+        return start;
       }
 
       @Override

@@ -2,9 +2,12 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -16,8 +19,12 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.monitoring.Monitor;
 
-/** Asks the replicas on this node how they are. Keeps nothing. */
+/**
+ * Asks the replicas on this node how they are; of many, only those that are not at rest. Keeps
+ * nothing.
+ */
 public final class ReplicaStatuses {
 
   private ReplicaStatuses() {}
@@ -31,16 +38,34 @@ public final class ReplicaStatuses {
    */
   public static CompletionStage<List<PartitionStatus>> of(
       ActorSystem<?> system, NodeState state, Duration timeout) {
+    return of(system, state, state.partitions().keySet(), timeout);
+  }
+
+  /** The same for those that the readiness of the node depends on. */
+  public static CompletionStage<List<PartitionStatus>> forHealth(
+      ActorSystem<?> system, NodeState state, Duration timeout) {
+    if (!state.isLarge()) {
+      return of(system, state, timeout);
+    }
+    // The first one counts also before its actor has told the monitor.
+    Set<PartitionId> ids = new HashSet<>(Set.of(new PartitionId(1)));
+    Monitor.get(system).active().forEach(status -> ids.add(status.partition()));
+    ids.removeIf(state.deferred()::isUnfinished);
+    return of(system, state, ids, timeout);
+  }
+
+  private static CompletionStage<List<PartitionStatus>> of(
+      ActorSystem<?> system, NodeState state, Collection<PartitionId> ids, Duration timeout) {
     List<CompletableFuture<Optional<PartitionStatus>>> asked = new ArrayList<>();
-    state
-        .partitions()
-        .forEach(
-            (id, replica) ->
-                asked.add(
-                    AskPattern.<RaftPartition.Command, PartitionStatus>ask(
-                            replica, Describe::new, timeout, system.scheduler())
-                        .handle((status, failure) -> result(state, id, replica, status, failure))
-                        .toCompletableFuture()));
+    for (PartitionId id : ids) {
+      ActorRef<RaftPartition.Command> replica = state.partitions().get(id);
+      if (replica != null) {
+        asked.add(
+            one(system, state, id, replica, timeout)
+                .handle((status, failure) -> result(state, id, replica, status, failure))
+                .toCompletableFuture());
+      }
+    }
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenApply(
             all ->
@@ -48,6 +73,19 @@ public final class ReplicaStatuses {
                     .flatMap(each -> each.join().stream())
                     .sorted(Comparator.comparing(PartitionStatus::partition))
                     .toList());
+  }
+
+  static CompletionStage<PartitionStatus> one(
+      ActorSystem<?> system,
+      NodeState state,
+      PartitionId id,
+      ActorRef<RaftPartition.Command> replica,
+      Duration timeout) {
+    Optional<PartitionStatus> known =
+        state.isLarge() ? Monitor.get(system).atRest(id) : Optional.empty();
+    return known.isPresent()
+        ? CompletableFuture.completedStage(known.get())
+        : AskPattern.ask(replica, Describe::new, timeout, system.scheduler());
   }
 
   private static Optional<PartitionStatus> result(

@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -62,6 +64,9 @@ final class RollbackGuard {
   private ActorRef<NotesActor.Save> notes;
   private Duration pause = FIRST_PAUSE;
   private long ticks;
+
+  /** The replicas that were here when all were last known to have begun. */
+  private Map<PartitionId, NodeState.Replica> allBegun = Map.of();
 
   /** Standstills of the process that the others were asked about. */
   private long standstills;
@@ -290,15 +295,27 @@ final class RollbackGuard {
     return mapped;
   }
 
-  /** Tells whether a look at the journals could tell something new. */
+  /**
+   * Tells whether a look at the journals could tell something new. A replica that waits for its
+   * start writes nothing.
+   */
+  @SuppressWarnings("ReferenceEquality") // each change makes a new one
   private boolean isCurious() {
-    return setup.state().replicas().entrySet().stream()
-        .anyMatch(
-            each ->
-                !memory
-                    .holdings()
-                    .hasBegun(
-                        new StoredReplica(each.getKey().value(), each.getValue().id().value())));
+    Map<PartitionId, NodeState.Replica> here = setup.state().replicas();
+    if (here == allBegun) {
+      return false;
+    }
+    List<PartitionId> unknown = new ArrayList<>();
+    here.forEach(
+        (id, replica) -> {
+          if (!memory.holdings().hasBegun(new StoredReplica(id.value(), replica.id().value()))) {
+            unknown.add(id);
+          }
+        });
+    if (unknown.isEmpty()) {
+      allBegun = here;
+    }
+    return !unknown.stream().allMatch(setup.state().deferred()::isWaiting);
   }
 
   List<MemoryOutput> begin(long now) {

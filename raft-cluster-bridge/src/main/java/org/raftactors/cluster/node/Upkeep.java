@@ -29,6 +29,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * Duties of a running node at each interval, as part of the node's actor: looks for damaged
@@ -146,6 +147,14 @@ final class Upkeep {
   }
 
   private void describe() {
+    if (setup.state().isLarge()) {
+      // Taking turns would last many minutes. A replica that has failed is never at rest.
+      damaged.clear();
+      Monitor.get(context.getSystem()).active().stream()
+          .filter(this::isOwn)
+          .forEach(this::described);
+      return;
+    }
     List<NodeState.Replica> replicas = new ArrayList<>(setup.state().replicas().values());
     for (int i = 0; i < Math.min(ASKED, replicas.size()); i++) {
       next = (next + 1) % replicas.size();
@@ -157,6 +166,11 @@ final class Upkeep {
           (status, failure) ->
               status == null ? new NodeCommand.Silent() : new NodeCommand.Described(status));
     }
+  }
+
+  private boolean isOwn(PartitionStatus status) {
+    NodeState.Replica own = setup.state().replicas().get(status.partition());
+    return own != null && own.id().equals(status.replica());
   }
 
   /** One that has left is no damage, and one that starts again may be well soon. */

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.rollback;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,8 +43,8 @@ record BegunReplicas(boolean seen, List<Long> notYet, List<StoredReplica> others
   /** Tells whether a replica is known to have begun. */
   boolean has(StoredReplica replica, First first) {
     return first.has(replica)
-        ? seen && !notYet.contains(replica.partition())
-        : others.contains(replica);
+        ? seen && Collections.binarySearch(notYet, replica.partition()) < 0
+        : Collections.binarySearch(others, replica) >= 0;
   }
 
   /** The replicas that have begun, but are not among those with a journal. */

@@ -11,6 +11,8 @@ import org.raftactors.cluster.NodeId;
  * @param self this node
  * @param roster the initial nodes, this one among them
  * @param partitions number of partitions of the cluster
+ * @param eagerPartitions most partitions with which all replicas start with the node
+ * @param backgroundStartsPerSecond pace at which replicas start that nothing has needed
  * @param bootstrap true if this node may take part in creating a cluster
  * @param clusterId the cluster that this node belongs to, empty if any
  * @param disksRestored names the restore of all disks from copies that this start belongs to, or
@@ -28,6 +30,8 @@ public record NodeSettings(
     NodeId self,
     Roster roster,
     int partitions,
+    int eagerPartitions,
+    int backgroundStartsPerSecond,
     boolean bootstrap,
     String clusterId,
     String disksRestored,
@@ -58,6 +62,8 @@ public record NodeSettings(
             "node-id",
             "initial-nodes",
             "partitions",
+            "eager-partitions",
+            "background-starts-per-second",
             "bootstrap",
             "cluster-id",
             "disks-restored",
@@ -93,6 +99,8 @@ public record NodeSettings(
         self,
         roster,
         reader.number("partitions", 1, 100_000),
+        reader.number("eager-partitions", 0, 100_000),
+        reader.number("background-starts-per-second", 1, 100_000),
         reader.flag("bootstrap"),
         reader.text("cluster-id"),
         reader.text("disks-restored"),

@@ -23,6 +23,9 @@ public final class MissedEnd {
   private final Set<String> caughtUp = new HashSet<>();
   private final Set<String> left = new HashSet<>();
 
+  /** Missing at the last look at all replicas. The next look is due when none of them is. */
+  private final Set<String> waited = new HashSet<>();
+
   /** The ends that this is about, in the words of the store. */
   private String ends = "";
 
@@ -53,6 +56,7 @@ public final class MissedEnd {
 
   /** A replica has all that it ever acknowledged and that is committed. */
   synchronized void caughtUp(RocksDbStore store, String persistenceId) {
+    waited.remove(persistenceId);
     if (caughtUp.add(persistenceId)) {
       trustIfAllHave(store);
     }
@@ -61,15 +65,20 @@ public final class MissedEnd {
   /** A replica has left, and what it had is deleted. */
   synchronized void left(RocksDbStore store, String persistenceId) {
     left.add(persistenceId);
+    waited.remove(persistenceId);
     if (store.mayLackItsEnd()) {
       trustIfAllHave(store);
     }
   }
 
   private void trustIfAllHave(RocksDbStore store) {
-    Set<String> waited = new HashSet<>(replicas.get());
+    if (!waited.isEmpty()) {
+      return;
+    }
+    waited.addAll(replicas.get());
     waited.removeAll(left);
-    if (caughtUp.size() >= waited.size() && caughtUp.containsAll(waited)) {
+    waited.removeAll(caughtUp);
+    if (waited.isEmpty()) {
       blocking.execute(() -> trust(store));
     }
   }

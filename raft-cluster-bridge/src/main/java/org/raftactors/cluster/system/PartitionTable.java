@@ -27,11 +27,14 @@ public final class PartitionTable {
   /** Index of the partition that holds each of these ranges. */
   private final int[] owners;
 
+  private final List<MappedPartition> moving;
+
   private PartitionTable(MappedPartition[] partitions, long[] ids, long[] firsts, int[] owners) {
     this.partitions = partitions;
     this.ids = ids;
     this.firsts = firsts;
     this.owners = owners;
+    this.moving = Arrays.stream(partitions).filter(each -> each.move().isPresent()).toList();
   }
 
   /**
@@ -108,6 +111,11 @@ public final class PartitionTable {
   @JsonValue
   public List<MappedPartition> all() {
     return Collections.unmodifiableList(Arrays.asList(partitions));
+  }
+
+  /** The partitions with an open move, by id. */
+  public List<MappedPartition> moving() {
+    return moving;
   }
 
   /** Returns a partition; null if there is none of this id. */

@@ -84,7 +84,7 @@ class HostingTest {
               Hosting hosting =
                   new Hosting(
                       context,
-                      settings.self(),
+                      settings,
                       this::replica,
                       (spec, lookup, follower) -> replica(spec, lookup),
                       this::end,

@@ -99,7 +99,12 @@ class MoveControllerTest {
       NodeId self = new NodeId("n" + node);
       kit.spawn(
           MoveController.create(
-              self, this::newestMap, this::find, ALL_WELL, new CompletableFuture<>()));
+              self,
+              this::newestMap,
+              this::find,
+              ALL_WELL,
+              map -> Planner.next(map, ALL_WELL),
+              new CompletableFuture<>()));
     }
     host();
     await()

@@ -105,10 +105,15 @@ public final class AdminRoutes {
                     "parameter partition is '"
                         + text
                         + "', but must be one of this node's: "
-                        + partitionIds.stream().map(PartitionId::value).toList()));
+                        + inWords(partitionIds)));
           }
           return inner.apply(new PartitionId(Long.parseLong(text)));
         });
+  }
+
+  private static String inWords(List<PartitionId> partitionIds) {
+    List<Long> ids = partitionIds.stream().map(PartitionId::value).toList();
+    return ids.size() <= 32 ? ids.toString() : ids.get(0) + " to " + ids.get(ids.size() - 1);
   }
 
   private Route create() {

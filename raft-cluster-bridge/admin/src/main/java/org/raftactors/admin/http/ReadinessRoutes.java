@@ -27,6 +27,7 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.StartReplica;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
@@ -97,6 +98,8 @@ final class ReadinessRoutes {
 
   private Route leader(PartitionId partition) {
     Optional<ActorRef<RaftPartition.Command>> replica = node.partition(partition);
+    // A load balancer sends no request before there is a leader.
+    replica.ifPresent(actor -> actor.tell(StartReplica.now()));
     return replica.isEmpty()
         ? complete(leadership(partition, Optional.empty()))
         : completeWithFuture(

@@ -5,7 +5,7 @@ import {element, table} from './dom.js';
 const SEVERITIES = ['critical', 'warning', 'info', 'ok'];
 const VERDICTS = {critical: 'Needs action now', warning: 'Needs attention', ok: 'Healthy'};
 const CONDITIONS = {running: 'ok', 'older-release': 'info', unreachable: 'critical', stopped: 'critical'};
-const ROLES = {leader: 'leader', follower: '', learner: 'info', failed: 'critical', unknown: 'critical'};
+const ROLES = {leader: 'leader', follower: '', deferred: '', learner: 'info', failed: 'critical', unknown: 'critical'};
 const MOST_LINKS = 4;
 const UNKNOWN = '–';
 

@@ -1,0 +1,26 @@
+package org.raftactors;
+
+import java.util.List;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * Surroundings of a replica that does not start with its actor, but with the first request, the
+ * first message of a peer, or a {@link StartReplica}. Called on the replica's threads, so without
+ * I/O.
+ */
+public interface DeferredStart {
+
+  /**
+   * Lists the voters to start together with this replica.
+   *
+   * @return those that can be reached and know {@link StartReplica}, this one among them; the first
+   *     one campaigns at once, so all replicas should give the same order
+   */
+  List<ReplicaId> candidates();
+
+  /** Learns that the start has begun. */
+  void begun();
+
+  /** Learns that the start is over: the replica has caught up with a leader, or is out of order. */
+  void ended();
+}

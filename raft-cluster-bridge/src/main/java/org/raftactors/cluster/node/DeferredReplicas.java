@@ -1,0 +1,107 @@
+package org.raftactors.cluster.node;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.raftactors.DeferredStart;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * The replicas on this node that start when they are needed: waiting, then starting until they have
+ * caught up, then like any other. Nothing is durable: each run of the node begins anew. For any
+ * thread.
+ */
+public final class DeferredReplicas {
+
+  private final NodeState state;
+  private final Map<PartitionId, Start> unfinished = new ConcurrentHashMap<>();
+  private volatile boolean allNeeded;
+
+  private final class Start implements DeferredStart {
+    private final PartitionId partition;
+    private volatile boolean begun;
+
+    Start(PartitionId partition) {
+      this.partition = partition;
+    }
+
+    @Override
+    public List<ReplicaId> candidates() {
+      MappedPartition mapped = state.map().partition(partition);
+      return mapped == null
+          ? List.of()
+          : candidatesOf(mapped).stream().map(MappedReplica::id).toList();
+    }
+
+    @Override
+    public void begun() {
+      begun = true;
+    }
+
+    @Override
+    public void ended() {
+      unfinished.remove(partition, this);
+    }
+  }
+
+  DeferredReplicas(NodeState state) {
+    this.state = state;
+  }
+
+  /** Adds the replica of a partition, before its actor is spawned. */
+  DeferredStart add(PartitionId partition) {
+    Start start = new Start(partition);
+    unfinished.put(partition, start);
+    return start;
+  }
+
+  /** The replica's actor has stopped. */
+  void remove(PartitionId partition) {
+    unfinished.remove(partition);
+  }
+
+  /** Tells whether the replica of a partition has not begun to start. */
+  boolean isWaiting(PartitionId partition) {
+    Start start = unfinished.get(partition);
+    return start != null && !start.begun;
+  }
+
+  /** Tells whether it waits or starts: the node is ready without it. */
+  boolean isUnfinished(PartitionId partition) {
+    return unfinished.containsKey(partition);
+  }
+
+  /** Has all of them started soon, since work waits for their leaders. */
+  public void needAll() {
+    allNeeded = true;
+  }
+
+  boolean areAllNeeded() {
+    return allNeeded;
+  }
+
+  /** The voters on nodes that are heard. Those that may lead take turns at being first. */
+  List<MappedReplica> candidatesOf(MappedPartition partition) {
+    List<MappedReplica> willing = new ArrayList<>();
+    List<MappedReplica> drained = new ArrayList<>();
+    for (MappedReplica replica : partition.replicas()) {
+      MappedNode node = state.map().node(replica.node());
+      if (node != null
+          && replica.role() != ReplicaRole.LEARNER
+          && state.presence().isPresent(node.id())
+          && !state.releases().isFirstRelease(node.id())) {
+        (node.mayLead() ? willing : drained).add(replica);
+      }
+    }
+    Collections.rotate(willing, (int) -partition.id().value());
+    willing.addAll(drained);
+    return willing;
+  }
+}
