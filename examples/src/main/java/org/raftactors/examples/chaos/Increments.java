@@ -22,6 +22,8 @@ final class Increments {
 
   private static final int REPEAT_ONE_IN = 8;
   private static final int USUAL_PER_SECOND = 10;
+  private static final int FEWEST_CLIENTS = 8;
+  private static final int MOST_CLIENTS = 64;
 
   /**
    * A 200.
@@ -49,6 +51,12 @@ final class Increments {
     this.waiting = waiting;
     this.clock = clock;
     this.findings = findings;
+  }
+
+  /** Returns the number of clients that keep the pace even if an increment takes a second. */
+  static int clients(ChaosOptions options) {
+    return Math.max(
+        FEWEST_CLIENTS, Math.min(MOST_CLIENTS, options.increments() / options.seconds()));
   }
 
   /** Runs one of the clients, which together spread the increments over the time of the load. */

@@ -23,7 +23,6 @@ import org.raftactors.Token;
  */
 final class OnceLoad implements AutoCloseable {
 
-  private static final int COUNTER_CLIENTS = 8;
   private static final int CLIENTS_OF_A_KIND = 2;
   private static final int PAUSE_MILLIS = 400;
   private static final int KEYS_IN_A_CALL = 200;
@@ -63,7 +62,7 @@ final class OnceLoad implements AutoCloseable {
   }
 
   void start() {
-    for (int i = 0; i < COUNTER_CLIENTS; i++) {
+    for (int i = 0; i < Increments.clients(options); i++) {
       launch(writing, own -> increments.run(options, own));
     }
     for (Trial.Kind kind : Trial.Kind.values()) {
