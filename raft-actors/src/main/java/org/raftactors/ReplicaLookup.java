@@ -53,6 +53,16 @@ public interface ReplicaLookup {
   }
 
   /**
+   * Tells whether the snapshot at {@link ReplicaSpec#beginning()} held request ids, tickets or
+   * timers. Asked at a start, on any thread.
+   *
+   * @return true if the replica cannot do without a snapshot, even with storage of its own
+   */
+  default boolean beganWithHostedState() {
+    return false;
+  }
+
+  /**
    * Learns that the replica has applied a hosted entry, or restored a snapshot with what such
    * entries left: an older release cannot take its place. Called on any thread, perhaps repeatedly.
    */

@@ -114,6 +114,24 @@ public interface StateMachine<C, Q, R> {
   }
 
   /**
+   * Tells whether a leader may take atomic batches, whose commands share one index. A restart goes
+   * on behind {@link #durableIndex()}, so a crash would lose the rest of a batch whose index was
+   * durable before its last command. Return true if the index becomes durable only in {@link
+   * #endBatch} or with the {@linkplain ApplyContext#placeInEntry() last command} of an entry, and
+   * no command is skipped because its index was seen before. Asked when the replica starts.
+   *
+   * @return false to have batches rejected as {@link RejectReason#TOO_LARGE}; by default true
+   *     unless {@link #durableIndex()} is overridden
+   */
+  default boolean supportsAtomicBatches() {
+    try {
+      return getClass().getMethod("durableIndex").getDeclaringClass() == StateMachine.class;
+    } catch (NoSuchMethodException e) {
+      return false; // renamed by an obfuscator
+    }
+  }
+
+  /**
    * Lets go what this instance holds: a database, files, memory outside the heap. Called once for
    * each instance that the {@link StateMachineFactory} made, after everything else: the last call
    * has returned, and the last view is closed. The factory is asked for the next instance of the

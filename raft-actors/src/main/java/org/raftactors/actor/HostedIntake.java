@@ -31,6 +31,7 @@ final class HostedIntake {
   private @Nullable TakenNumbers numbers;
 
   private long numbersUsedAt;
+  private boolean takesBatches;
 
   HostedIntake(
       Incarnation<?, ?, ?> incarnation,
@@ -45,6 +46,10 @@ final class HostedIntake {
     this.plain = plain;
     this.commits = commits;
     this.check = new CommandCheck(blueprint, monitor.failures());
+  }
+
+  void takeBatches(boolean takes) {
+    takesBatches = takes;
   }
 
   void propose(ProposeHosted batch, long now) {
@@ -66,6 +71,20 @@ final class HostedIntake {
   private boolean isAdmitted() {
     return blueprint.settings().hostedEntries()
         || blueprint.environment().lookup().admitsHostedEntries();
+  }
+
+  private boolean refusesBatch(HostedEntry entry) {
+    boolean refuses = !takesBatches && entry.body().commands().size() > 1;
+    if (refuses) {
+      monitor
+          .failures()
+          .error(
+              "{} refuses atomic batches: a crash could leave a part of one in the storage of its"
+                  + " state machine. If that makes only whole entries durable, return true from"
+                  + " StateMachine.supportsAtomicBatches()",
+              blueprint.label());
+    }
+    return refuses;
   }
 
   /** Forgets the lanes when leadership ends, and when sessions have fallen silent. */
@@ -120,7 +139,7 @@ final class HostedIntake {
 
     private void lookAt(int place, Payload request) {
       HostedEntry entry = check.readHosted(request, batch.replyTo());
-      if (entry == null) {
+      if (entry == null || refusesBatch(entry)) {
         refuse(place, Refusal.TOO_LARGE);
       } else if (entry instanceof HostedEntry.Decide decision && decision.commit()) {
         if (!commits.begin(new HostedRequest(batch, place, null), decision)) {

@@ -66,9 +66,10 @@ final class HostedReplay<C, Q, R> {
       List<UnusableSnapshotException> damaged)
       throws IOException {
     long goal = own.position().index();
-    boolean wholeLog = durable.base().position().index() == 0;
+    boolean emptyAtBase =
+        !durable.mayBeHosted(durable.base()) && !mayHaveBegunHosted(own.blueprint());
     if (durable.lastHostedIndex() == 0
-        && (wholeLog || withinLog.stream().anyMatch(info -> !info.hosted()))) {
+        && (emptyAtBase || withinLog.stream().anyMatch(info -> !info.hosted()))) {
       // The table is empty somewhere in a log in which nothing fills or asks it.
       return new Origin(own.hosted(), goal);
     }
@@ -81,7 +82,15 @@ final class HostedReplay<C, Q, R> {
         }
       }
     }
-    return wholeLog ? new Origin(own.hosted(), 0) : null;
+    return emptyAtBase ? new Origin(own.hosted(), durable.base().position().index()) : null;
+  }
+
+  /** The journal knows nothing of the snapshot that a founder was given before its first start. */
+  private static boolean mayHaveBegunHosted(ReplicaBlueprint<?, ?, ?> blueprint) {
+    return blueprint.spec().founding()
+        && blueprint.spec().beginning().index() > 0
+        && (blueprint.settings().hostedEntries()
+            || blueprint.environment().lookup().beganWithHostedState());
   }
 
   /** Completes with the outcome once its hosted state is as far as its state machine. */

@@ -40,6 +40,12 @@ final class HostedWork {
     return host.hosted();
   }
 
+  /** Called before the core takes requests for the state machine. */
+  void machineStarted(RecoveredStateMachine<?, ?, ?> machine) {
+    host.hosted(machine.hosted().progress());
+    intake.takeBatches(machine.takesBatches());
+  }
+
   void propose(ProposeHosted batch, long now) {
     intake.propose(batch, now);
   }

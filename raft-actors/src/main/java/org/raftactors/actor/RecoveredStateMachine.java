@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
@@ -30,6 +31,7 @@ import org.raftactors.snapshot.UnusableSnapshotException;
  * @param position position of the last entry that it has applied
  * @param origin configuration, time and digest at that position
  * @param hosted sessions, request ids, tickets and timers
+ * @param takesBatches see {@link StateMachine#supportsAtomicBatches()}
  */
 record RecoveredStateMachine<C, Q, R>(
     ReplicaBlueprint<C, Q, R> blueprint,
@@ -37,7 +39,8 @@ record RecoveredStateMachine<C, Q, R>(
     StateMachine<C, Q, R> stateMachine,
     LogPosition position,
     SnapshotSource.Origin origin,
-    HostedState hosted) {
+    HostedState hosted,
+    boolean takesBatches) {
 
   /**
    * Result of a start from snapshot and log.
@@ -118,7 +121,8 @@ record RecoveredStateMachine<C, Q, R>(
               usable.machine(),
               snapshot.position(),
               SnapshotSource.Origin.of(snapshot),
-              usable.hosted()),
+              usable.hosted(),
+              own.takesBatches()),
           snapshot,
           oldestKept(blueprint, snapshots, snapshot),
           snapshot.header().timestampMillis(),
@@ -135,7 +139,7 @@ record RecoveredStateMachine<C, Q, R>(
 
   private RecoveredStateMachine<C, Q, R> withoutState() {
     return new RecoveredStateMachine<>(
-        blueprint, tenancy, stateMachine, LogPosition.ZERO, origin, hosted);
+        blueprint, tenancy, stateMachine, LogPosition.ZERO, origin, hosted, takesBatches);
   }
 
   /** Goes on with storage of its own; null if no hosted state leads up to that. */
@@ -159,7 +163,8 @@ record RecoveredStateMachine<C, Q, R>(
               stateMachine,
               position,
               origin.notBefore(timestamp),
-              from.state());
+              from.state(),
+              takesBatches);
       return new Outcome<>(start, null, 0, timestamp, damaged, from.index());
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
@@ -229,14 +234,15 @@ record RecoveredStateMachine<C, Q, R>(
   private static <C, Q, R> StateMachine<C, Q, R> make(
       ReplicaBlueprint<C, Q, R> blueprint, Tenancy tenancy) {
     return tenancy.next(
-        () -> {
-          try {
-            return blueprint.factory().create(blueprint.spec().partition());
-          } catch (RuntimeException | AssertionError | LinkageError e) {
-            throw new StateMachineFailure(
-                blueprint.label() + " cannot make its state machine: " + e, e);
-          }
-        });
+        () -> ask(blueprint, () -> blueprint.factory().create(blueprint.spec().partition())));
+  }
+
+  private static <T> T ask(ReplicaBlueprint<?, ?, ?> blueprint, Supplier<T> application) {
+    try {
+      return application.get();
+    } catch (RuntimeException | AssertionError | LinkageError e) {
+      throw new StateMachineFailure(blueprint.label() + " cannot make its state machine: " + e, e);
+    }
   }
 
   /** Tells whether a start from this log deletes the storage of the state machine first. */
@@ -259,12 +265,7 @@ record RecoveredStateMachine<C, Q, R>(
       ReplicaBlueprint<C, Q, R> blueprint,
       StateMachine<C, Q, R> stateMachine,
       DurableState durable) {
-    long claimed;
-    try {
-      claimed = stateMachine.durableIndex();
-    } catch (RuntimeException | AssertionError | LinkageError e) {
-      throw new StateMachineFailure(blueprint.label() + " cannot make its state machine: " + e, e);
-    }
+    long claimed = ask(blueprint, stateMachine::durableIndex);
     if (claimed < 0 || claimed > durable.last().index()) {
       throw new StateMachineFailure(
           blueprint.label()
@@ -304,7 +305,7 @@ record RecoveredStateMachine<C, Q, R>(
         stateMachine,
         position,
         new SnapshotSource.Origin(configuration, timestamp, digest, 0),
-        HostedState.empty(
-            blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0));
+        HostedState.empty(blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0),
+        ask(blueprint, stateMachine::supportsAtomicBatches));
   }
 }

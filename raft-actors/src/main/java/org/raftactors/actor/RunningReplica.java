@@ -284,7 +284,7 @@ final class RunningReplica<C, Q, R> {
     RecoveredStateMachine.Outcome<?, ?, ?> outcome = recovery.finish(done);
     awaitsDiscard = false;
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
-    unanswered.progress().hosted(machine.hosted().progress());
+    hosted.machineStarted(machine);
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     incarnation
@@ -318,7 +318,7 @@ final class RunningReplica<C, Q, R> {
   private DurableLog.Persist persist(PendingWrite write) {
     watch.writes(write.event().entries().size());
     return new DurableLog.Persist(
-        write.event(),
+        snapshots.marked(write.event(), durable()),
         durable -> {
           long now = clock.nanos();
           effects.written(new ShellMessage.Durable(write.number(), durable), now);

@@ -17,6 +17,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.SavedSnapshot;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.core.write.Written;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotSender;
@@ -46,6 +47,9 @@ final class SnapshotCoordinator {
   private final Map<Long, TakeSnapshot> asked = new LinkedHashMap<>();
   private SnapshotEvent.@Nullable Receiving progress;
   private long lastAsked;
+
+  /** Lowest index of a snapshot with hosted state that this incarnation has received. */
+  private long hostedFrom = Long.MAX_VALUE;
 
   /** Null until the snapshots are open. */
   private @Nullable Snapshots snapshots;
@@ -210,6 +214,9 @@ final class SnapshotCoordinator {
     } else if (event instanceof SnapshotEvent.Received received) {
       progress = null;
       SnapshotInfo info = received.snapshot();
+      if (info.hosted()) {
+        hostedFrom = Math.min(hostedFrom, info.position().index());
+      }
       core.snapshotReceived(
           received.term(), info.header().base(), info.header().timestampMillis(), now);
     } else if (event instanceof SnapshotEvent.ReceiveFailed) {
@@ -265,6 +272,13 @@ final class SnapshotCoordinator {
     if (snapshot != null) {
       saved(snapshot, outcome.oldestKept(), durable, now);
     }
+  }
+
+  /** Notes in an event that its base has hosted state: a start must know if the file is lost. */
+  Written marked(Written event, DurableState durable) {
+    boolean hosted =
+        event.base().position().index() >= hostedFrom || durable.mayBeHosted(event.base());
+    return hosted ? event.onHostedBase() : event;
   }
 
   /** The log stands durably on a later base: older snapshots may go. */

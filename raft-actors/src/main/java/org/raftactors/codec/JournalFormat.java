@@ -18,10 +18,11 @@ import org.raftactors.core.write.Written;
  * counts, commit hint, last timestamp, written bytes, CRC32C of all that.
  *
  * <p>The first versions name the members at the base as voters and learners. The next ones have a
- * whole configuration there; the event has flags (byte, 1 = ended) behind its version, and the
- * state ends with the configurations above the base (int count; index and configuration each). They
- * are written only if a first version could not say it, so that an earlier release can still start.
- * The state of a log with hosted entries has version 4, and ends with the index of the last one.
+ * whole configuration there; the event has flags (byte, 1 = ended, 2 = hosted base) behind its
+ * version, and the state ends with the configurations above the base (int count; index and
+ * configuration each). They are written only if a first version could not say it, so that an
+ * earlier release can still start. The state of a log that has had hosted entries has version 4,
+ * and ends with the indexes of the first and the last one.
  */
 final class JournalFormat {
 
@@ -33,6 +34,7 @@ final class JournalFormat {
 
   private static final int NO_FLAGS = 0;
   private static final int ENDED = 1;
+  private static final int HOSTED_BASE = 2;
 
   private static final String EVENT = "journal event";
   private static final String STATE = "snapshot of the durable state";
@@ -52,7 +54,7 @@ final class JournalFormat {
   }
 
   private static boolean isPlain(Written event) {
-    return event.base().configuration().isPlain() && !event.ended();
+    return event.base().configuration().isPlain() && !event.ended() && !event.hostedBase();
   }
 
   static void write(Written event, ByteWriter out) {
@@ -62,7 +64,8 @@ final class JournalFormat {
       Fields.putPlainBase(out, event.base());
     } else {
       out.putByte(VERSION_OF_MEMBERS);
-      out.putByte(event.ended() ? ENDED : NO_FLAGS);
+      out.putByte(
+          (event.ended() ? ENDED : NO_FLAGS) | (event.hostedBase() ? HOSTED_BASE : NO_FLAGS));
       Fields.putHardState(out, event.hardState());
       Fields.putBase(out, event.base());
     }
@@ -77,7 +80,7 @@ final class JournalFormat {
     ByteReader in = new ByteReader(EVENT, bytes, VERSION, VERSION_OF_MEMBERS);
     boolean plain = in.version() == VERSION;
     int flags = plain ? NO_FLAGS : in.getByte();
-    if (flags != NO_FLAGS && flags != ENDED) {
+    if (flags != NO_FLAGS && flags != ENDED && flags != HOSTED_BASE) {
       throw in.malformed("it has flags " + flags + ", which only a later release knows");
     }
     HardState hardState = Fields.getHardState(in);
@@ -88,12 +91,13 @@ final class JournalFormat {
     in.checkHeader();
     Fields.checkEntryCount(in, count);
     List<LogEntry> entries = EntryFrames.read(in, previous, count);
-    return new Written(hardState, base, previous, entries, commitHint, flags == ENDED);
+    return new Written(
+        hardState, base, previous, entries, commitHint, flags == ENDED, flags == HOSTED_BASE);
   }
 
   static void write(DurableState state, ByteWriter out) {
     long[] changes = state.configurations().indexesAboveBase();
-    boolean hosted = state.lastHostedIndex() > 0;
+    boolean hosted = state.firstHostedIndex() > 0 || state.lastHostedIndex() > 0;
     boolean plain = !hosted && changes.length == 0 && state.base().configuration().isPlain();
     int version = plain ? STATE_VERSION : STATE_VERSION_OF_MEMBERS;
     out.putByte(hosted ? STATE_VERSION_OF_HOSTED : version);
@@ -120,6 +124,7 @@ final class JournalFormat {
       }
     }
     if (hosted) {
+      out.putLong(state.firstHostedIndex());
       out.putLong(state.lastHostedIndex());
     }
     out.putHeaderChecksum();
@@ -144,8 +149,9 @@ final class JournalFormat {
     for (int i = 0; i < changes; i++) {
       configurations = configurations.with(in.getLong(), Fields.getConfiguration(in));
     }
-    long lastHosted =
-        in.version() == STATE_VERSION_OF_HOSTED ? in.getLongAtLeast(1, "last hosted entry") : 0;
+    boolean hosted = in.version() == STATE_VERSION_OF_HOSTED;
+    long firstHosted = hosted ? in.getLongAtLeast(0, "first hosted entry") : 0;
+    long lastHosted = hosted ? in.getLongAtLeast(0, "last hosted entry") : 0;
     in.checkHeader();
     return new DurableState(
         hardState,
@@ -156,6 +162,7 @@ final class JournalFormat {
         commitHint,
         lastTimestamp,
         writtenBytes,
+        firstHosted,
         lastHosted);
   }
 }

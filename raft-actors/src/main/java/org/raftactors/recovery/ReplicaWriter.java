@@ -19,6 +19,7 @@ import org.raftactors.core.write.Written;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
 
@@ -78,7 +79,9 @@ public final class ReplicaWriter {
         journal.append(event(base, previous, batch));
         previous = batch.get(batch.size() - 1).position();
       }
-      journal.append(end(base, previous, log.lastMillis()));
+      Written end = end(base, previous, log.lastMillis());
+      journal.append(
+          log.snapshot().filter(SnapshotInfo::hosted).isPresent() ? end.onHostedBase() : end);
     }
     if (log.snapshot().isPresent()) {
       String name = log.snapshot().get().name();

@@ -22,6 +22,7 @@ final class StoredLedger implements StateMachine<String, String, String> {
 
   /** That of one replica. Outlives its state machines. */
   static final class Database {
+    volatile boolean takesBatches;
     private final Queue<String> intrusions = new ConcurrentLinkedQueue<>();
     private List<String> rows = new ArrayList<>();
     private long index;
@@ -166,5 +167,10 @@ final class StoredLedger implements StateMachine<String, String, String> {
       }
       database.user = null;
     }
+  }
+
+  @Override
+  public boolean supportsAtomicBatches() {
+    return database.takesBatches || StateMachine.super.supportsAtomicBatches();
   }
 }

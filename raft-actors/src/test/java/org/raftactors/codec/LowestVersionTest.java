@@ -73,7 +73,7 @@ class LowestVersionTest {
   }
 
   @Test
-  void state_hasTheFourthVersion_whileTheLogHasHostedEntries() {
+  void state_hasTheFourthVersion_onceTheLogHasHadHostedEntries() {
     DurableState hosted = Samples.stateWithHostedEntry();
     ByteWriter out = ByteWriter.ofSize(1);
     JournalFormat.write(hosted, out);
@@ -94,10 +94,10 @@ class LowestVersionTest {
             00000000000000020000000000000000000000010000000000000002000000000000000000000007
             00000000000000010000000000000001000000010000000000000001000000010000000000000001
             00000000000000000000000000000000000000050000000000000020000000000000000000000001
-            00000000000000a566c0ea
+            000000000000000100000000000000cde92c43
             """
                 .replace("\n", ""));
     assertThat(JournalFormat.readState(out.toArray()).lastHostedIndex()).isEqualTo(1);
-    assertThat(versionOf(hosted.after(compacted, 2))).isEqualTo(2);
+    assertThat(versionOf(hosted.after(compacted, 2))).isEqualTo(4);
   }
 }

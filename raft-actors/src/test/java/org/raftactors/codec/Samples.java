@@ -193,6 +193,7 @@ final class Samples {
   static List<Object> hosted(ActorRef<Object> replyTo) {
     return List.of(
         stateWithHostedEntry(),
+        new Written(HardState.INITIAL, BASE, LogPosition.ZERO, List.of(), 0).onHostedBase(),
         new ProposeHosted(
             -5, List.of(Payload.of(new HostedEntry.Open(9).encode())), replyTo.narrow()),
         new HostedResult(

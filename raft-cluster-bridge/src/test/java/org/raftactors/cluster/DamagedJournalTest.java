@@ -190,7 +190,7 @@ class DamagedJournalTest {
   }
 
   /** State machines of one node that outlive it, as if they had storage of their own. */
-  private static final class Keeping {
+  static final class Keeping {
     private final Map<PartitionId, Kept> machines = new ConcurrentHashMap<>();
 
     RaftApplication<String, String, String> application() {

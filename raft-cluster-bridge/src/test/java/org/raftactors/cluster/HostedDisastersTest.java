@@ -1,23 +1,32 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.cluster.TestCluster.done;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupFile;
+import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.recovery.ClusterRecovery;
+import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.system.ClusterMap;
 
-/** Request ids and tickets in a cluster that was restored from a backup, or recovered. */
+/** Request ids and tickets in a cluster that was promoted from a standby's backup, or recovered. */
 class HostedDisastersTest {
   private static final String KEY = "key";
   private static final List<String> REQUESTS = List.of("in a snapshot", "in the log");
@@ -34,14 +43,39 @@ class HostedDisastersTest {
     committed(cluster.get("n1").client().propose(KEY, KEY + "=" + text, RequestId.of(text), LONG));
   }
 
-  private static void assertRemembers(TestCluster cluster, List<String> requests, Ticket ticket) {
-    cluster.up("n1");
+  private static void assertRemembers(
+      TestCluster cluster, Path store, List<String> requests, Ticket ticket) throws IOException {
+    var withStorage = new DamagedJournalTest.Keeping().application();
+    RaftNode node = cluster.up("n1", withStorage).node();
     cluster.awaitReady();
+    await().atMost(LONG).until(() -> node.cluster().level() >= ClusterMap.HOSTED_LEVEL);
     write(cluster, "later");
     requests.forEach(each -> write(cluster, each));
     assertThat(cluster.read("n1", KEY, ReadLevel.LINEARIZABLE)).isEqualTo("later");
     committed(cluster.get("n1").client().commit(ticket, LONG));
     assertThat(cluster.read("n1", KEY, ReadLevel.LINEARIZABLE)).isEqualTo("prepared");
+
+    // With an empty table, the storage would get the first request again.
+    cluster.down("n1");
+    deleteSnapshotsWithTheTicket(store);
+    RaftNode again = cluster.up("n1", withStorage).node();
+    await()
+        .atMost(LONG)
+        .ignoreExceptions()
+        .until(
+            () ->
+                done(again.partitions()).stream()
+                    .anyMatch(each -> each.detail().contains("its state is lost")));
+  }
+
+  private static void deleteSnapshotsWithTheTicket(Path store) throws IOException {
+    try (Stream<Path> files = Files.walk(new NodeDirectory(store).snapshots())) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("prepared")) {
+          Files.delete(file);
+        }
+      }
+    }
   }
 
   @Test
@@ -65,12 +99,17 @@ class HostedDisastersTest {
 
       ClusterRecovery survivor = ClusterRecovery.of(directory.resolve("n1"));
       survivor.apply(ClusterRecovery.plan(List.of(survivor.collect()), Set.of()));
-      assertRemembers(old, REQUESTS, ticket);
+      assertRemembers(old, directory.resolve("n1"), REQUESTS, ticket);
     }
     Path elsewhere = directory.resolve("elsewhere");
-    Restore.restore(backup, elsewhere.resolve("n1"));
+    BackupStore archive =
+        BackupStore.inDirectory(Files.createDirectory(directory.resolve("archive")));
+    new BackupArchive(archive, 1, directory).add(() -> Files.newInputStream(backup));
+    Standby standby = new Standby(directory.resolve("standby"));
+    standby.follow(archive);
+    standby.promote(elsewhere.resolve("n1"));
     try (TestCluster restored = new TestCluster(elsewhere, "n1")) {
-      assertRemembers(restored, REQUESTS.subList(0, 1), ticket);
+      assertRemembers(restored, elsewhere.resolve("n1"), REQUESTS.subList(0, 1), ticket);
     }
   }
 }

@@ -21,6 +21,7 @@ import org.raftactors.core.membership.Configurations;
  * @param lastTimestampMillis the timestamp of the last entry that was ever written, 0 before the
  *     first
  * @param writtenBytes payload bytes of all events so far
+ * @param firstHostedIndex a base below it has no hosted state; 0 if no base of this log has any
  * @param lastHostedIndex no hosted entry of the log is above it; 0 if the log has none
  */
 public record DurableState(
@@ -32,6 +33,7 @@ public record DurableState(
     long commitHint,
     long lastTimestampMillis,
     long writtenBytes,
+    long firstHostedIndex,
     long lastHostedIndex) {
 
   /**
@@ -50,6 +52,7 @@ public record DurableState(
         base.configurations(),
         SequenceIndex.empty(),
         base.position().index(),
+        0,
         0,
         0,
         0);
@@ -74,6 +77,7 @@ public record DurableState(
             commitHint,
             timestampMillis,
             writtenBytes,
+            firstHostedIndex,
             lastHostedIndex);
   }
 
@@ -85,6 +89,17 @@ public record DurableState(
    */
   public boolean isBaseReceived() {
     return last().index() > 0 && sequence.isEmpty();
+  }
+
+  /**
+   * Returns whether only a snapshot can tell the sessions, request ids, tickets and timers at a
+   * base.
+   *
+   * @param at the present base, or a later one of this log
+   * @return false if neither an entry up to there nor a received snapshot has brought any
+   */
+  public boolean mayBeHosted(SnapshotBase at) {
+    return firstHostedIndex > 0 && firstHostedIndex <= at.position().index();
   }
 
   public LogPosition last() {
@@ -108,6 +123,10 @@ public record DurableState(
     Configurations newConfigurations = standing.configurations.keepUpTo(previous.index());
     long timestamp = lastTimestampMillis;
     long bytes = writtenBytes;
+    long firstHosted = firstHostedIndex > previous.index() ? 0 : firstHostedIndex;
+    if (event.hostedBase() && !mayBeHosted(event.base())) {
+      firstHosted = event.base().position().index();
+    }
     long lastHosted = standing.lastHostedIndex;
     for (LogEntry entry : event.entries()) {
       timestamp = Math.max(timestamp, entry.timestampMillis());
@@ -115,6 +134,7 @@ public record DurableState(
       if (entry.kind() == EntryKind.CONFIGURATION) {
         newConfigurations = newConfigurations.with(entry.index(), entry.configuration());
       } else if (entry.kind() == EntryKind.HOSTED) {
+        firstHosted = firstHosted == 0 ? entry.index() : firstHosted;
         lastHosted = entry.index();
       }
     }
@@ -128,6 +148,7 @@ public record DurableState(
         Math.max(standing.commitHint, event.commitHint()),
         timestamp,
         bytes,
+        firstHosted,
         lastHosted);
   }
 
@@ -163,6 +184,7 @@ public record DurableState(
         Math.max(commitHint, index),
         lastTimestampMillis,
         writtenBytes,
+        firstHostedIndex,
         lastHostedIndex > index ? lastHostedIndex : 0);
   }
 

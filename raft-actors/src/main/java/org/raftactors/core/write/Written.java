@@ -19,6 +19,7 @@ import org.raftactors.core.membership.Configuration;
  * @param commitHint a commit index known when this was written, at most the last index after it
  * @param ended true if the replica has left the partition for good: then it says nothing else, and
  *     whatever stands before it is of no meaning any more
+ * @param hostedBase true if the state at the base may include hosted entries
  */
 public record Written(
     HardState hardState,
@@ -26,7 +27,8 @@ public record Written(
     LogPosition previous,
     List<LogEntry> entries,
     long commitHint,
-    boolean ended) {
+    boolean ended,
+    boolean hostedBase) {
 
   /** The last event of a replica that has left: its id must never vote again. */
   public static final Written END =
@@ -36,7 +38,8 @@ public record Written(
           LogPosition.ZERO,
           List.of(),
           0,
-          true);
+          true,
+          false);
 
   /**
    * An event of a replica that lives.
@@ -53,7 +56,12 @@ public record Written(
       LogPosition previous,
       List<LogEntry> entries,
       long commitHint) {
-    this(hardState, base, previous, entries, commitHint, false);
+    this(hardState, base, previous, entries, commitHint, false, false);
+  }
+
+  /** {@return the same on a base that may include hosted entries} */
+  public Written onHostedBase() {
+    return new Written(hardState, base, previous, entries, commitHint, ended, true);
   }
 
   /**

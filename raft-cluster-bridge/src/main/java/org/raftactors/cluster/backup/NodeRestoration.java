@@ -31,6 +31,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
 import org.slf4j.Logger;
@@ -199,11 +200,11 @@ public final class NodeRestoration implements Restoration {
             area.file(),
             snapshot -> {
               SnapshotHeader header = snapshot.header();
-              write(cluster, map, header, snapshot.copyWithoutSessions());
+              SnapshotInfo written = write(cluster, map, header, snapshot.copyWithoutSessions());
               positions.put(
                   header.partition().value(),
                   new RestoredAt(
-                      header.base().position().index(), header.base().position().term()));
+                      written.position().index(), written.position().term(), written.hosted()));
             });
     if (!contents.label().id().equals(cluster.origin())) {
       throw new IOException(
@@ -217,7 +218,8 @@ public final class NodeRestoration implements Restoration {
     return positions;
   }
 
-  private void write(NodeRecord cluster, ClusterMap map, SnapshotHeader of, SnapshotView state)
+  private SnapshotInfo write(
+      NodeRecord cluster, ClusterMap map, SnapshotHeader of, SnapshotView state)
       throws IOException {
     ReplicaSpec spec =
         Optional.ofNullable(map.partitions().get(of.partition()))
@@ -230,7 +232,7 @@ public final class NodeRestoration implements Restoration {
         new SnapshotHeader(
             cluster.clusterId(), of.partition(), base, of.timestampMillis(), of.digest());
     try (Snapshots snapshots = Snapshots.open(system, partitionSettings.get(), spec)) {
-      var unused = snapshots.write(header, state, stopping);
+      return snapshots.write(header, state, stopping);
     }
   }
 

@@ -71,7 +71,11 @@ final class Admissions {
 
   private void admit(JoinRequest request, NodeRecord cluster) {
     String present = isPresent(request);
-    if (!present.isEmpty()) {
+    Optional<String> older =
+        setup.state().releases().gate().keepsOut(request.node(), request.level());
+    if (older.isPresent()) {
+      answer(request, null, JoinRefusal.OLDER_RELEASE, older.get());
+    } else if (!present.isEmpty()) {
       answer(request, null, null, present);
     } else if (underWay.add(request.node())) {
       context.pipeToSelf(

@@ -87,6 +87,7 @@ final class Launch {
       initial = RecoveredMap.initial(initial, cluster, start.founders());
     }
     setup.addresses().nameReplicasWith(cluster.nameSuffix());
+    setup.state().releases().gate().restored(start.positions());
     setup.state().belongsTo(cluster.clusterId());
     setup.state().follow(initial);
     MappedReplica first = initial.partitions().at(0).replicaOn(settings.self());

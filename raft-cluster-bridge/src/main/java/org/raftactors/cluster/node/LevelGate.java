@@ -2,6 +2,7 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.bootstrap.RestoredAt;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -31,6 +34,7 @@ public final class LevelGate implements HostedGate {
   private final Releases releases;
   private volatile @Nullable Node node;
   private volatile boolean neededByData;
+  private volatile Map<Long, RestoredAt> restored = Map.of();
   private CompletableFuture<?> step = CompletableFuture.completedFuture(Done.getInstance());
   private OptionalLong firstAsked = OptionalLong.empty();
 
@@ -46,6 +50,28 @@ public final class LevelGate implements HostedGate {
   /** Notes that a replica holds hosted state, as after a restore into a new cluster. */
   void dataNeedsIt() {
     neededByData = true;
+  }
+
+  /** Notes the states that a backup has brought. Called at each start, before any replica runs. */
+  void restored(Map<Long, RestoredAt> positions) {
+    restored = Map.copyOf(positions);
+    if (positions.values().stream().anyMatch(RestoredAt::hosted)) {
+      dataNeedsIt();
+    }
+  }
+
+  boolean wasRestoredHosted(PartitionId partition) {
+    RestoredAt at = restored.get(partition.value());
+    return at != null && at.hosted();
+  }
+
+  /** Tells why a node cannot join that could not read the data, whatever the map says so far. */
+  Optional<String> keepsOut(String joiner, int level) {
+    return neededByData && level < LEVEL
+        ? Optional.of(
+            "the cluster's data needs level %d, and node %s reads up to %d: upgrade it first"
+                .formatted(LEVEL, joiner, level))
+        : Optional.empty();
   }
 
   /** Takes the next step if the data is ahead of the cluster's level. */

@@ -72,6 +72,11 @@ public final class ReplicaRefs {
       }
 
       @Override
+      public boolean beganWithHostedState() {
+        return state.releases().gate().wasRestoredHosted(partition);
+      }
+
+      @Override
       public void holdsHostedState() {
         state.releases().gate().dataNeedsIt();
       }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.bootstrap.RestoredAt;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
@@ -75,5 +76,17 @@ class LevelGateTest {
     assertThat(initial.with(kept).level()).isEqualTo(ClusterMap.HOSTED_LEVEL);
     assertThat(kept.saysAsMuchAs(new Whereabouts(1, kept.nodes(), kept.system(), kept.holders())))
         .isFalse();
+  }
+
+  @Test
+  void restoredHostedState_keepsOlderNodesOut_beforeTheLevelIsRaised() {
+    gate.restored(Map.of(1L, new RestoredAt(7, 2)));
+    assertThat(gate.keepsOut("n3", ClusterMap.MEMBERS_LEVEL)).isEmpty();
+
+    gate.restored(Map.of(1L, new RestoredAt(7, 2), 2L, new RestoredAt(7, 2, true)));
+
+    assertThat(gate.keepsOut("n3", ClusterMap.MEMBERS_LEVEL).orElseThrow())
+        .contains("node n3 reads up to 1");
+    assertThat(gate.keepsOut("n3", ClusterMap.HOSTED_LEVEL)).isEmpty();
   }
 }

@@ -237,6 +237,7 @@ final class Disk {
               state.commitHint(),
               state.lastTimestampMillis(),
               state.writtenBytes(),
+              state.firstHostedIndex(),
               state.lastHostedIndex());
     }
   }

@@ -68,6 +68,7 @@ final class FakeReplica implements ReplicaView {
             0,
             0,
             0,
+            0,
             0);
     return new RaftCore(SETTINGS, id, state, log, 0, new SplittableRandom(1), now);
   }
