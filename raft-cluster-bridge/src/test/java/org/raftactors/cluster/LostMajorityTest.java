@@ -302,8 +302,16 @@ class LostMajorityTest {
       put(cluster, "n2", "early");
       cluster.down("n2");
       put(cluster, "n1", "late");
-      done(cluster.get("n1").node().takeSnapshot(P1, LONG));
-      await().atMost(LONG).until(() -> cluster.status("n1", P1).snapshots().baseIndex() > 0);
+      long late = cluster.status("n1", P1).lastIndex();
+      // One snapshot may not do: n1 may lag as a follower, or still keep its log for n2.
+      await()
+          .atMost(LONG)
+          .until(
+              () -> {
+                put(cluster, "n1", "late");
+                done(cluster.get("n1").node().takeSnapshot(P1, LONG));
+                return cluster.status("n1", P1).snapshots().baseIndex() >= late;
+              });
       put(cluster, "n1", "last"); // makes the base and the commit durable
     }
     Files.move(directory.resolve("n1/snapshots"), directory.resolve("elsewhere"));
