@@ -219,7 +219,7 @@ class RaftSerializerTest {
 
   private static String versionsOf(Object message) {
     if (message instanceof DurableState) {
-      return "s 2 to 3";
+      return "s 2 to 4";
     } else if (message instanceof Written) {
       return "s 1 to 2";
     }
