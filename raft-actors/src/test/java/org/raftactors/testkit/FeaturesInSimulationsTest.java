@@ -120,6 +120,24 @@ class FeaturesInSimulationsTest {
     assertThat(report.answered()).isGreaterThan(20L * SEEDS);
   }
 
+  /** Sessions soon leave a silent leader, so its successor commits while it is still paused. */
+  @Test
+  void leaseReads_missNoWrite_afterALeaderWasPaused() {
+    LoadGenerator<String, String> mostlyWrites =
+        (random, number) ->
+            number % 10 == 0 ? Operation.query("k") : Operation.command("k=" + number);
+    SimulationReport report =
+        StateMachineSimulation.of(KeyValues.CODECS, KeyValues::new, mostlyWrites)
+            .using(Feature.LEASE_READS, Feature.SESSIONS)
+            .faults(Fault.PAUSES, Fault.CLOCKS)
+            .withoutSnapshots()
+            .clients(9)
+            .seeds(FIRST, SEEDS)
+            .run();
+
+    assertThat(report.elections()).isGreaterThan(report.seeds());
+  }
+
   @Test
   void seed_repeatsItsRun_withEveryFeature() {
     List<String> alone = withEverything().seed(2).run().trace();

@@ -68,6 +68,10 @@ final class AppliedLog {
     return byName.get(name);
   }
 
+  @Nullable Entry last() {
+    return entries.isEmpty() ? null : entries.lastEntry().getValue();
+  }
+
   /** The first one behind an index. */
   @Nullable Entry after(long index) {
     Map.Entry<Long, Entry> next = entries.higherEntry(index);

@@ -191,11 +191,18 @@ final class EventLoop {
 
   /** The lane runs again, with everything that has gathered. */
   synchronized void resume(String lane) {
-    if (paused.remove(lane)) {
-      List<Task> waiting = held.remove(lane);
-      if (waiting != null) {
-        runnable.addAll(waiting);
-      }
+    paused.remove(lane);
+    List<Task> waiting = held.remove(lane);
+    if (waiting != null) {
+      runnable.addAll(waiting);
+    }
+  }
+
+  /** The lane runs again, but some of what has gathered waits for {@link #resume}. */
+  synchronized void resumeInPart(String lane) {
+    List<Task> waiting = held.get(lane);
+    if (paused.remove(lane) && waiting != null) {
+      waiting.removeIf(task -> order.nextInt(3) > 0 && runnable.add(task));
     }
   }
 

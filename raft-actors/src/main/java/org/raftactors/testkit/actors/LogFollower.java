@@ -33,12 +33,13 @@ final class LogFollower {
   private Token reached = LogFeed.start(States.PARTITION);
   private int subscriptions;
 
-  LogFollower(String name, Cluster<?, ?, ?, ?> cluster, RandomGenerator random) {
+  LogFollower(
+      String name, Cluster<?, ?, ?, ?> cluster, Endpoints endpoints, RandomGenerator random) {
     this.name = name;
     this.cluster = cluster;
     this.loop = cluster.system().loop();
     this.random = random;
-    this.endpoints = new Endpoints(cluster.system());
+    this.endpoints = endpoints;
   }
 
   /** Begins a stream behind the last entry that was taken. */
@@ -48,10 +49,6 @@ final class LogFollower {
 
   boolean hasAll() {
     return cluster.log().after(reached.index()) == null;
-  }
-
-  List<ActorRef<?>> actors() {
-    return endpoints.actors();
   }
 
   private void take(FollowedEntry entry) {

@@ -11,6 +11,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.testkit.Fault;
+import org.raftactors.testkit.Feature;
 
 /** Draws what goes wrong and when it is over, until it is told to heal everything. */
 final class Nemesis<C, Q, R, M extends StateMachine<C, Q, R>> {
@@ -188,8 +189,28 @@ final class Nemesis<C, Q, R, M extends StateMachine<C, Q, R>> {
   private void pause(Node<C, Q, R, M> node) {
     if (node.isRunning()) {
       node.pause();
-      after(duration(), node::resume);
+      if (cluster.plan().uses(Feature.LEASE_READS) && random.nextBoolean()) {
+        wakeUnaware(node);
+      } else {
+        after(duration(), node::resume);
+      }
     }
+  }
+
+  /**
+   * Ends a long pause in the worst way for a lease: the process has missed all messages of its
+   * peers, and may serve clients before its timers fire.
+   */
+  private void wakeUnaware(Node<C, Q, R, M> node) {
+    List<Runnable> mends = new ArrayList<>(List.of(node::resume));
+    for (Node<C, Q, R, M> peer : cluster.nodes()) {
+      if (peer != node) {
+        cut(peer.id(), node.id(), mends);
+      }
+    }
+    long nanos = 3 * SECOND + duration();
+    after(nanos, node::resumeInPart);
+    after(nanos + 50 * MILLI, () -> mends.forEach(Runnable::run));
   }
 
   private void hang(Node<C, Q, R, M> node) {

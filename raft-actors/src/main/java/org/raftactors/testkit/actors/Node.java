@@ -337,6 +337,11 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
+  /** Some threads go on before the others, which may be those of its timers. */
+  void resumeInPart() {
+    cluster.system().loop().resumeInPart(lane());
+  }
+
   void resume() {
     if (paused) {
       paused = false;

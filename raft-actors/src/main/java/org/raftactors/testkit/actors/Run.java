@@ -32,6 +32,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final Conditions conditions;
   private final Findings findings = new Findings();
   private final Trace trace;
+  private final Endpoints observers;
   private final Load<C, Q> load;
   private final Cluster<C, Q, R, M> cluster;
   private final History<C, Q, R> history;
@@ -60,10 +61,11 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     this.history = new History<>(plan.codecs(), cluster.log(), findings, plan.deterministicApply());
     this.statuses = new StatusPoller<>(cluster);
     this.nemesis = new Nemesis<>(cluster, conditions, randoms.of("nemesis"));
+    this.observers = new Endpoints(system);
     makeClients(randoms);
     if (plan.uses(Feature.STREAMS)) {
       for (String name : List.of("stream 0", "stream 1")) {
-        followers.add(new LogFollower(name, cluster, randoms.of(name)));
+        followers.add(new LogFollower(name, cluster, observers, randoms.of(name)));
       }
     }
   }
@@ -164,6 +166,10 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     statuses.start();
     clients.forEach(Client::start);
     followers.forEach(LogFollower::start);
+    if (plan.uses(Feature.LEASE_READS) && !load.questions().isEmpty()) {
+      byte[] query = plan.codecs().query().encode(load.questions().iterator().next());
+      new LeaseProbe(cluster, observers, query).watch();
+    }
     nemesis.start();
     system.loop().runUntil(this::isDisturbed, conditions.loadNanos());
     failIfViolated();
@@ -271,7 +277,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     system.stop(statuses.actor());
     system.stop(nemesis.actor());
     clients.forEach(client -> client.actors().forEach(system::stop));
-    followers.forEach(follower -> follower.actors().forEach(system::stop));
+    observers.actors().forEach(system::stop);
     system.loop().drain();
     system.loop().open();
   }
