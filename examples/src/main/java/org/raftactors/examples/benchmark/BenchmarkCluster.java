@@ -107,6 +107,9 @@ final class BenchmarkCluster implements AutoCloseable {
     if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
       jvm.add("-Draft-actors.node.client.linger=0ms");
     }
+    if (options.scenario() != Scenario.IDLE) { // the others gather the leaders on the first node
+      jvm.add("-Draft-actors.leader-balancing.enabled=off");
+    }
     jvm.addAll(options.jvm());
     return ServerProcess.java(
         "n" + i,

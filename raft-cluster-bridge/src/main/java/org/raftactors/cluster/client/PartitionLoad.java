@@ -31,6 +31,9 @@ final class PartitionLoad {
   private int committedSinceRefusal;
   private long sheddingUntil;
 
+  /** Proposals with more time than this are not refused because others are. */
+  private long sheddingUpTo;
+
   /** Makes one that begins to refuse when a proposal would wait for this share of its time. */
   PartitionLoad(double tolerated) {
     this.tolerated = tolerated;
@@ -91,14 +94,20 @@ final class PartitionLoad {
 
   /** Decides whether a new proposal is refused, behind so many that wait or are in flight. */
   boolean refuses(int queued, long deadline, long now) {
-    double share = now < sheddingUntil ? SHARE_WHILE_SHEDDING : tolerated;
-    boolean refused =
-        queued >= (draining ? MIN_WINDOW : window)
-            && rate.timeFor(queued, now) > share * (deadline - now);
-    if (refused) {
-      sheddingUntil = now + SHEDDING_LASTS;
+    if (queued < (draining ? MIN_WINDOW : window)) {
+      return false;
     }
-    return refused;
+    long wait = rate.timeFor(queued, now);
+    long time = deadline - now;
+    boolean shedding = now < sheddingUntil && time <= sheddingUpTo;
+    if (wait <= (shedding ? SHARE_WHILE_SHEDDING : tolerated) * time) {
+      return false;
+    }
+    if (!shedding) {
+      sheddingUpTo = 2 * time;
+    }
+    sheddingUntil = now + SHEDDING_LASTS;
+    return true;
   }
 
   Duration retryAfter(int queued, long now) {
