@@ -34,6 +34,7 @@ import org.raftactors.core.membership.ReplicaId;
  * @param removed true if the replica was ended ({@link RaftPartition#end}): it never starts again
  * @param lastReplica the highest replica id that its members have ever had: one up to there that is
  *     no member will never be one again; 0 if it does not run, or an earlier release does not tell
+ * @param asleep true while it is idle, has no timer and sends nothing; any request wakes it
  */
 public record PartitionStatus(
     PartitionId partition,
@@ -56,7 +57,8 @@ public record PartitionStatus(
     long membersIndex,
     Optional<List<ReplicaId>> outgoing,
     boolean removed,
-    long lastReplica)
+    long lastReplica,
+    boolean asleep)
     implements CborMessage {
 
   /** The {@link #detail} of a replica that is {@link #deferred}. Other nodes compare it. */
@@ -122,7 +124,8 @@ public record PartitionStatus(
         0,
         Optional.empty(),
         false,
-        0);
+        0,
+        false);
   }
 
   /**

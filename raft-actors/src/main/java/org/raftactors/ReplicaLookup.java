@@ -3,6 +3,7 @@ package org.raftactors;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.sleep.SleepWatch;
 
 /**
  * Tells a replica where the others of its partition are, also those that become members later. A
@@ -67,4 +68,13 @@ public interface ReplicaLookup {
    * entries left: an older release cannot take its place. Called on any thread, perhaps repeatedly.
    */
   default void holdsHostedState() {}
+
+  /**
+   * Names the node that wakes the replica. Asked at each of its starts.
+   *
+   * @return empty if there is none: then the replica never sleeps
+   */
+  default Optional<SleepWatch> sleepWatch() {
+    return Optional.empty();
+  }
 }

@@ -21,6 +21,8 @@ import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
+import org.raftactors.core.message.SleepRequest;
+import org.raftactors.core.message.SleepResponse;
 import org.raftactors.link.ReplicaLinks;
 
 /**
@@ -154,6 +156,9 @@ final class Peers {
   }
 
   private static boolean canRead(Peer peer, RaftMessage message) {
+    if (message instanceof SleepRequest) {
+      return peer.level > 0; // its node may have been downgraded since its last hello
+    }
     return peer.level >= PeerMessage.LEVEL
         || !(message instanceof AppendRequest append)
         || append.entries().stream().allMatch(entry -> canRead(peer, entry.kind()));
@@ -182,7 +187,7 @@ final class Peers {
       ReplicaLinks.Link link = address == null ? ReplicaLinks.NO_LINK : links.to(address);
       peer.link = link;
       peer.heardAt = now;
-      peer.heartbeatCameByParent = direct != null && message.message() instanceof Heartbeat;
+      peer.heartbeatCameByParent = direct != null && isHeartbeat(message.message());
       if (direct != null) {
         peer.direct = direct;
         peer.directConfirmedAt = now;
@@ -210,7 +215,7 @@ final class Peers {
       }
       return;
     }
-    boolean heartbeat = message instanceof Heartbeat;
+    boolean heartbeat = isHeartbeat(message);
     boolean byLink =
         heartbeat ? mayLink : message instanceof HeartbeatAck && !peer.heartbeatCameByParent;
     LinkAddress own = links.address();
@@ -269,6 +274,11 @@ final class Peers {
         || message instanceof AppendAccepted
         || message instanceof AppendRejected
         || message instanceof ReadIndexRequest
-        || message instanceof ReadIndexResponse;
+        || message instanceof ReadIndexResponse
+        || message instanceof SleepResponse;
+  }
+
+  private static boolean isHeartbeat(RaftMessage message) {
+    return message instanceof Heartbeat || message instanceof SleepRequest;
   }
 }

@@ -10,6 +10,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
 
@@ -46,11 +47,16 @@ final class ReadIntake {
       monitor.rejected(RejectReason.RESTORING, 1);
       Answers.reject(read, RejectReason.RESTORING, core.leader(), answers.afterElection());
     } else if (read.level() instanceof ReadLevel.Stale stale) {
+      core.wake(WakeCause.REQUEST, now);
       // The clock may have stood still with the process: nobody knows how old the state is.
       if (blueprint.logStore().mayPromise(system)
           && answersSoon(core, now)
           && core.stalenessNanos(now) <= ReplicaClock.nanosOf(stale.maxLag())) {
         effects.serve(read);
+      } else if (core.isStaleFromRest(now)
+          && core.machineCondition(now) == MachineCondition.SERVING
+          && blueprint.logStore().mayPromise(system)) {
+        core.read(strict(read), now);
       } else {
         monitor.rejected(RejectReason.UNAVAILABLE, 1);
         Answers.reject(read, RejectReason.UNAVAILABLE, core.leader(), answers.afterElection());
@@ -74,10 +80,12 @@ final class ReadIntake {
     boolean isOwn =
         token.partition().equals(blueprint.spec().partition())
             && token.generation() == core.members().fence().generation();
-    // A state machine that is blocked before it reaches the entry would still answer a stale read.
-    Read strict =
-        new Read(read.query(), ReadLevel.LINEARIZABLE, read.resultEncoded(), read.replyTo());
-    core.read(strict, isOwn ? new LogPosition(token.index(), token.term()) : null, now);
+    core.read(strict(read), isOwn ? new LogPosition(token.index(), token.term()) : null, now);
+  }
+
+  /** A state machine that is blocked before it is far enough would still answer a stale read. */
+  private static Read strict(Read read) {
+    return new Read(read.query(), ReadLevel.LINEARIZABLE, read.resultEncoded(), read.replyTo());
   }
 
   /** A blocked state machine answers from what it has applied; the only voter's reads may wait. */

@@ -81,8 +81,10 @@ final class ReplicaLog implements FollowedLog {
 
   @Override
   public boolean isCurrent() {
-    long staleness = core.stalenessNanos(blueprint.environment().clock().nanos());
-    return staleness / TIMEOUTS_UNTIL_STALE < blueprint.settings().core().electionTimeoutMin();
+    long now = blueprint.environment().clock().nanos();
+    return core.isStaleFromRest(now)
+        || core.stalenessNanos(now) / TIMEOUTS_UNTIL_STALE
+            < blueprint.settings().core().electionTimeoutMin();
   }
 
   @Override

@@ -17,6 +17,7 @@ import org.raftactors.ReadLog;
 import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
+import org.raftactors.WakeUp;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.RaftCore;
@@ -24,6 +25,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
+import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
 import org.raftactors.monitoring.Counter;
@@ -54,6 +56,7 @@ final class RunningReplica<C, Q, R> {
   private final RaftCore core;
   private final ReplicaWatch watch;
   private final Effects effects;
+  private final SleepReports sleep;
   private final SnapshotCoordinator snapshots;
   private final Digests digests;
   private final PeerMessageGate peerMessageGate;
@@ -97,6 +100,7 @@ final class RunningReplica<C, Q, R> {
     incarnation.deferredSince().ifPresent(since -> watch.omitFirstElection());
     core.observe(watch);
     this.firstElection = new FirstElection(incarnation, core);
+    this.sleep = new SleepReports(core, blueprint.environment().lookup(), tails);
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
     this.proposalIntake =
@@ -226,6 +230,7 @@ final class RunningReplica<C, Q, R> {
     } else if (message instanceof TakeSnapshot request) {
       snapshots.asked(request, now);
     } else if (message instanceof ReadLog readLog) {
+      core.wake(WakeCause.REQUEST, now);
       logReaders.read(readLog, now);
     } else if (message instanceof FollowLog follow) {
       logReaders.follow(follow, now);
@@ -248,6 +253,8 @@ final class RunningReplica<C, Q, R> {
       core.tick(now, clock.wallClockMillis());
       peers.membersAre(core.members());
       AlarmCounters.get(context.getSystem()).ticked(incarnation.blueprint(), core, now);
+    } else if (message instanceof WakeUp wakeUp) {
+      core.wake(wakeUp.cause(), now);
     } else if (message instanceof ShellMessage.Durable write) {
       effects.written(write, now);
     } else if (message instanceof ShellMessage.Fetched fetched) {
@@ -333,7 +340,9 @@ final class RunningReplica<C, Q, R> {
     effects.execute(now);
     logReaders.wake();
     core.limitTail(tails.share());
-    if (watch.stepEnded(now)) {
+    // A sleeper has no later step that would publish this one.
+    boolean sleepIsNews = sleep.stepEnded() || core.asleep() != null;
+    if (watch.stepEnded(now) || sleepIsNews) {
       publishStatus(now);
     }
     if (!writeNextQueued && (core.wantsDrain() || core.wantsWrite())) {
@@ -348,12 +357,16 @@ final class RunningReplica<C, Q, R> {
       Duration delay = TimerLimit.cut(Duration.ofNanos(Math.max(0, deadline - now)));
       timer = context.scheduleOnce(delay, context.getSelf(), ShellMessage.Tick.INSTANCE);
       snapshots.watchRoom(); // as often as it ticks
+    } else if (deadline == NEVER) {
+      timer.cancel();
+      timerAt = NEVER;
     }
   }
 
   /** Answers those who wait in the core, and does nothing else any more. May be repeated. */
   void stop() {
     Leaderships.get(context.getSystem()).ended(incarnation);
+    sleep.stop();
     logReaders.stop();
     hosted.stop();
     timer.cancel();

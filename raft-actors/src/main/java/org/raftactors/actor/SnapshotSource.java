@@ -59,6 +59,9 @@ final class SnapshotSource {
   private @Nullable SnapshotPolicy policy;
   private boolean told;
 
+  /** The taker has a timer for the entries that no snapshot includes. It begins with one. */
+  private boolean timed = true;
+
   SnapshotSource(ReplicaSpec spec, Origin origin) {
     this.spec = spec;
     this.configuration = origin.configuration();
@@ -108,8 +111,17 @@ final class SnapshotSource {
     return entries > 0;
   }
 
+  /** The taker was told that nothing is new: its timer may have run out. */
+  void foundUnchanged() {
+    timed = false;
+  }
+
   /** Tells it once; the taker tries until it has one. */
   void tellIfDue() {
+    if (taker != null && !timed && hasNews()) {
+      timed = true;
+      taker.tell(new SnapshotTaker.Changed());
+    }
     if (taker != null && policy != null && !told && policy.isDue(entries, bytes, lastSizeBytes)) {
       told = true;
       taker.tell(SnapshotTaker.Take.INSTANCE);
@@ -130,6 +142,7 @@ final class SnapshotSource {
    */
   void saved(long sizeBytes) {
     lastSizeBytes = sizeBytes;
+    timed = false;
     entries -= entriesInView;
     bytes -= bytesInView;
     entriesInView = 0;

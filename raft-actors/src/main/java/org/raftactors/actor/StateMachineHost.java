@@ -252,6 +252,7 @@ final class StateMachineHost<C, Q, R> {
     boolean wanted = source.hasNews() || (message.anyway() && position.index() > 0);
     if (machine == null || !wanted) {
       LogPosition state = machine == null ? LogPosition.ZERO : position;
+      source.foundUnchanged();
       replyTo.tell(new SnapshotTaker.NothingNew(state));
       return Behaviors.same();
     }

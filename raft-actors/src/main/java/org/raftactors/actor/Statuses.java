@@ -48,7 +48,8 @@ final class Statuses {
         core.configurationIndex(),
         Optional.of(core.configuration().outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,
-        core.configuration().lastReplica());
+        core.configuration().lastReplica(),
+        core.asleep());
   }
 
   /** Of a replica that has no core now: whatever it knows stands in the journal only. */
@@ -74,7 +75,8 @@ final class Statuses {
         0,
         Optional.empty(),
         detail.equals(RestartPolicy.REMOVED),
-        0);
+        0,
+        false);
   }
 
   private static PartitionStatus.Peer peer(CoreStatus.Peer peer) {

@@ -14,6 +14,7 @@ import org.raftactors.core.Role;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.sleep.WakeCause;
 
 /**
  * Proposes, at a leader, the entries that fire the timers in the log. One round at a time: wait
@@ -111,6 +112,7 @@ final class TimerFiring {
   }
 
   private void propose(long now) {
+    core.wake(WakeCause.REQUEST, now); // also without room: only a later step tries again
     while (!due.isEmpty()
         && !core.refuses(due.getFirst().length(), 0, 0, now)
         && incarnation.blueprint().logStore().hasRoom(context.getSystem())) {

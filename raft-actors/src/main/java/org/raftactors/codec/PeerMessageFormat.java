@@ -17,11 +17,14 @@ import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
+import org.raftactors.core.message.SleepRequest;
+import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.message.SnapshotRequest;
 import org.raftactors.core.message.StateDigest;
 import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
+import org.raftactors.core.message.Wake;
 
 /**
  * A {@link PeerMessage} as bytes: version, group, from, to, type, term, the sender's reference (a
@@ -59,6 +62,9 @@ final class PeerMessageFormat {
   private static final int TIMEOUT_NOW = 12;
   private static final int SNAPSHOT_REQUEST = 13;
   private static final int STATE_DIGEST = 14;
+  private static final int SLEEP_REQUEST = 15;
+  private static final int SLEEP_RESPONSE = 16;
+  private static final int WAKE = 17;
 
   private PeerMessageFormat() {}
 
@@ -177,7 +183,13 @@ final class PeerMessageFormat {
     } else if (message instanceof StateDigest digest) {
       out.putLong(digest.index());
       out.putLong(digest.digest());
-    } else if (!(message instanceof TimeoutNow)) { // which has no fields
+    } else if (message instanceof SleepRequest request) {
+      out.putLong(request.lastIndex());
+      out.putLong(request.round());
+    } else if (message instanceof SleepResponse response) {
+      out.putLong(response.round());
+      out.putByte(response.agreed() ? 1 : 0);
+    } else if (!(message instanceof TimeoutNow || message instanceof Wake)) { // without fields
       throw unknown(message);
     }
   }
@@ -211,6 +223,12 @@ final class PeerMessageFormat {
       return SNAPSHOT_REQUEST;
     } else if (message instanceof StateDigest) {
       return STATE_DIGEST;
+    } else if (message instanceof SleepRequest) {
+      return SLEEP_REQUEST;
+    } else if (message instanceof SleepResponse) {
+      return SLEEP_RESPONSE;
+    } else if (message instanceof Wake) {
+      return WAKE;
     }
     throw unknown(message);
   }
@@ -304,6 +322,9 @@ final class PeerMessageFormat {
       case TIMEOUT_NOW -> new TimeoutNow(term);
       case SNAPSHOT_REQUEST -> new SnapshotRequest(term, getIndex(in));
       case STATE_DIGEST -> new StateDigest(term, getIndex(in), in.getLong());
+      case SLEEP_REQUEST -> new SleepRequest(term, getIndex(in), in.getLong());
+      case SLEEP_RESPONSE -> new SleepResponse(term, in.getLong(), in.getBoolean());
+      case WAKE -> new Wake(term);
       default ->
           throw in.endsWithItsChecksum()
               ? new UnknownTypeException(type)

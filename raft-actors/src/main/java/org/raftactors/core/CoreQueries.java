@@ -12,6 +12,7 @@ import org.raftactors.core.log.TermRanges;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.replication.Progress;
+import org.raftactors.core.sleep.Asleep;
 import org.raftactors.core.write.HardState;
 
 /**
@@ -22,6 +23,7 @@ public abstract class CoreQueries {
 
   final ReplicaState state;
   final Replica replica;
+  boolean stopped;
 
   CoreQueries(ReplicaState state, RandomGenerator random) {
     this.state = state;
@@ -146,7 +148,8 @@ public abstract class CoreQueries {
         state.log.configurations().at(state.commitIndex()),
         state.log.configurations().inForceSince(state.commitIndex()),
         replica.applying.isCaughtUp(),
-        leading == null ? List.of() : leading.describe());
+        leading == null ? List.of() : leading.describe(),
+        asleep() != null);
   }
 
   /** {@return queues and waiting times, as of the last step} */
@@ -155,7 +158,7 @@ public abstract class CoreQueries {
     return new Vitals(
         state.machine.condition(state.now()),
         state.electionTimeout(),
-        state.leaderSilence(),
+        state.leader() != null && replica.sleep.excuses(state.leader()) ? 0 : state.leaderSilence(),
         state.pipeline.writeAge(state.now()),
         state.caution.lasts(),
         replica.elections.grants(),
@@ -165,7 +168,7 @@ public abstract class CoreQueries {
         replica.proposals.commitWait(),
         replica.applying.backlogBytes(),
         replica.reads.size(),
-        leading == null ? Map.of() : leading.silences());
+        leading == null ? Map.of() : leading.silences(replica.sleep::excuses));
   }
 
   /**
@@ -236,11 +239,65 @@ public abstract class CoreQueries {
     state.beginStep(now);
     Replication leading = replica.replication();
     boolean holds = leading != null && leading.lease.holds(wallClockMillis);
-    return holds ? state.log.positionAt(state.commitIndex()) : null;
+    return holds && asleep() == null ? state.log.positionAt(state.commitIndex()) : null;
   }
 
   /** {@return nanoseconds after which a proposal that was refused as overloaded may find room} */
   public long retryAfter() {
     return replica.proposals.retryAfter();
+  }
+
+  /** {@return true if something gathered that {@link RaftCore#drained} would send on its way} */
+  public boolean wantsDrain() {
+    boolean wantsBatch =
+        state.isLeader() && replica.proposals.mayFormEarly() && !replica.sleep.holdsProposals();
+    return !stopped && (wantsBatch || replica.reads.wantsDrain(replica.isOwnTermCommitted()));
+  }
+
+  /** {@return true if {@link RaftCore#nextWrite} would return a write} */
+  public boolean wantsWrite() {
+    boolean wantsBatch = replica.proposals.mayForm() && !replica.sleep.holdsProposals();
+    return !stopped
+        && !state.pipeline.isWriting()
+        && (wantsBatch || state.pipeline.hasWork(state.hardState(), state.log));
+  }
+
+  /**
+   * When {@link RaftCore#tick} is due at the latest.
+   *
+   * @return monotonic nanoseconds, {@link Long#MAX_VALUE} for never
+   */
+  public long nextDeadline() {
+    if (stopped) {
+      return ReplicaState.NEVER;
+    }
+    long deadline = state.isLeader() ? replica.heartbeats.dueAt() : state.electionDeadline();
+    if (asleep() != null) {
+      deadline = ReplicaState.NEVER;
+    }
+    deadline = Math.min(deadline, replica.transfers.nextDeadline());
+    deadline = Math.min(deadline, replica.reads.nextDeadline());
+    deadline = Math.min(deadline, replica.applying.nextDeadline());
+    if (state.pipeline.isWriting()) {
+      long started = state.pipeline.writeStartedAt();
+      deadline = Math.min(deadline, started + state.settings.writeStallTimeout());
+    }
+    return deadline;
+  }
+
+  /** {@return the conditions of its sleep, null while it is awake} */
+  public @Nullable Asleep asleep() {
+    return replica.sleep.asleep();
+  }
+
+  /**
+   * Tells whether the applied state may only look stale, since an idle leader says little or
+   * nothing.
+   *
+   * @param now monotonic nanoseconds
+   * @return true if the leader should be asked before a reader is refused
+   */
+  public boolean isStaleFromRest(long now) {
+    return replica.sleep.explains(stalenessNanos(now));
   }
 }

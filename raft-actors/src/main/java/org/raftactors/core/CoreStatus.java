@@ -30,6 +30,7 @@ import org.raftactors.core.write.HardState;
  *     its start; one that lies before that leader's own term does not count, since no leader knows
  *     from the beginning what is committed
  * @param peers the leader's view of the others, empty if not leader
+ * @param asleep true while it has no timer and sends nothing
  */
 public record CoreStatus(
     Role role,
@@ -46,7 +47,8 @@ public record CoreStatus(
     Configuration configuration,
     long configurationIndex,
     boolean caughtUp,
-    List<Peer> peers) {
+    List<Peer> peers,
+    boolean asleep) {
 
   /**
    * The leader's view of one follower.

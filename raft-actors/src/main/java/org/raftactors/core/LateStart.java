@@ -34,7 +34,7 @@ public final class LateStart {
     } else if (!state.isReadyToLead() || state.promise.forbids(state.self, now)) {
       return false;
     }
-    state.expireElectionTimeout();
+    state.campaignAt(now);
     core.tick(now);
     return true;
   }

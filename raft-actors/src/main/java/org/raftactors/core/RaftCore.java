@@ -11,6 +11,8 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.RaftMessage;
+import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
 
@@ -27,7 +29,6 @@ import org.raftactors.core.write.PendingWrite;
 public final class RaftCore extends CoreQueries {
 
   private final RaftStateChecker checker;
-  private boolean stopped;
 
   /**
    * A replica whose log has just recovered, and whose state machine is not there yet: it votes and
@@ -115,7 +116,7 @@ public final class RaftCore extends CoreQueries {
    * @param now monotonic nanoseconds
    */
   public void receive(ReplicaId from, RaftMessage message, long now) {
-    step(now, () -> replica.dispatch(from, message));
+    step(now, () -> replica.sleep.receive(from, message));
   }
 
   /**
@@ -130,7 +131,7 @@ public final class RaftCore extends CoreQueries {
       state.effect(new Effect.RejectProposal(proposal.waiter(), Refusal.STOPPED, null));
       return;
     }
-    step(now, () -> replica.proposals.propose(proposal, replica.transfers.isActive()));
+    request(now, () -> replica.proposals.propose(proposal, replica.transfers.isActive()));
   }
 
   /**
@@ -148,7 +149,7 @@ public final class RaftCore extends CoreQueries {
       }
       return;
     }
-    step(now, () -> replica.proposals.proposeAll(proposals, replica.transfers.isActive()));
+    request(now, () -> replica.proposals.proposeAll(proposals, replica.transfers.isActive()));
   }
 
   /**
@@ -175,7 +176,7 @@ public final class RaftCore extends CoreQueries {
       state.effect(new Effect.RejectRead(waiter, Refusal.STOPPED, null));
       return;
     }
-    step(now, () -> replica.reads.read(waiter, atLeast));
+    request(now, () -> replica.reads.read(waiter, atLeast));
   }
 
   /**
@@ -234,7 +235,7 @@ public final class RaftCore extends CoreQueries {
             state.effect(Effect.FailStop.ofHangingJournal(age));
             stop(state.now());
           } else {
-            replica.onTick();
+            replica.sleep.onTick();
           }
         });
   }
@@ -351,6 +352,7 @@ public final class RaftCore extends CoreQueries {
    * @param now monotonic nanoseconds
    */
   public void snapshotReceived(long term, SnapshotBase base, long timestampMillis, long now) {
+    wake(WakeCause.CHECK, now);
     step(now, () -> replica.installation.received(term, base, timestampMillis));
   }
 
@@ -427,37 +429,23 @@ public final class RaftCore extends CoreQueries {
     state.avoidLeading(avoid);
   }
 
-  /** {@return true if something gathered that {@link #drained} would send on its way} */
-  public boolean wantsDrain() {
-    boolean wantsBatch = state.isLeader() && replica.proposals.mayFormEarly();
-    return !stopped && (wantsBatch || replica.reads.wantsDrain(replica.isOwnTermCommitted()));
-  }
-
-  /** {@return true if {@link #nextWrite} would return a write} */
-  public boolean wantsWrite() {
-    return !stopped
-        && !state.pipeline.isWriting()
-        && (replica.proposals.mayForm() || state.pipeline.hasWork(state.hardState(), state.log));
+  /**
+   * Lets this replica sleep. The caller tells the watch each change of {@link #asleep}.
+   *
+   * @param watch the node that wakes it
+   */
+  public void allowSleep(SleepWatch watch) {
+    replica.sleep.allow(watch);
   }
 
   /**
-   * When {@link #tick} is due at the latest.
+   * Wakes this replica, in any state. Proposals, reads and changes of members do so by themselves.
    *
-   * @return monotonic nanoseconds, {@link Long#MAX_VALUE} for never
+   * @param cause decides when it campaigns, and when it may sleep again
+   * @param now monotonic nanoseconds
    */
-  public long nextDeadline() {
-    if (stopped) {
-      return ReplicaState.NEVER;
-    }
-    long deadline = state.isLeader() ? replica.nextHeartbeat() : state.electionDeadline();
-    deadline = Math.min(deadline, replica.transfers.nextDeadline());
-    deadline = Math.min(deadline, replica.reads.nextDeadline());
-    deadline = Math.min(deadline, replica.applying.nextDeadline());
-    if (state.pipeline.isWriting()) {
-      long started = state.pipeline.writeStartedAt();
-      deadline = Math.min(deadline, started + state.settings.writeStallTimeout());
-    }
-    return deadline;
+  public void wake(WakeCause cause, long now) {
+    step(now, () -> replica.sleep.wake(cause));
   }
 
   /**
@@ -470,12 +458,19 @@ public final class RaftCore extends CoreQueries {
     state.takeEffects(executor);
   }
 
+  private void request(long now, Runnable body) {
+    state.beginStep(now);
+    replica.sleep.wake(WakeCause.REQUEST);
+    step(now, body);
+  }
+
   private void step(long now, Runnable body) {
     if (stopped) {
       return;
     }
     state.beginStep(now);
     body.run();
+    replica.sleep.stepEnded();
     checker.check();
     Replication replication = replica.replication();
     if (replication != null) {

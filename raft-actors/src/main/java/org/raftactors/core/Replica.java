@@ -24,6 +24,7 @@ import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.replication.Progress;
+import org.raftactors.core.sleep.WakeCause;
 
 /**
  * The parts of a replica put together: which of them a message, a tick or a completion goes to, and
@@ -39,6 +40,8 @@ final class Replica {
   final SnapshotInstall installation;
   final LogCompaction compaction;
   final Elections elections;
+  final HeartbeatTimer heartbeats;
+  final Sleep sleep;
 
   private final Followership followership;
 
@@ -49,7 +52,6 @@ final class Replica {
   private final Reconfiguration reconfiguration;
 
   private long noOpIndex;
-  private long nextHeartbeat;
 
   Replica(ReplicaState state, RandomGenerator random) {
     this.state = state;
@@ -63,14 +65,12 @@ final class Replica {
     this.standstill = new Standstill(state);
     this.reconfiguration = new Reconfiguration(state, proposals);
     this.elections = new Elections(state, this::becomeLeader);
+    this.heartbeats = new HeartbeatTimer(state);
+    this.sleep = new Sleep(this, state);
   }
 
   @Nullable Replication replication() {
     return replication;
-  }
-
-  long nextHeartbeat() {
-    return nextHeartbeat;
   }
 
   void dispatch(ReplicaId from, RaftMessage message) {
@@ -246,20 +246,14 @@ final class Replica {
     state.become(Role.LEADER, state.self, false);
     Replication leading = new Replication(state, compaction);
     replication = leading;
-    standstill.begin();
+    restartLeaderClocks();
     noOpIndex = proposals.appendNoOp().index();
-    nextHeartbeat = heartbeatDue();
     leading.sendAppends();
   }
 
-  /**
-   * The moment next to one interval from now at which all leaders of a process send heartbeats,
-   * since they share its clock: sent together, many of them wake few threads, and leave in few
-   * packets. Never sooner than after half an interval: who was late already must not hurry.
-   */
-  private long heartbeatDue() {
-    long interval = state.settings.heartbeatInterval();
-    return (state.now() + interval + interval / 2) / interval * interval;
+  void restartLeaderClocks() {
+    standstill.begin();
+    heartbeats.start(state.settings.heartbeatInterval());
   }
 
   void drained(long wallClockMillis, boolean writeStarts) {
@@ -274,7 +268,7 @@ final class Replica {
       }
       return;
     }
-    if (formBatch && proposals.formBatch()) {
+    if (formBatch && !sleep.holdsProposals() && proposals.formBatch()) {
       replication.sendAppends();
     }
     if (reads.wantsDrain(isOwnTermCommitted())) {
@@ -296,6 +290,7 @@ final class Replica {
   }
 
   MembersAnswer changeMembers(long expectedIndex, Configuration wanted) {
+    sleep.wake(WakeCause.REQUEST);
     Replication leading = replication;
     if (leading == null) {
       return new MembersAnswer.NotLeader();
@@ -322,6 +317,9 @@ final class Replica {
   }
 
   void startTransfer(@Nullable Object waiter, @Nullable ReplicaId target) {
+    if (replication != null) {
+      sleep.wake(WakeCause.CHECK);
+    }
     transfers.start(waiter, target, replication);
     if (replication != null) {
       transfers.progress(replication, !proposals.hasGathered());
@@ -408,7 +406,7 @@ final class Replica {
   }
 
   private void leaderTick(Replication leading) {
-    long silence = state.now() - leading.majorityContact();
+    long silence = state.now() - Math.max(leading.majorityContact(), sleep.wokeAt());
     if (silence >= state.settings.electionTimeoutMin()) {
       transfers.finish(TransferOutcome.TIMED_OUT); // nobody took over
       // Check-quorum (thesis 6.2): a minority refuses instead of waiting.
@@ -432,10 +430,9 @@ final class Replica {
       startTransfer(null, null);
     }
     evict();
-    if (state.now() >= nextHeartbeat) {
-      state.observer().heartbeatDue(state.now() - nextHeartbeat);
-      nextHeartbeat = heartbeatDue();
-      leading.heartbeat();
+    if (state.now() >= heartbeats.dueAt()) {
+      state.observer().heartbeatDue(state.now() - heartbeats.dueAt());
+      heartbeats.start(sleep.beat(leading));
       state.nextTimestamp(); // the time goes on without entries, too
     }
   }

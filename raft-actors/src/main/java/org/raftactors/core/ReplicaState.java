@@ -380,8 +380,9 @@ final class ReplicaState {
     electionDeadline = now + electionTimeout;
   }
 
-  void expireElectionTimeout() {
-    electionDeadline = now;
+  /** Moves the end of the election timeout, but not before the end of a promise. */
+  void campaignAt(long time) {
+    electionDeadline = Math.max(time, promise.until());
   }
 
   long electionTimeout() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.invariant.InvariantViolation;
@@ -117,15 +118,20 @@ final class Replication {
    * confirm this leader.
    */
   void heartbeat() {
-    round++;
-    roundTimes.sent(round, state.now());
-    lease.sent(round);
+    nextRound();
     Heartbeat heartbeat = new Heartbeat(state.term(), state.commitIndex(), round);
     followers.forEach(
         (follower, progress) -> {
           state.outbox.send(follower, heartbeat);
           sendSnapshot(follower, progress); // if one that failed is due again
         });
+  }
+
+  long nextRound() {
+    round++;
+    roundTimes.sent(round, state.now());
+    lease.sent(round);
+    return round;
   }
 
   void sendAppends() {
@@ -459,9 +465,11 @@ final class Replication {
     }
   }
 
-  Map<ReplicaId, Long> silences() {
+  Map<ReplicaId, Long> silences(Predicate<ReplicaId> asleep) {
     Map<ReplicaId, Long> silences = new TreeMap<>();
-    followers.forEach((id, progress) -> silences.put(id, state.now() - progress.lastContact()));
+    followers.forEach(
+        (id, progress) ->
+            silences.put(id, asleep.test(id) ? 0 : state.now() - progress.lastContact()));
     return Collections.unmodifiableMap(silences);
   }
 

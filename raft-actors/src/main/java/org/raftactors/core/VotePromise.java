@@ -42,4 +42,8 @@ final class VotePromise {
   boolean forbids(ReplicaId candidate, long now) {
     return now < until && !candidate.equals(holder);
   }
+
+  long until() {
+    return until;
+  }
 }

@@ -82,7 +82,7 @@ public final class ReplicaMonitor {
   }
 
   static boolean isAtRest(PartitionStatus status) {
-    return status.deferred();
+    return status.deferred() || (status.asleep() && status.leader().isPresent());
   }
 
   private static boolean lacksLeader(PartitionStatus status) {
@@ -172,7 +172,7 @@ public final class ReplicaMonitor {
     return new ReplicaSample(
         last.status(),
         last.vitals(),
-        last.vitals().equals(Vitals.NONE) ? 0 : now - last.at(),
+        last.vitals().equals(Vitals.NONE) || last.status().asleep() ? 0 : now - last.at(),
         lacksLeader(last.status()) ? now - last.leaderlessSince() : 0,
         now - last.idleSince(),
         elections.get(),

@@ -47,6 +47,9 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     INSTANCE
   }
 
+  /** The state has its first entry that no snapshot includes. Without one, there is no timer. */
+  public record Changed() implements Command {}
+
   /** The same, also if nothing was applied since the last one: that one cannot be used. */
   public enum TakeAnyway implements Command {
     /** The only one. */
@@ -198,7 +201,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     this.shell = shell;
     this.requests = new SnapshotRequests(shell);
     this.pause = settings.restartBackoffMin();
-    timers.startSingleTimer(Tick.INSTANCE, TimerLimit.cut(settings.snapshots().afterTime()));
+    onChanged(); // a taker that is restarted has forgotten
   }
 
   /**
@@ -234,6 +237,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
         .onMessageEquals(Take.INSTANCE, this::onTake)
         .onMessageEquals(TakeAnyway.INSTANCE, this::onTakeAnyway)
         .onMessageEquals(Tick.INSTANCE, this::onTake)
+        .onMessage(Changed.class, changed -> onChanged())
         .onMessage(Request.class, this::onRequest)
         .onMessageEquals(Granted.INSTANCE, this::onGranted)
         .onMessageEquals(ViewIsLate.INSTANCE, this::onViewIsLate)
@@ -256,6 +260,11 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     } else if (state == State.LOOKING) {
       dueMeanwhile = true;
     }
+    return this;
+  }
+
+  private Behavior<Command> onChanged() {
+    timers.startSingleTimer(Tick.INSTANCE, TimerLimit.cut(settings.snapshots().afterTime()));
     return this;
   }
 
@@ -406,6 +415,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
 
     anyway = false; // whoever needs one meanwhile gets this one
     pause = settings.restartBackoffMin();
+    timers.cancel(Tick.INSTANCE);
     host.saved(info.sizeBytes());
     shell.tell(new SnapshotEvent.Saved(info, done.oldestKept()));
     requests.answer(new SnapshotResult.Taken(stored(info)));
@@ -416,7 +426,6 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private void idle() {
     releasePermit();
     state = State.IDLE;
-    timers.startSingleTimer(Tick.INSTANCE, TimerLimit.cut(settings.snapshots().afterTime()));
     if (anyway || dueMeanwhile || requests.areWaiting()) {
       begin();
     }

@@ -233,6 +233,7 @@ class HostSnapshotsTest {
     view(host).view().withdraw();
     apply(host, 9, 12);
     host.tell(new HostMessage.Saved(100));
+    taker.expectMessage(CEILING, new SnapshotTaker.Changed());
     taker.expectNoMessage(Duration.ofMillis(100));
     apply(host, 13, 13);
     taker.expectMessage(CEILING, SnapshotTaker.Take.INSTANCE);

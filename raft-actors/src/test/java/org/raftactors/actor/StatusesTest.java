@@ -43,7 +43,8 @@ class StatusesTest {
             members,
             7,
             true,
-            List.of());
+            List.of(),
+            false);
     return Statuses.running(SPEC, core, State.RUNNING, "", null);
   }
 

@@ -44,11 +44,14 @@ import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
+import org.raftactors.core.message.SleepRequest;
+import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.message.SnapshotRequest;
 import org.raftactors.core.message.StateDigest;
 import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
+import org.raftactors.core.message.Wake;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
@@ -107,7 +110,10 @@ final class Samples {
         new VoteRequest(10, position, true),
         new VoteRequest(10, position, false),
         new VoteResponse(10, false),
-        new TimeoutNow(9));
+        new TimeoutNow(9),
+        new SleepRequest(9, 5, 3),
+        new SleepResponse(9, 3, true),
+        new Wake(9));
   }
 
   static List<Object> peerMessages(ActorRef<RaftPartition.Command> direct) {

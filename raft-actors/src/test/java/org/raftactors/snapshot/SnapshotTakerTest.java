@@ -262,7 +262,8 @@ class SnapshotTakerTest {
     ActorRef<SnapshotTaker.Command> taker =
         taker("raft-actors.partition.snapshot-after-time = 30ms");
     answer(nothingNew(0));
-    answer(nothingNew(0));
+    asked.expectNoMessage(Duration.ofMillis(100));
+    taker.tell(new SnapshotTaker.Changed());
     answer(taken(10));
     savedEvent();
     kit.stop(taker);

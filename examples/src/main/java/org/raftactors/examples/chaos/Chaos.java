@@ -145,8 +145,9 @@ public final class Chaos {
         FaultSchedule.draw(
             options.seed(), options.places(), options.faults(), options.seconds() * 1_000L);
     Clock clock = new Clock();
-    try (Load load = new Load(cluster, clock, waiting);
-        OnceLoad once = new OnceLoad(options, cluster, clock, waiting, findings);
+    Waiting pausing = new Waiting(options.patienceSeconds(), new Pauses(options, clock)::left);
+    try (Load load = new Load(cluster, clock, pausing);
+        OnceLoad once = new OnceLoad(options, cluster, clock, pausing, findings);
         LeaderWatch watch = new LeaderWatch(cluster, clock);
         Strikes strikes = new Strikes(cluster, options.seed(), clock);
         Members members = new Members(cluster, options.seed(), clock, waiting)) {
@@ -189,8 +190,15 @@ public final class Chaos {
       findings.doubts(strikes.problems());
       findings.doubts(members.problems());
       readLogs();
-      return judge(recording, commands, once.figures());
+      return judge(recording, commands, once.figures().put("sleeps", sleeps(watch)));
     }
+  }
+
+  private int sleeps(LeaderWatch watch) {
+    if (options.sleep() && watch.sleeps() == 0) {
+      findings.doubt("no partition was seen asleep");
+    }
+    return watch.sleeps();
   }
 
   /** Returns when the time of the load is up. */

@@ -20,6 +20,7 @@ import org.raftactors.examples.Arguments;
  * @param snapshots settings for the frequency of snapshots and the length of the log behind them
  * @param increments number of increments of the counter; 0 for as many as the time allows
  * @param driftPercent by how much the slowest clock is slower than the fastest
+ * @param sleep true if partitions sleep after 200 ms, and the load pauses now and then
  * @param seed of the faults and of the load
  * @param report path of the report; empty for none
  * @param dataDir directory of the nodes' data and logs; empty for a temporary one
@@ -34,6 +35,7 @@ record ChaosOptions(
     Snapshots snapshots,
     int increments,
     int driftPercent,
+    boolean sleep,
     long seed,
     Path report,
     Path dataDir,
@@ -78,6 +80,7 @@ record ChaosOptions(
       """
       Usage: chaos [--nodes 3|5] [--seconds N] [--faults LIST] [--snapshots usual|eager] [--seed N]
                    [--increments N] [--drift N] [--report FILE] [--data-dir DIR] [--patience N] [--keep]
+                   [--sleep]
 
       Starts nodes of the key-value service on this machine, strikes them at random under load, and
       then checks all that the clients were told: linearizability of each key, one log per partition
@@ -100,6 +103,7 @@ record ChaosOptions(
                          are made (up to 10 a second, until the time is up)
         --drift N        the percentage by which the monotonic clock of every other node is slow, 0 to
                          90. Leases are promised to hold up to 10 (10)
+        --sleep          partitions fall asleep after 200 ms, and all clients pause now and then
         --seed N         repeats a schedule of faults and a load; process timing stays real (by the clock)
         --report FILE    writes a page with a timeline of faults, leaders, operations and latencies
         --data-dir DIR   where the nodes keep their data and logs (a temporary directory)
@@ -137,7 +141,7 @@ record ChaosOptions(
 
   static ChaosOptions parse(Path script, String... arguments) {
     Builder builder = new Builder();
-    Arguments.read(PROGRAM, Set.of("--keep"), List.of(arguments), builder::set);
+    Arguments.read(PROGRAM, Set.of("--keep", "--sleep"), List.of(arguments), builder::set);
     return new ChaosOptions(
         builder.nodes,
         builder.seconds,
@@ -145,6 +149,7 @@ record ChaosOptions(
         builder.snapshots,
         builder.increments,
         builder.driftPercent,
+        builder.sleep,
         builder.seed,
         builder.report,
         builder.dataDir,
@@ -165,9 +170,11 @@ record ChaosOptions(
     private Path dataDir = NONE;
     private int patienceSeconds = 120;
     private boolean keep;
+    private boolean sleep;
 
     void set(String name, String value) {
       switch (name) {
+        case "--sleep" -> sleep = true;
         case "--keep" -> keep = true;
         case "--nodes" -> {
           nodes = integer(name, value, 3, 5);

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,6 +32,7 @@ final class LeaderWatch implements AutoCloseable {
   record Claim(long at, int node, String id, int partition, long term) {}
 
   private final ConcurrentLinkedQueue<Claim> claims = new ConcurrentLinkedQueue<>();
+  private final Set<String> sleeps = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService threads;
 
   LeaderWatch(ChaosCluster cluster, Clock clock) {
@@ -50,6 +53,9 @@ final class LeaderWatch implements AutoCloseable {
             partitions -> {
               for (JsonNode partition : partitions) {
                 if (partition.get("role").asText().equals("leader")) {
+                  if (partition.path("asleep").asBoolean()) {
+                    sleeps.add(partition.get("id") + " at " + partition.get("lastIndex"));
+                  }
                   claims.add(
                       new Claim(
                           clock.now(),
@@ -60,6 +66,11 @@ final class LeaderWatch implements AutoCloseable {
                 }
               }
             });
+  }
+
+  /** Number of log positions at which a leader was seen asleep. Short sleeps are missed. */
+  int sleeps() {
+    return sleeps.size();
   }
 
   List<Claim> claims() {

@@ -71,6 +71,11 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     if (options.faults().contains(Fault.Kind.FULL)) {
       settings.addAll(SmallDisk.SETTINGS);
     }
+    if (options.sleep()) {
+      settings.add("raft-actors.sleep.after=200ms");
+    }
+    settings.add("raft-actors.leader-balancing.stability=1s");
+    settings.add("raft-actors.leader-balancing.cool-down=5s");
     settings.add("raft-actors.partition.lease-reads=on");
     if (number % 2 == 1) {
       settings.add("raftactors.test.clock-drift-ppm=" + -10_000 * options.driftPercent());

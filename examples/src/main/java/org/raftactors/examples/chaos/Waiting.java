@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Waits for conditions, not for ever. */
@@ -15,6 +16,7 @@ final class Waiting {
 
   private final CountDownLatch never = new CountDownLatch(1);
   private final int patienceSeconds;
+  private final LongSupplier pauseLeft;
 
   /**
    * A waiter.
@@ -22,7 +24,13 @@ final class Waiting {
    * @param patienceSeconds after which a condition is given up
    */
   Waiting(int patienceSeconds) {
+    this(patienceSeconds, () -> 0);
+  }
+
+  /** A waiter that also sits out pauses, of which it is told the remaining milliseconds. */
+  Waiting(int patienceSeconds, LongSupplier pauseLeft) {
     this.patienceSeconds = patienceSeconds;
+    this.pauseLeft = pauseLeft;
   }
 
   /** Polls a condition until it holds; false if it does not in time. */
@@ -48,5 +56,6 @@ final class Waiting {
   /** Lets time pass. */
   void pass(long millis) throws InterruptedException {
     var unused = never.await(millis, TimeUnit.MILLISECONDS);
+    unused = never.await(pauseLeft.getAsLong(), TimeUnit.MILLISECONDS);
   }
 }

@@ -245,6 +245,19 @@ public final class RaftLog {
   }
 
   /**
+   * Drops entries from memory, and the room for them if none is left.
+   *
+   * @param upTo the highest index that may go; everything up to it is durable
+   */
+  public void dropTail(long upTo) {
+    evict(upTo, 0);
+    if (firstInMemory > lastIndex() && ring.length > 1) {
+      ring = new LogEntry[1];
+      endOffsets = new long[1];
+    }
+  }
+
+  /**
    * Entries in memory.
    *
    * @param from the first index, from firstInMemory to the last index

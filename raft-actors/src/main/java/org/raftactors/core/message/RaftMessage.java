@@ -21,7 +21,10 @@ public sealed interface RaftMessage
         ReadIndexRequest,
         ReadIndexResponse,
         SnapshotRequest,
-        StateDigest {
+        StateDigest,
+        SleepRequest,
+        SleepResponse,
+        Wake {
 
   /**
    * The term that the message speaks for. For pre-vote requests, and their grants, this is a term

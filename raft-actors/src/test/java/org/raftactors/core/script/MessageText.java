@@ -17,6 +17,8 @@ import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
+import org.raftactors.core.message.SleepRequest;
+import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.message.SnapshotRequest;
 import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
@@ -62,6 +64,10 @@ final class MessageText {
       return " id=" + m.readId();
     } else if (message instanceof ReadIndexResponse m) {
       return " id=" + m.readId() + " index=" + m.readIndex();
+    } else if (message instanceof SleepRequest m) {
+      return " last=" + m.lastIndex() + " round=" + m.round();
+    } else if (message instanceof SleepResponse m) {
+      return " round=" + m.round() + (m.agreed() ? " agreed" : " declined");
     } else if (message instanceof SnapshotRequest m) {
       return " atLeast=" + m.atLeastIndex();
     }
@@ -121,6 +127,7 @@ final class MessageText {
                 number("round"),
                 0,
                 ScriptSettings.nanos(values.getOrDefault("promise", "0ms")));
+        case "SleepRequest" -> new SleepRequest(term, number("last"), number("round"));
         case "TimeoutNow" -> new TimeoutNow(term);
         case "ReadIndexRequest" -> new ReadIndexRequest(term, number("id"));
         case "ReadIndexResponse" -> new ReadIndexResponse(term, number("id"), number("index"));

@@ -96,7 +96,7 @@ public final class SafetyNet {
   }
 
   /**
-   * Simulates schedules until one fails, each without and with leases and tokens.
+   * Simulates schedules until one fails, each as it is, with leases and tokens, and with sleep.
    *
    * @param count maximum number of schedules
    * @return the seed of the failing one and what it violates, or nothing
@@ -114,7 +114,7 @@ public final class SafetyNet {
 
   private static void simulate(long seed) {
     Plan plain = Plan.drawPlain(seed);
-    for (Plan plan : List.of(plain, plain.withCheapReads())) {
+    for (Plan plan : List.of(plain, plain.withCheapReads(), plain.withSleep())) {
       Violation violation = Simulation.run(plan).violation();
       if (violation != null) {
         throw violation;

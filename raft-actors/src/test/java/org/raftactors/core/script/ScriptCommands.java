@@ -44,6 +44,10 @@ import org.raftactors.core.write.HardState;
  * drop | duplicate              the same way
  * send LINK MESSAGE             puts a message on its way that nobody sent, e.g. from a past life
  * avoid-leading R                  its node is drained
+ * sleep-after R 500ms           R may sleep, also after a restart
+ * absent R r3 | older R r3      the node of R takes that of r3 for silent; for a release without sleep
+ * wake R CAUSE                  its node wakes R, see WakeCause
+ * sleep [R] | silence R         says who sleeps; for how many ns a leader's followers count as silent
  * cut LINK... | isolate R | heal   messages sent over a cut link are lost
  * stabilize [R]                 delivers (among R) until nothing is on its way
  * elect R                       ticks R and stabilizes
@@ -141,6 +145,12 @@ public final class ScriptCommands {
       case "cut" -> arguments.forEach(this::cut);
       case "avoid-leading" -> one(arguments.get(0)).core().avoidLeading(true);
       case "isolate" -> some(arguments.get(0)).forEach(r -> cluster().isolate(r.id()));
+      case "sleep-after" ->
+          some(arguments.get(0)).forEach(r -> r.allowSleep(ScriptSettings.nanos(arguments.get(1))));
+      case "absent" ->
+          some(arguments.get(0)).forEach(r -> r.watch.absent.add(id(arguments.get(1))));
+      case "older" -> some(arguments.get(0)).forEach(r -> r.watch.older.add(id(arguments.get(1))));
+      case "wake" -> some(arguments.get(0)).forEach(r -> r.wake(arguments.get(1)));
       case "heal" -> cluster().network().heal();
       case "stabilize" -> stabilize(arguments);
       case "elect" -> elect(one(arguments.get(0)));
@@ -197,6 +207,10 @@ public final class ScriptCommands {
       case "state" -> replicas.forEach(r -> Describe.state(r).forEach(transcript::answer));
       case "log" -> replicas.forEach(r -> transcript.answer(Describe.log(r)));
       case "members" -> replicas.forEach(r -> transcript.answer(Describe.members(r)));
+      case "sleep" -> replicas.forEach(r -> transcript.answer(ScriptWatch.describe(r)));
+      case "silence" ->
+          replicas.forEach(
+              r -> transcript.answer(r.core().vitals().followerSilenceNanos().toString()));
       case "memory" -> replicas.forEach(r -> transcript.answer(Describe.memory(r)));
       case "staleness" -> replicas.forEach(r -> transcript.answer(Describe.staleness(r)));
       case "lease" ->
@@ -380,7 +394,7 @@ public final class ScriptCommands {
 
   /** Letters that can be acted on: a paused replica takes none, but those on their way stay. */
   private List<Letter> pick(List<String> arguments) {
-    return pick(arguments, letter -> !isAsleep(letter));
+    return pick(arguments, letter -> !isForPaused(letter));
   }
 
   private List<Letter> pick(List<String> arguments, Predicate<Letter> among) {
@@ -414,7 +428,7 @@ public final class ScriptCommands {
     return found.subList(0, Math.min(count, found.size()));
   }
 
-  private boolean isAsleep(Letter letter) {
+  private boolean isForPaused(Letter letter) {
     return cluster().replicas().stream()
         .anyMatch(replica -> replica.id().equals(letter.to()) && replica.isPaused());
   }

@@ -22,6 +22,7 @@ import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.PendingWrite;
 
 /**
@@ -40,6 +41,7 @@ final class ScriptReplica {
   private final ScriptCluster cluster;
   private final RandomGenerator random;
   private final Deque<Effect.Fetch> fetches = new ArrayDeque<>();
+  final ScriptWatch watch = new ScriptWatch();
   private ScriptDisk disk;
   private ScriptMachine machine;
   private @Nullable RaftCore core;
@@ -195,7 +197,19 @@ final class ScriptReplica {
     if (!trustsDisk) {
       core.distrustEnd(cluster.configuration());
     }
+    if (watch.isAllowed()) {
+      core.allowSleep(watch);
+    }
     step(started -> {});
+  }
+
+  void allowSleep(long idleNanos) {
+    watch.allow(idleNanos);
+    step(running -> running.allowSleep(watch));
+  }
+
+  void wake(String cause) {
+    step(running -> running.wake(WakeCause.valueOf(cause), cluster.now()));
   }
 
   /** The state machine is there, after a start without it. */

@@ -222,6 +222,10 @@ final class ReplicaMeters {
         "Replicas whose log has not grown for a minute",
         () -> count(each -> each.hasLog() && each.idleNanos() >= IDLE_AFTER));
     meters.gauge(
+        "raft.sleeping.partitions",
+        "Replicas that sleep",
+        () -> count(each -> each.status().asleep()));
+    meters.gauge(
         "raft.uncommitted.bytes",
         "Bytes admitted or appended, and not committed",
         () -> all(each -> each.vitals().uncommittedBytes()).sum());

@@ -14,12 +14,14 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.WakeUp;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.sleep.WakeCause;
 
 /**
  * One sender's way to one partition: gives a {@link HostedPipeline} its messages and its timer.
@@ -175,6 +177,12 @@ final class HostedRoute implements HostedEffects {
   }
 
   private void described(PartitionStatus status) {
+    if (status.asleep()) { // it would never notice that its leader hangs
+      environment
+          .routes()
+          .replica(status.partition(), status.replica())
+          .ifPresent(replica -> replica.tell(new WakeUp(WakeCause.REQUEST)));
+    }
     if (status.leaderPublished() && status.leader().isPresent()) {
       later(
           () -> {

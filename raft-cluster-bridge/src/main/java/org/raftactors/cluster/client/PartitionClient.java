@@ -17,10 +17,12 @@ import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.WakeUp;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.sleep.WakeCause;
 
 /**
  * One client's way to one partition: runs a {@link ProposalPipeline}, guarded by this object's
@@ -288,6 +290,12 @@ final class PartitionClient {
   }
 
   private void described(PartitionStatus status) {
+    if (status.asleep()) { // it would never notice that its leader hangs
+      environment
+          .routes()
+          .replica(status.partition(), status.replica())
+          .ifPresent(replica -> replica.tell(new WakeUp(WakeCause.REQUEST)));
+    }
     if (status.leaderPublished() && status.leader().isPresent()) {
       ReplicaId leader = status.leader().get();
       boolean itself = status.replica().equals(leader);

@@ -51,6 +51,7 @@ final class Hellos {
   private final Addresses addresses;
   private final Supplier<ClusterMap> map;
   private final Presence presence;
+  private final Sleepers sleepers;
   private final StoreTeller stores;
   private final Map<String, Other> others = new TreeMap<>();
   private @Nullable ClusterMap othersOf;
@@ -71,8 +72,7 @@ final class Hellos {
       Logger log,
       NodeSettings settings,
       Addresses addresses,
-      Supplier<ClusterMap> map,
-      Presence presence,
+      NodeState state,
       long run,
       StoreTeller stores) {
     this.log = log;
@@ -81,8 +81,9 @@ final class Hellos {
     this.stores = stores;
     this.self = settings.self().value();
     this.replaces = settings.join().replaces();
-    this.map = map;
-    this.presence = presence;
+    this.map = state::map;
+    this.presence = state.presence();
+    this.sleepers = state.sleepers();
   }
 
   /** The other nodes by id, as of the present map. */
@@ -167,7 +168,8 @@ final class Hellos {
                         Optional.of(stores.news(to, place, 0)),
                         Optional.empty(),
                         Optional.empty(),
-                        ClusterMap.NEWEST_LEVEL)));
+                        ClusterMap.NEWEST_LEVEL,
+                        Optional.empty())));
   }
 
   /** Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. */
@@ -221,7 +223,8 @@ final class Hellos {
             Optional.of(news),
             damaged(),
             Optional.of(map.get().version()).filter(version -> version > 0),
-            ClusterMap.NEWEST_LEVEL));
+            ClusterMap.NEWEST_LEVEL,
+            sleepers.numberFor(new NodeId(to))));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */

@@ -106,8 +106,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             context.getLog(),
             settings,
             setup.addresses(),
-            setup.state()::map,
-            setup.state().presence(),
+            setup.state(),
             run,
             (to, address, answered) -> rollbackGuard.news(to, address, answered, now()));
     this.joiner = new ClusterJoiner(context, setup, presence);
@@ -154,6 +153,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(NodeCommand.ReplicaEnded.class, step(message -> hosting.deleted(message)))
         .onMessage(NodeCommand.Described.class, step(message -> upkeep.described(message.status())))
         .onMessage(NodeCommand.Silent.class, step(silent -> {}))
+        .onMessage(NodeCommand.SleepCheck.class, step(upkeep.waker()::compare))
+        .onMessage(NodeCommand.WakeMore.class, step(more -> upkeep.waker().pauseEnded()))
         .onMessage(NodeCommand.ReportRequest.class, step(reports::answer))
         .onMessage(NodeCommand.JoinRequest.class, this::onJoinRequest)
         .onMessage(NodeCommand.Decided.class, step(message -> admissions.decided(message)))

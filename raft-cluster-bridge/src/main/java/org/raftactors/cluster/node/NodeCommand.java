@@ -45,6 +45,8 @@ public sealed interface NodeCommand {
    * @param damaged partitions whose replicas at the sender are damaged, if there are any
    * @param map version of the map that the sender goes by, if the cluster has decided on it
    * @param level the newest durable formats that the sender reads; 0 from releases below level 2
+   * @param sleep fingerprint of the partitions that sleep at both ends; empty if none ever sleeps
+   *     at the sender
    */
   record Hello(
       int version,
@@ -57,7 +59,8 @@ public sealed interface NodeCommand {
       Optional<StoreNews> stores,
       Optional<List<Long>> damaged,
       Optional<Long> map,
-      int level)
+      int level,
+      Optional<Long> sleep)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -81,7 +84,8 @@ public sealed interface NodeCommand {
           stores,
           Optional.empty(),
           Optional.empty(),
-          0);
+          0,
+          Optional.empty());
     }
 
     /** As the version before said it. */
@@ -278,6 +282,19 @@ public sealed interface NodeCommand {
    * @param problem reason why it was not, empty if it was
    */
   record TookOver(Map<Long, RestoredAt> positions, String problem) implements NodeCommand {}
+
+  /**
+   * The parts of a sleep number, after that has differed in several hellos.
+   *
+   * @param version of this message
+   * @param from the node that sends it
+   * @param parts fingerprints, each of some of the partitions
+   */
+  record SleepCheck(int version, String from, List<Long> parts)
+      implements NodeCommand, NodeMessage {}
+
+  /** Time to wake the next of the replicas that wait for it. */
+  record WakeMore() implements NodeCommand {}
 
   /** Time for hellos. */
   record Tick() implements NodeCommand {}

@@ -76,6 +76,7 @@ public final class NodeState {
   private final int eagerPartitions;
   private final NextChange withoutRepairs;
   private final DeferredReplicas deferred = new DeferredReplicas(this);
+  private final Sleepers sleepers;
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
@@ -101,6 +102,7 @@ public final class NodeState {
     this.known = Known.of(map.withVersion(UNDECIDED));
     this.listeners = new MapListeners(known.map());
     this.eagerPartitions = settings.eagerPartitions();
+    this.sleepers = new Sleepers(settings.self(), settings.sleep(), this::map);
     this.releases = new Releases(settings.self());
     this.presence = new Presence(settings.self(), settings.helloInterval());
     this.withoutRepairs = new NextChange(presence, Duration.ofDays(1_000));
@@ -283,6 +285,10 @@ public final class NodeState {
   /** The next change of a map, unless it is a repair. */
   Optional<SystemCommand> nextChange(ClusterMap map) {
     return withoutRepairs.of(map);
+  }
+
+  Sleepers sleepers() {
+    return sleepers;
   }
 
   /** The nodes that are heard. */

@@ -16,6 +16,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.sleep.SleepWatch;
 
 /**
  * References to the replicas on other nodes. Each is made when its partition is first asked for,
@@ -58,6 +59,11 @@ public final class ReplicaRefs {
       @Override
       public Optional<DeferredStart> deferredStart() {
         return start;
+      }
+
+      @Override
+      public Optional<SleepWatch> sleepWatch() {
+        return state.sleepers().watch(partition);
       }
 
       @Override

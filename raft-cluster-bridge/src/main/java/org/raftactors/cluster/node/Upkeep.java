@@ -53,6 +53,7 @@ final class Upkeep {
   private final ActorContext<NodeCommand> context;
   private final NodeSetup setup;
   private final NodeId self;
+  private final Waker waker;
   private final Set<Long> damaged = new TreeSet<>();
   private CompletableFuture<?> reporting = CompletableFuture.completedFuture(Done.getInstance());
   private long ticks;
@@ -74,13 +75,19 @@ final class Upkeep {
   Upkeep(ActorContext<NodeCommand> context, NodeSetup setup) {
     this.context = context;
     this.setup = setup;
+    this.waker = new Waker(context, setup);
     this.self = setup.settings().self();
     setup.state().releases().gate().connect(setup.state()::map, setup.changes());
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 
+  Waker waker() {
+    return waker;
+  }
+
   /** Notes the release of a node, and who goes by the newest map. */
   void heard(NodeCommand.Hello hello, String address) {
+    waker.heard(hello);
     MappedNode sender = setup.state().map().named(hello.greeting().from());
     if (sender != null && sender.store().equals(hello.greeting().store())) {
       setup.state().releases().heard(sender.id(), hello);
@@ -124,6 +131,7 @@ final class Upkeep {
   /** Does what is due. Returns a node to ask where the others are, if this one has lost track. */
   Optional<ActorRef<NodeCommand>> tick() {
     look();
+    waker.tick();
     return informant();
   }
 

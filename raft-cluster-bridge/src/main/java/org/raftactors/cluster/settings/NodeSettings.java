@@ -25,6 +25,7 @@ import org.raftactors.cluster.NodeId;
  * @param formCluster true if the node joins or forms a Pekko cluster by itself
  * @param splitGrace time for which two Pekko clusters may exist side by side until one gives way
  * @param client of clients on this node
+ * @param sleep of idle partitions
  */
 public record NodeSettings(
     NodeId self,
@@ -42,7 +43,8 @@ public record NodeSettings(
     Duration describeTimeout,
     boolean formCluster,
     Duration splitGrace,
-    ClientSettings client) {
+    ClientSettings client,
+    SleepSettings sleep) {
 
   private static final String PATH = "raft-actors.node";
 
@@ -111,7 +113,8 @@ public record NodeSettings(
         reader.duration("describe-timeout", tenMillis, minute),
         reader.flag("form-cluster"),
         reader.duration("split-grace", tenMillis, Duration.ofHours(1)),
-        ClientSettings.read(config));
+        ClientSettings.read(config),
+        SleepSettings.read(config));
   }
 
   private static void checkRoster(

@@ -135,7 +135,8 @@ final class Scene {
             0,
             Optional.of(ids(node.outgoing)).filter(old -> !old.isEmpty()),
             false,
-            3);
+            3,
+            false);
     return new ReplicaFacts(
         status,
         node.earlier,

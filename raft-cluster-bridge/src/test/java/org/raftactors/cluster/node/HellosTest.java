@@ -51,8 +51,7 @@ class HellosTest {
         log,
         settings,
         new Addresses(kit.system(), settings.roster()),
-        state::map,
-        state.presence(),
+        state,
         1,
         (to, address, answered) -> news(address));
   }

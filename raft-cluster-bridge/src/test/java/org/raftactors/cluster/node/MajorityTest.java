@@ -64,7 +64,8 @@ class MajorityTest {
           0,
           outgoing,
           false,
-          4);
+          4,
+          false);
     }
   }
 

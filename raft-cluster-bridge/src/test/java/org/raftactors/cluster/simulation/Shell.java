@@ -172,7 +172,8 @@ final class Shell {
         status.configurationIndex(),
         Optional.of(members.outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,
-        members.lastReplica());
+        members.lastReplica(),
+        false);
   }
 
   void takeSnapshot() {

@@ -69,7 +69,8 @@ final class JointLog {
         known.index(),
         Optional.of(members.outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,
-        members.lastReplica());
+        members.lastReplica(),
+        false);
   }
 
   /** Asks the leader for other members; returns those who would be none any more. */

@@ -48,6 +48,10 @@ public enum Property {
   READ_CONFIRMED,
   /** A lease rests on promises of a quorum, which are kept; no later term is led while it lasts. */
   LEASE,
+  /**
+   * A replica sleeps only with a log that is matched, applied and committed, and wakes when needed.
+   */
+  SLEEP,
   /** A stale read is not older than its bound, as far as the replica's own clock can tell. */
   STALENESS,
   /** Leadership is handed over to a voter that has everything, within a time, or stays. */

@@ -29,7 +29,7 @@ final class CheapReads {
           new Operation(each.at(), each.client(), kind, each.key(), each.target(), each.seed()));
     }
     List<Fault> faults = plan.faults().stream().map(CheapReads::withinTheDrift).toList();
-    return new Plan(plan.seed(), withLongestLease(plan.parameters()), faults, operations);
+    return plan.with(withLongestLease(plan.parameters())).with(faults, operations);
   }
 
   /** States exactly the drift between the slowest and the fastest clock that may be drawn. */

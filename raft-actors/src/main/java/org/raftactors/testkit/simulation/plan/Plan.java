@@ -12,9 +12,14 @@ import java.util.List;
  * @param parameters the shape
  * @param faults in the order of their times
  * @param operations in the order of their times
+ * @param sleeps true if idle replicas sleep
  */
 public record Plan(
-    long seed, Parameters parameters, List<Fault> faults, List<Operation> operations) {
+    long seed,
+    Parameters parameters,
+    List<Fault> faults,
+    List<Operation> operations,
+    boolean sleeps) {
 
   /**
    * Keeps the lists as they are.
@@ -23,6 +28,7 @@ public record Plan(
    * @param parameters the shape
    * @param faults in the order of their times
    * @param operations in the order of their times
+   * @param sleeps true if idle replicas sleep
    */
   public Plan {
     faults = List.copyOf(faults);
@@ -37,9 +43,11 @@ public record Plan(
    */
   public static Plan draw(long seed) {
     Plan plain = drawPlain(seed);
-    return new Seeds(seed).generator(Seeds.READ_LEVELS).nextInt(3) == 0
-        ? plain.withCheapReads()
-        : plain;
+    Plan awake =
+        new Seeds(seed).generator(Seeds.READ_LEVELS).nextInt(3) == 0
+            ? plain.withCheapReads()
+            : plain;
+    return new Seeds(seed).generator(Seeds.SLEEP).nextInt(4) == 0 ? awake.withSleep() : awake;
   }
 
   /**
@@ -56,7 +64,11 @@ public record Plan(
     faults.addAll(MemberPlans.draw(parameters, seeds.generator(Seeds.MEMBERS)));
     faults.sort(Comparator.comparingLong(Fault::at));
     return new Plan(
-        seed, parameters, faults, Workload.draw(parameters, seeds.generator(Seeds.WORKLOAD)));
+        seed,
+        parameters,
+        faults,
+        Workload.draw(parameters, seeds.generator(Seeds.WORKLOAD)),
+        false);
   }
 
   /** {@return the same schedule with leases, and with reads that use them or tokens} */
@@ -84,7 +96,7 @@ public record Plan(
    * @return a smaller plan
    */
   public Plan with(List<Fault> newFaults, List<Operation> newOperations) {
-    return new Plan(seed, parameters, newFaults, newOperations);
+    return new Plan(seed, parameters, newFaults, newOperations, sleeps);
   }
 
   /**
@@ -94,6 +106,15 @@ public record Plan(
    * @return the plan
    */
   public Plan with(Parameters newParameters) {
-    return new Plan(seed, newParameters, faults, operations);
+    return new Plan(seed, newParameters, faults, operations, sleeps);
+  }
+
+  /**
+   * {@return the same with replicas that sleep, and with pauses of the clients in which they can}
+   */
+  public Plan withSleep() {
+    long span = parameters.settings().electionTimeoutMin();
+    List<Operation> bursts = operations.stream().filter(each -> each.at() / span % 4 == 2).toList();
+    return new Plan(seed, parameters, faults, bursts, true);
   }
 }

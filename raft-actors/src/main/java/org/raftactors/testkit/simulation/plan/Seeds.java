@@ -38,6 +38,9 @@ public final class Seeds {
   /** Of whether reads use leases and tokens, and which. */
   public static final int READ_LEVELS = 9;
 
+  /** Sleep, and the errors of those who watch over it. */
+  public static final int SLEEP = 600;
+
   private static final int CLIENTS = 10;
   private static final int CORES = 100;
   private static final int DISKS = 200;

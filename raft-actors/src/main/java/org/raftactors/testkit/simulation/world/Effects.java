@@ -79,11 +79,12 @@ final class Effects implements Consumer<Effect> {
   private void send(Effect.Send send) {
     world.safety().promises().leaves(node, send.to(), send.message());
     world.leases().leaves(node, send.to(), send.message());
-    shell.checks().leaves(send.to(), send.message());
-    if (send.message() instanceof Heartbeat heartbeat) {
+    shell.checks().leaves(send.to(), SleepChecks.plain(send.message()));
+    if (SleepChecks.plain(send.message()) instanceof Heartbeat heartbeat) {
       world.safety().confirmations().leaves(node, heartbeat, world.inputs());
     }
     int to = (int) send.to().value() - 1;
+    shell.sleep().leaves(world.node(to), send.message());
     boolean arrives = world.network().send(node.index(), to, send.message(), world.now());
     if (world.isTracing()) {
       world.trace(

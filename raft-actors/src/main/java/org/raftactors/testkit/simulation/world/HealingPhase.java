@@ -74,10 +74,13 @@ final class HealingPhase {
     checkQuiet(all.size() - 1L);
     checkTime(all);
     checkAnswered(all);
+    if (all.stream().allMatch(world.watches()::knowsSleep)) {
+      new SleepDrills(world, this, all, random).play();
+    }
     world.clients().history().check(CONFIGURATIONS_MAX);
   }
 
-  private void require(BooleanSupplier condition, String what, List<Node> members) {
+  void require(BooleanSupplier condition, String what, List<Node> members) {
     if (!world.await(condition, step, patience())) {
       throw new Violation(
           Property.LIVENESS,
@@ -231,7 +234,7 @@ final class HealingPhase {
     return false;
   }
 
-  private void healAll() {
+  void healAll() {
     world.trace("all heals");
     world.healed();
     for (Node one : world.nodes()) {
@@ -279,7 +282,7 @@ final class HealingPhase {
   }
 
   /** Whoever leads in the latest term, or anybody if nobody does. */
-  private Node anyLeader() {
+  Node anyLeader() {
     Node latest = null;
     for (Node node : world.nodes()) {
       boolean later =
@@ -298,7 +301,7 @@ final class HealingPhase {
     return areEqual(all) && world.clients().areIdle();
   }
 
-  private boolean areEqual(List<Node> members) {
+  boolean areEqual(List<Node> members) {
     long committed = world.safety().highestCommitted();
     boolean led = false;
     for (Node node : members) {

@@ -6,6 +6,7 @@ import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexResponse;
+import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.testkit.simulation.plan.Parameters;
@@ -81,6 +82,7 @@ final class Network {
         || message instanceof VoteResponse
         || message instanceof PreVoteResponse
         || message instanceof ReadIndexResponse
+        || message instanceof SleepResponse
         || message instanceof TimeoutNow;
   }
 

@@ -448,6 +448,11 @@ final class ReplicaChecks {
     }
   }
 
+  /** Time asleep does not count for check-quorum. */
+  void woke() {
+    ledSince = node.localNow();
+  }
+
   /** After each tick. */
   void ticked() {
     if (led && leads()) {

@@ -17,6 +17,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.AppendAccepted;
 import org.raftactors.core.message.Heartbeat;
 import org.raftactors.core.message.RaftMessage;
+import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.PendingWrite;
@@ -47,6 +48,7 @@ final class Shell {
   private final Machine machine;
   private final Effects effects;
   private final ReplicaChecks checks;
+  private final SleepChecks sleep;
   private final SnapshotTraffic snapshots;
   private final Start start;
   private SnapshotBase durableBase;
@@ -73,6 +75,7 @@ final class Shell {
     this.core = new RaftCore(settings, node.id(), durable, log, node.coreRandom(), node.localNow());
     core.tick(node.localNow(), node.wallMillis()); // its first answer tells its clock
     this.checks = new ReplicaChecks(this, world, settings);
+    this.sleep = new SleepChecks(this, world);
   }
 
   Node node() {
@@ -93,6 +96,10 @@ final class Shell {
 
   ReplicaChecks checks() {
     return checks;
+  }
+
+  SleepChecks sleep() {
+    return sleep;
   }
 
   SnapshotTraffic snapshots() {
@@ -202,12 +209,17 @@ final class Shell {
   }
 
   private void receive(Event event) {
-    if (event.payload instanceof RaftMessage message) {
+    if (event.payload instanceof RaftMessage sent) {
+      RaftMessage message = SleepChecks.plain(sent);
       Node from = world.node(event.from);
       checks.receives(from.id(), message);
       world.safety().arrives(node, from, message);
       HardState before = core.hardState();
-      core.receive(from.id(), message, node.localNow());
+      core.receive(from.id(), sent, node.localNow());
+      if (!sleep.received(from.id(), sent)) {
+        settle();
+        return;
+      }
       world.leases().received(node, from.id(), message, before);
       settle();
       if (!node.runs(this)) {
@@ -244,6 +256,7 @@ final class Shell {
         }
       }
       case STALE_GET -> {
+        core.wake(WakeCause.REQUEST, now);
         if (machine.queuedReads() < settings.maxPendingReads()
             && core.stalenessNanos(now) <= request.expected()) {
           checks.stale(request, now);
@@ -324,6 +337,7 @@ final class Shell {
     boolean failStop = effects.execute(core);
     world.safety().stepped(node);
     world.leases().stepped(node);
+    sleep.stepped();
     world.commitTimes().stepped(world.safety().highestCommitted(), world.now());
     snapshots.stepped();
     if (failStop) {

@@ -42,6 +42,7 @@ public final class World {
   private final CommitTimes commitTimes = new CommitTimes();
   private final Clients clients;
   private final Faults faults;
+  private final Watches watches;
   private final Controllers controllers;
   private final LeaseChecks leases = new LeaseChecks(this);
   private final boolean machinesAreLate;
@@ -74,6 +75,7 @@ public final class World {
     this.safety = new Safety(base.configuration(), nodes, requests);
     this.clients = new Clients(this);
     this.faults = new Faults(this);
+    this.watches = new Watches(this);
     this.controllers = new Controllers(this, base.configuration());
   }
 
@@ -317,6 +319,10 @@ public final class World {
 
   Clients clients() {
     return clients;
+  }
+
+  Watches watches() {
+    return watches;
   }
 
   Faults faults() {

@@ -71,6 +71,9 @@ final class Reports {
             .put("snapshotIndex", status.snapshots().newestIndex())
             .put("installingSnapshot", status.snapshots().installing())
             .put("caughtUp", status.caughtUp());
+    if (status.asleep()) {
+      report.put("asleep", true);
+    }
     if (status.deferred()) {
       report.put("deferred", true);
     }

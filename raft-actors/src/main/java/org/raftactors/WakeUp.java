@@ -1,0 +1,11 @@
+package org.raftactors;
+
+import org.raftactors.core.sleep.WakeCause;
+
+/**
+ * Wakes a replica, and gets no answer. Nodes send it; applications have no need to. It goes to
+ * another node only if the replica there has said that it sleeps: older releases cannot read it.
+ *
+ * @param cause the reason
+ */
+public record WakeUp(WakeCause cause) implements RaftPartition.Command, CborMessage {}

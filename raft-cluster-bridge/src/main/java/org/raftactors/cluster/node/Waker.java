@@ -1,0 +1,93 @@
+package org.raftactors.cluster.node;
+
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.WakeUp;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.persistence.rocksdb.StorePressure;
+
+/**
+ * Wakes the replicas that {@link Sleepers} has queued, a few at a time, as part of the node's
+ * actor. It has a timer only while some wait. Nothing of it is durable.
+ */
+final class Waker {
+
+  private static final Duration SLICE = Duration.ofMillis(50);
+
+  /** Hello intervals after which replicas without a leader try again: a minute by default. */
+  private static final int RETRY_EVERY = 120;
+
+  private final ActorContext<NodeCommand> context;
+  private final NodeSetup setup;
+  private final Sleepers sleepers;
+  private boolean pausing;
+  private boolean hadRoom = true;
+  private long ticks;
+
+  Waker(ActorContext<NodeCommand> context, NodeSetup setup) {
+    this.context = context;
+    this.setup = setup;
+    this.sleepers = setup.state().sleepers();
+  }
+
+  /** Takes a hello that was accepted. A node that has lost its data is as good as silent. */
+  void heard(NodeCommand.Hello hello) {
+    MappedNode sender = setup.state().map().named(hello.greeting().from());
+    if (sender == null
+        || (setup.state().isMapped() && !sender.store().equals(hello.greeting().store()))) {
+      return;
+    }
+    List<Long> parts = sleepers.heard(sender.id(), hello.run(), hello.sleep());
+    if (!parts.isEmpty()) {
+      Addresses addresses = setup.addresses();
+      String self = setup.settings().self().value();
+      addresses
+          .actor(addresses.locate(sender))
+          .tell(new NodeCommand.SleepCheck(NodeCommand.VERSION, self, parts));
+    }
+    wakeSome();
+  }
+
+  void compare(NodeCommand.SleepCheck check) {
+    MappedNode sender = setup.state().map().named(check.from());
+    if (check.version() == NodeCommand.VERSION && sender != null) {
+      sleepers.compare(sender.id(), check.parts());
+      wakeSome();
+    }
+  }
+
+  void tick() {
+    sleepers.look(setup.state().presence()::isPresent);
+    if (++ticks % RETRY_EVERY == 0) {
+      sleepers.retryElections();
+    }
+    boolean hasRoom = setup.store().pressure() == StorePressure.NONE;
+    if (hadRoom && !hasRoom) {
+      sleepers.wakeAll(); // each makes room by a snapshot, if its log is worth it
+    }
+    hadRoom = hasRoom;
+    wakeSome();
+  }
+
+  void pauseEnded() {
+    pausing = false;
+    wakeSome();
+  }
+
+  private void wakeSome() {
+    if (pausing || !sleepers.areWaiting()) {
+      return;
+    }
+    sleepers
+        .take(SLICE)
+        .forEach(
+            (partition, cause) ->
+                setup
+                    .state()
+                    .replica(partition)
+                    .ifPresent(replica -> replica.tell(new WakeUp(cause))));
+    pausing = true;
+    context.scheduleOnce(SLICE, context.getSelf(), new NodeCommand.WakeMore());
+  }
+}
