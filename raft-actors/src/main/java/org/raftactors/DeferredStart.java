@@ -18,6 +18,13 @@ public interface DeferredStart {
    */
   List<ReplicaId> candidates();
 
+  /**
+   * Tells whether the replica had a journal when its start was deferred.
+   *
+   * @return true if an empty one is a lost one: then the replica fails instead of voting
+   */
+  boolean hadJournal();
+
   /** Learns that the start has begun. */
   void begun();
 

@@ -25,7 +25,7 @@ public interface ReplicaLookup {
   Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica);
 
   /**
-   * Tells whether the replica waits with its start until it is needed. Asked once.
+   * Tells whether the replica waits with its start until it is needed. Never changes.
    *
    * @return empty if it starts with its actor
    */

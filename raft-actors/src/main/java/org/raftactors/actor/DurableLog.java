@@ -16,6 +16,7 @@ import org.apache.pekko.persistence.typed.SnapshotFailed;
 import org.apache.pekko.persistence.typed.scaladsl.Effect;
 import org.apache.pekko.persistence.typed.scaladsl.EventSourcedBehavior;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.DeferredStart;
 import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
@@ -95,6 +96,7 @@ final class DurableLog {
   private final StartLimiter.Start start;
   private final TailBudget tails;
   private final Listener listener;
+  private final boolean hadJournal;
   private @Nullable RaftLog replayed;
   private boolean recovering = true;
 
@@ -119,6 +121,13 @@ final class DurableLog {
                 spec.founding() ? spec.beginning() : LogPosition.ZERO, blueprint.firstMembers()));
     this.start = start;
     this.listener = listener;
+    this.hadJournal =
+        blueprint
+            .environment()
+            .lookup()
+            .deferredStart()
+            .filter(DeferredStart::hadJournal)
+            .isPresent();
   }
 
   /** The behavior: Pekko's Scala API, since only it can switch the publishing of events off. */
@@ -262,7 +271,9 @@ final class DurableLog {
       return;
     }
     long events = EventSourcedBehavior.lastSequenceNumber(context);
-    if (state == initial && events > 0) {
+    if (events == 0 && hadJournal) {
+      throw new LogDamaged("it is empty, but was not when its node started");
+    } else if (state == initial && events > 0) {
       throw new LogDamaged(
           "it has had "
               + events

@@ -26,6 +26,7 @@ import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
 import org.raftactors.ReplicaLookup;
+import org.raftactors.StartReplica;
 import org.raftactors.TransferLeadership;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.log.LogPosition;
@@ -57,6 +58,7 @@ class DeferredStartTest {
   private final Set<ReplicaId> over = ConcurrentHashMap.newKeySet();
   private final TestProbe<ProposalResult<String>> client = TestProbe.create(kit.system());
 
+  private volatile boolean hadJournals;
   private volatile Duration leap = Duration.ZERO;
 
   private final class Surroundings implements ReplicaLookup, DeferredStart {
@@ -80,6 +82,11 @@ class DeferredStartTest {
     @Override
     public List<ReplicaId> candidates() {
       return List.of(CANDIDATE, FIRST);
+    }
+
+    @Override
+    public boolean hadJournal() {
+      return hadJournals;
     }
 
     @Override
@@ -212,5 +219,18 @@ class DeferredStartTest {
                 .filter(PreVoteResponse.class::isInstance)
                 .findFirst())
         .contains(new PreVoteResponse(1, false));
+  }
+
+  @Test
+  void replica_fails_whenItsJournalHasGoneWhileItWaited() {
+    hadJournals = true;
+    spawn(FIRST);
+    ref(FIRST).tell(StartReplica.now());
+
+    PartitionStatus status =
+        await()
+            .atMost(TestPartition.CEILING)
+            .until(() -> describe(FIRST), seen -> seen.state() != PartitionStatus.State.RESTORING);
+    assertThat(status.state()).isEqualTo(PartitionStatus.State.FAILED);
   }
 }

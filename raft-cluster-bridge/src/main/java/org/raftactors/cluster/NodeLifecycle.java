@@ -75,6 +75,7 @@ final class NodeLifecycle {
   private final Map<ClientEngine, Boolean> clients = new WeakHashMap<>();
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
+  private volatile @Nullable LogStore logStore;
   private @Nullable ActorRef<NodeCommand> actor;
   private @Nullable CompletionStage<Done> handOver;
   private volatile @Nullable Restoration restoration;
@@ -185,7 +186,12 @@ final class NodeLifecycle {
 
   /** Services of the store to a replica; it is open by the time that replicas start. */
   LogStore logStore() {
-    return new RocksDbLogStore(system, state::lost, missedEnd, state.standstill()::isRuledOut);
+    LogStore known = logStore;
+    if (known == null) {
+      known = new RocksDbLogStore(system, state::lost, missedEnd, state.standstill()::isRuledOut);
+      logStore = known;
+    }
+    return known;
   }
 
   /** The store of this node, null before it was to be opened. */

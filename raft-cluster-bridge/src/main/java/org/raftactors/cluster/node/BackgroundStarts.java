@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -24,6 +26,9 @@ final class BackgroundStarts {
 
   /** Factor of the pace while timers or leader work may wait. */
   private static final int HASTE = 10;
+
+  /** Divisor of the least pace: some partitions may never find a leader. */
+  private static final int SLOWEST = 10;
 
   private record Waiting(PartitionId partition, boolean isNew, boolean isFirstElsewhere) {}
 
@@ -62,7 +67,7 @@ final class BackgroundStarts {
     boolean isFirst = !candidates.isEmpty() && candidates.get(0).id().equals(spec.self());
     boolean isNew = !hasJournal && spec.beginning().equals(LogPosition.ZERO);
     waiting.add(new Waiting(partition.id(), isNew, !isFirst));
-    return Optional.of(state.deferred().add(partition.id()));
+    return Optional.of(state.deferred().add(partition.id(), hasJournal));
   }
 
   /** Starts a replica. Returns false if that was done before. */
@@ -75,11 +80,11 @@ final class BackgroundStarts {
   }
 
   /**
-   * Starts the share of one interval, unless starts queue up already.
+   * Starts the share of one interval, less one for each replica that starts or elects already.
    *
-   * @param queued number of replicas that wait for their turn to read a journal or a snapshot
+   * @param active gives the replicas that are not at rest
    */
-  void tick(int queued) {
+  void tick(Supplier<List<PartitionStatus>> active) {
     if (waiting.isEmpty()) {
       return;
     }
@@ -87,12 +92,18 @@ final class BackgroundStarts {
         !waiting.first().isNew() && state.map().level() >= ClusterMap.HOSTED_LEVEL;
     int factor = mayHoldTimers || state.deferred().areAllNeeded() ? HASTE : 1;
     double seconds = settings.helloInterval().toNanos() / 1e9;
-    credit =
-        credit % 1 + Math.max(0, seconds * factor * settings.backgroundStartsPerSecond() - queued);
+    double share = seconds * settings.backgroundStartsPerSecond();
+    long unsettled = active.get().stream().filter(BackgroundStarts::isUnsettled).count();
+    credit = credit % 1 + Math.max(share / SLOWEST, share * factor - unsettled);
     while (credit >= 1 && !waiting.isEmpty()) {
       if (start(Objects.requireNonNull(waiting.pollFirst()).partition())) {
         credit--;
       }
     }
+  }
+
+  private static boolean isUnsettled(PartitionStatus status) {
+    return status.state() == PartitionStatus.State.RESTORING
+        || (status.state() == PartitionStatus.State.RUNNING && status.leader().isEmpty());
   }
 }

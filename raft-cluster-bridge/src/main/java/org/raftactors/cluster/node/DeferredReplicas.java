@@ -26,9 +26,11 @@ public final class DeferredReplicas {
 
   private final class Start implements DeferredStart {
     private final PartitionId partition;
+    private final boolean hasJournal;
     private volatile boolean begun;
 
-    Start(PartitionId partition) {
+    Start(PartitionId partition, boolean hasJournal) {
+      this.hasJournal = hasJournal;
       this.partition = partition;
     }
 
@@ -38,6 +40,11 @@ public final class DeferredReplicas {
       return mapped == null
           ? List.of()
           : candidatesOf(mapped).stream().map(MappedReplica::id).toList();
+    }
+
+    @Override
+    public boolean hadJournal() {
+      return hasJournal;
     }
 
     @Override
@@ -56,8 +63,8 @@ public final class DeferredReplicas {
   }
 
   /** Adds the replica of a partition, before its actor is spawned. */
-  DeferredStart add(PartitionId partition) {
-    Start start = new Start(partition);
+  DeferredStart add(PartitionId partition, boolean hasJournal) {
+    Start start = new Start(partition, hasJournal);
     unfinished.put(partition, start);
     return start;
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -16,7 +17,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.StartProgress;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
@@ -26,6 +26,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * The replicas on this node: children of its actor. Each that has a journal here runs until the
@@ -64,7 +65,9 @@ final class Hosting {
   private Set<StoredReplica> withJournal = Set.of();
 
   /** Replicas that have left by the last map that was followed, and whose data is still here. */
-  private List<StoredReplica> left = List.of();
+  private final Set<StoredReplica> left = new TreeSet<>();
+
+  private @Nullable ClusterMap followed;
 
   Hosting(
       ActorContext<NodeCommand> context,
@@ -118,12 +121,14 @@ final class Hosting {
   }
 
   /** Brings the replicas in line with the map, as soon as they may run. */
+  @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
   void follow() {
     NodeRecord of = cluster;
-    if (of == null) {
+    ClusterMap map = state.map();
+    if (of == null || map == followed) {
       return;
     }
-    ClusterMap map = state.map();
+    followed = map;
     running.replaceAll(
         (id, hosted) ->
             !hosted.stopping() && HostingRules.isOver(map, self, id, hosted.id())
@@ -133,8 +138,11 @@ final class Hosting {
     all.add(map.system());
     all.forEach(this::note);
     all.forEach(partition -> startMissing(of, partition));
-    left = stored.stream().filter(each -> !runs(each) && HostingRules.hasLeft(map, each)).toList();
-    deletions.next(of, map, left.stream());
+    left.clear();
+    stored.stream()
+        .filter(each -> !runs(each) && HostingRules.hasLeft(map, each))
+        .forEach(left::add);
+    deleteNext();
     show();
   }
 
@@ -156,13 +164,11 @@ final class Hosting {
 
   /** An interval is over: what was not done is tried again. */
   void tick() {
-    NodeRecord of = cluster;
-    if (of != null) {
+    if (cluster != null) {
       found();
       deletions.tick();
-      deletions.next(of, state.map(), left.stream());
-      StartProgress progress = StartProgress.of(context.getSystem());
-      starts.tick(progress.all() - progress.done() - progress.underWay());
+      deleteNext();
+      starts.tick(Monitor.get(context.getSystem())::active);
     }
   }
 
@@ -212,6 +218,12 @@ final class Hosting {
     return at == null ? LogPosition.ZERO : new LogPosition(at.index(), at.term());
   }
 
+  private void deleteNext() {
+    if (cluster != null) {
+      deletions.next(cluster, state.map(), left.stream());
+    }
+  }
+
   private boolean runs(StoredReplica replica) {
     Hosted hosted = running.get(new PartitionId(replica.partition()));
     return hosted != null && hosted.id().value() == replica.replica();
@@ -221,8 +233,9 @@ final class Hosting {
   void deleted(NodeCommand.ReplicaEnded ended) {
     if (deletions.ended(ended)) {
       stored.remove(ended.replica());
+      left.remove(ended.replica());
     }
-    follow();
+    deleteNext();
   }
 
   /**
@@ -237,7 +250,16 @@ final class Hosting {
     }
     running.remove(partition);
     state.deferred().remove(partition);
-    follow(); // the next replica of the partition has waited
+    ClusterMap map = state.map();
+    StoredReplica replica = new StoredReplica(partition.value(), hosted.id().value());
+    MappedPartition mapped = map.partition(partition);
+    if (mapped != null && HostingRules.replicaHere(mapped, self, stored).isPresent()) {
+      followed = null;
+      follow(); // the next replica of the partition has waited
+    } else if (HostingRules.hasLeft(map, replica)) {
+      left.add(replica); // thousands may stop at once: no look at all partitions for each
+      deleteNext();
+    }
     return true;
   }
 

@@ -95,7 +95,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private static final int MOST_COMMANDS = 8;
 
   /** Most partitions that are asked between two ticks. */
-  private static final int MOST = 16;
+  private static final int MOST = 32;
 
   private final NodeId self;
   private final Supplier<ClusterMap> maps;

@@ -280,7 +280,7 @@ final class RollbackGuard {
     }
   }
 
-  /** The replicas that the map gives to this node. */
+  /** The replicas that the map gives to this node, without those deferred since the first look. */
   private Set<StoredReplica> mapped() {
     ClusterMap map = setup.state().map();
     Set<StoredReplica> mapped = new TreeSet<>();
@@ -288,7 +288,7 @@ final class RollbackGuard {
         .forEach(
             partition -> {
               MappedReplica mine = partition.replicaOn(setup.settings().self());
-              if (mine != null) {
+              if (mine != null && !setup.state().deferred().isWaiting(partition.id())) {
                 mapped.add(new StoredReplica(partition.id().value(), mine.id().value()));
               }
             });

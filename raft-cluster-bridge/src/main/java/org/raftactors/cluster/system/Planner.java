@@ -37,8 +37,15 @@ public final class Planner {
     }
   }
 
-  /** Most partitions that move at a time, so that clients notice little. */
+  /** Most partitions of a small cluster that move at a time, so that clients notice little. */
   private static final int MOST_MOVES = 4;
+
+  /**
+   * A larger one has a further move for each so many partitions, else a node needs hours to join.
+   */
+  private static final int PARTITIONS_PER_MOVE = 256;
+
+  private static final int MOST_FURTHER_MOVES = 28;
 
   private static final int MOST_SYSTEM_VOTERS = 5;
 
@@ -209,13 +216,14 @@ public final class Planner {
   }
 
   private Stream<SystemCommand> partitions() {
-    if (moves >= MOST_MOVES) {
+    int further = Math.min(MOST_FURTHER_MOVES, map.partitions().all().size() / PARTITIONS_PER_MOVE);
+    if (moves >= MOST_MOVES + further) {
       return Stream.empty();
     }
     List<MappedPartition> still =
         map.partitions().all().stream().filter(each -> each.move().isEmpty()).toList();
     Stream<SystemCommand> repairs = still.stream().flatMap(each -> repair(each).stream());
-    return moves == 0
+    return moves <= further
         ? Stream.<Supplier<Stream<SystemCommand>>>of(() -> repairs, () -> balance(still))
             .flatMap(Supplier::get)
         : repairs;

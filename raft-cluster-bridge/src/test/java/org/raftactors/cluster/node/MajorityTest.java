@@ -176,4 +176,18 @@ class MajorityTest {
     assertThat(answering(second, third, fourth).problem(without()))
         .contains("p1 has no leader: no answer from [n1]");
   }
+
+  @Test
+  void deferredReplica_counts_unlessALeaderHasNotMatchedIt() {
+    for (Replica each : List.of(second, third)) {
+      each.state = State.RESTORING;
+      each.detail = PartitionStatus.DEFERRED;
+    }
+
+    assertThat(answering(second, third).problem(without())).isEmpty();
+    assertThat(answering(second, third).problem(without("n2")))
+        .contains("p1 needs 2 of its 3 voters and has 1: n1 does not answer, n2 is to stop");
+    assertThat(answering(leader, second, third).problem(without("n2")))
+        .contains("p1 needs 2 of its 3 voters and has 1: n2 is to stop, n3 is catching up");
+  }
 }
