@@ -29,6 +29,9 @@ final class Trials {
   private final AtomicLong keys = new AtomicLong();
   private final Queue<Trial> done = new ConcurrentLinkedQueue<>();
 
+  /** False until a ticket is applied. All are committed until then: a short run may have few. */
+  private volatile boolean variesTickets;
+
   Trials(Calls calls, Waiting waiting, Findings findings) {
     this.calls = calls;
     this.waiting = waiting;
@@ -79,19 +82,23 @@ final class Trials {
 
   /** A ticket is abandoned, or committed at about its expiry, or decided twice. */
   private Promise ticket(String key, Random random) throws InterruptedException {
-    boolean expires = random.nextInt(3) == 0;
+    boolean varies = variesTickets;
+    boolean expires = varies && random.nextInt(3) == 0;
     JsonNode prepared =
         calls.once(
             calls.anyNode(random),
             "prepare",
             additions(key, 0, 1).put("millis", expires ? SHORT_LIFE_MILLIS : LONG_LIFE_MILLIS));
-    if (!prepared.has("result") || random.nextInt(10) == 0) {
+    if (!prepared.has("result") || (varies && random.nextInt(10) == 0)) {
       return Promise.NEVER;
     }
     ObjectNode ticket = Calls.arguments().put("ticket", prepared.get("result").asText());
     waiting.pass(random.nextInt(2 * SHORT_LIFE_MILLIS));
-    boolean commits = expires || random.nextBoolean();
+    boolean commits = !varies || expires || random.nextBoolean();
     String first = decide(ticket, commits, random);
+    if (first.equals("Applied")) {
+      variesTickets = true;
+    }
     if (!expires && !first.isEmpty()) {
       String second = decide(ticket, random.nextBoolean(), random);
       OnceJudge.decisions(key, commits, List.of(first, second), findings);
