@@ -57,7 +57,7 @@ final class HostedRequests<C, R> {
     this.tooLarge = tooLarge;
     this.typeOf = command -> "";
     this.withIds = engine.sender(gate, false);
-    this.inOrder = new AtomicReference<>(engine.sender(gate, true));
+    this.inOrder = new AtomicReference<>(engine.sender(gate, true).outlivingPauses());
   }
 
   /** Makes one that shares all with another but the type names. */
@@ -100,7 +100,8 @@ final class HostedRequests<C, R> {
   }
 
   CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
-    HostedSender sender = inOrder.updateAndGet(last -> last.isExpired() ? newSession() : last);
+    HostedSender sender =
+        inOrder.updateAndGet(last -> last.isExpired() ? newSession().outlivingPauses() : last);
     return plain(sender, key, body(command), within)
         .thenApply(
             end ->

@@ -144,7 +144,7 @@ class HostedRequestsTest {
   }
 
   @Test
-  void session_isToldOfItsExpiryForGood(@TempDir Path other) {
+  void expiry_isFinalForASessionAndUnseenWithoutOne(@TempDir Path other) {
     try (TestCluster brief = new TestCluster(other, "b")) {
       String settings =
           "raft-actors.node.client { suspect-after = 1m, exactly-once.session-time-to-live = 1s }";
@@ -153,7 +153,16 @@ class HostedRequestsTest {
       RaftSession<String, String> session = own.session();
       // A stall may let it expire before its first command.
       String count = done(session.propose("i", "i").handle((outcome, e) -> e == null ? "1" : "0"));
+      RaftClient<String, String, String> typed = own.typed(command -> "type");
+      done(typed.propose("i", "typed"));
       pass(own, "i", Duration.ofMillis(1_500));
+
+      long began = System.nanoTime();
+      ProposalResult<String> afterPause = done(typed.propose("i", "typed"));
+      if (System.nanoTime() - began
+          < Duration.ofSeconds(1).toNanos()) { // else a stall may expire it anew
+        assertThat(afterPause).isInstanceOf(ProposalResult.Committed.class);
+      }
       for (String key : List.of("i", "i", "j", "k", "l")) {
         assertThatThrownBy(() -> done(session.propose(key, key)))
             .hasCauseInstanceOf(SessionExpiredException.class);

@@ -48,6 +48,7 @@ public final class HostedSender {
   private long usedAt;
   private boolean stopped;
   private boolean closed;
+  private boolean outlivesPauses;
   private volatile boolean expired;
 
   HostedSender(
@@ -56,6 +57,12 @@ public final class HostedSender {
     this.gate = gate;
     this.session = session;
     this.timeToLive = timeToLive;
+  }
+
+  /** Lets this session go on in new lanes after a pause of any length. Returns this. */
+  public synchronized HostedSender outlivingPauses() {
+    outlivesPauses = true;
+    return this;
   }
 
   /** Tells whether a partition has answered that the session has expired. */
@@ -131,7 +138,9 @@ public final class HostedSender {
     Lane<HostedCall> lane = route.lane();
     long life = timeToLive.toNanos();
     // A session in use must not expire because one partition had nothing to do for it.
-    if (lane != null && now - usedAt < life && now - route.usedAt() >= life / 2) {
+    if (lane != null
+        && (outlivesPauses || now - usedAt < life)
+        && now - route.usedAt() >= life / 2) {
       lane.renew();
     }
     usedAt = now;
