@@ -54,6 +54,10 @@ public final class LargeMessages implements Extension {
   /** Fits Pekko's default frame, which the other side may have. */
   private static final int MAX_PART_BYTES = 248 << 10;
 
+  /** The largest payload with the fields that a page of the log or an outcome puts around it. */
+  private static final int MAX_WRAPPED_BYTES =
+      MessagePart.MAX_PAYLOAD_BYTES + MessagePart.ENVELOPE_BYTES / 2;
+
   /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
   private static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
 
@@ -128,7 +132,7 @@ public final class LargeMessages implements Extension {
    */
   public boolean needsParts(ActorRef<?> to, long payloadBytes) {
     return exceedsFrame(payloadBytes)
-        && payloadBytes <= MessagePart.MAX_PAYLOAD_BYTES
+        && payloadBytes <= MAX_WRAPPED_BYTES
         && to.path().address().hasGlobalScope();
   }
 

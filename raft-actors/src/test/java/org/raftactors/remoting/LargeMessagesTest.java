@@ -67,5 +67,9 @@ class LargeMessagesTest {
               large.answerRead(remote, answer, 16 << 20, "too large", "busy");
               return asker.receiveMessage(CEILING).equals(answer);
             });
+
+    // A page of a stream is a little larger than the largest command.
+    large.answerCommand(remote, answer, (16 << 20) + 400, "lost");
+    assertThat(asker.receiveMessage(CEILING)).isEqualTo(answer);
   }
 }
