@@ -21,10 +21,14 @@ import org.raftactors.snapshot.HostedState;
  * @param <R> results
  */
 final class HostedApplier<C, R> {
+  /** Results up to this size are counted at the end of their batch, larger ones at once. */
+  private static final int SMALL_RESULT_BYTES = 1 << 10;
+
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
   private final ReplicaLookup lookup;
+  private final ResultBudget.Share memory;
   private HostedState state;
   private boolean changed = true;
   private boolean lookupTold;
@@ -33,13 +37,23 @@ final class HostedApplier<C, R> {
       RecoveredStateMachine<C, ?, R> start,
       CommandCalls<C, R> calls,
       HostAnswers<?, R> answers,
-      UnansweredRequests.Progress progress) {
+      UnansweredRequests.Progress progress,
+      ResultBudget budget) {
     this.calls = calls;
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
     this.state = start.hosted();
+    this.memory = budget.join();
     publish();
+  }
+
+  void stop() {
+    memory.leave();
+  }
+
+  private void trimResults() {
+    memory.hold(state.trimResults(memory.allowance()));
   }
 
   HostedState state() {
@@ -60,6 +74,7 @@ final class HostedApplier<C, R> {
 
   /** Shows the state to the shell. Called before the shell hears of what has changed it. */
   void publish() {
+    trimResults();
     if (changed) {
       changed = false;
       progress.hosted(state.progress());
@@ -77,7 +92,12 @@ final class HostedApplier<C, R> {
       throw new Undecodable(entry);
     }
     changed = true;
-    return state.apply(entry, hosted -> apply(machine, at, entry, hosted, waiter));
+    Outcome outcome = state.apply(entry, hosted -> apply(machine, at, entry, hosted, waiter));
+    byte[] result = outcome.result();
+    if (result != null && result.length > SMALL_RESULT_BYTES) {
+      trimResults();
+    }
+    return outcome;
   }
 
   /** Encodes each result at once: the next command may change the object. */

@@ -85,7 +85,8 @@ final class StateMachineHost<C, Q, R> {
     this.answers = new HostAnswers<>(blueprint, actor.getSystem(), progress);
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
     this.calls = new CommandCalls<>(blueprint, progress);
-    this.hosted = new HostedApplier<>(start, calls, answers, progress);
+    this.hosted =
+        new HostedApplier<>(start, calls, answers, progress, ResultBudget.get(actor.getSystem()));
     this.position = start.position();
     this.stateMachine = start.stateMachine();
   }
@@ -272,6 +273,7 @@ final class StateMachineHost<C, Q, R> {
   }
 
   private Behavior<HostMessage> onStop() {
+    hosted.stop();
     OfferedView last = offered;
     try {
       if (last != null) {

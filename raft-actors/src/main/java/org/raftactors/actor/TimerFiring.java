@@ -89,32 +89,19 @@ final class TimerFiring {
 
   void found(List<HostedEntry.Fire> timers) {
     asking = false;
+    timers.forEach(fire -> due.add(Payload.of(fire.encode())));
+  }
+
+  /** A timer fires even if max-entry-bytes was lowered after it was set. */
+  private boolean hasRoomFor(Payload entry, long now) {
     int maxBytes = incarnation.blueprint().settings().core().maxEntryBytes();
-    for (HostedEntry.Fire fire : timers) {
-      Payload entry = Payload.of(fire.encode());
-      if (entry.length() > maxBytes) {
-        incarnation
-            .monitor()
-            .failures()
-            .error(
-                "{} cannot fire a timer of {} bytes, nor those behind it: raise"
-                    + " raft-actors.partition.max-entry-bytes, which is {}, or cancel the timer set"
-                    + " at index {}",
-                incarnation.blueprint().label(),
-                entry.length(),
-                maxBytes,
-                fire.setIndex());
-        schedule(Long.MIN_VALUE, LONGEST_WAIT_MILLIS);
-        return;
-      }
-      due.add(entry);
-    }
+    return !core.refuses(Math.min(entry.length(), maxBytes), 0, 0, now);
   }
 
   private void propose(long now) {
     core.wake(WakeCause.REQUEST, now); // also without room: only a later step tries again
     while (!due.isEmpty()
-        && !core.refuses(due.getFirst().length(), 0, 0, now)
+        && hasRoomFor(due.getFirst(), now)
         && incarnation.blueprint().logStore().hasRoom(context.getSystem())) {
       Payload entry = due.removeFirst();
       ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());

@@ -105,7 +105,12 @@ final class Proposals {
   }
 
   private @Nullable Refusal refusal(Proposal proposal, boolean transferring) {
-    return refusal(proposal.payload().length(), 0, 0, transferring);
+    int length = proposal.payload().length();
+    if (proposal.kind() == EntryKind.HOSTED) {
+      // The shell checks what clients send. A timer or ticket was admitted by the limit of its day.
+      length = Math.min(length, state.settings.maxEntryBytes());
+    }
+    return refusal(length, 0, 0, transferring);
   }
 
   private @Nullable Refusal refusal(int length, int ahead, long bytesAhead, boolean transferring) {

@@ -86,6 +86,16 @@ public final class HostedState {
     table.forgetSkipped(index);
   }
 
+  /**
+   * Loses the oldest results beyond a bound. No decision depends on them.
+   *
+   * @param maxBytes bound on their encoded size
+   * @return the encoded size of those that stay
+   */
+  public long trimResults(long maxBytes) {
+    return table.trimResults(maxBytes);
+  }
+
   /** {@return true if a hosted entry has gone into this state} */
   public boolean isUsed() {
     return lastIndex > 0;

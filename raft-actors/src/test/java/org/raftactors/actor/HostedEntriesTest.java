@@ -49,7 +49,8 @@ import org.raftactors.snapshot.ReadOnlySnapshots;
 
 /** Sessions, request ids, tickets and timers in real replicas, with snapshots in files. */
 class HostedEntriesTest {
-  @RegisterExtension static final TestSystem kit = new TestSystem();
+  @RegisterExtension
+  static final TestSystem kit = new TestSystem("raft-actors.kept-results.memory = 100000");
 
   private static final ReplicaId ONE = new ReplicaId(1);
   private static final ReplicaId TWO = new ReplicaId(2);
@@ -183,6 +184,62 @@ class HostedEntriesTest {
     TestPartition.await(() -> partition.ledger(ONE).applied().size() >= 20);
     client.idle();
     assertThat(log(ONE)).filteredOn(Fire.class::isInstance).hasSize(20);
+  }
+
+  @Test
+  void timersAndTickets_takeEffect_afterMaxEntryBytesWasLowered() {
+    create(1, "", Ledger::new);
+    partition.start(ONE);
+    Body large = body("x".repeat(2_000));
+    client.send(new Prepare(5, ID, HOUR, HOUR, large));
+    client.send(new SetTimer(5, ID, ID, HOUR, 0, 700, large));
+    client.send(new SetTimer(6, ID, ID, HOUR, 0, 700, body("behind")));
+    partition.stop(ONE);
+    partition.reconfigure(
+        HostedClient.settings(directory, 1) + "raft-actors.partition.max-entry-bytes = 1 KiB");
+    partition.start(ONE);
+
+    client.awaitState(ONE, "x".repeat(2_000) + ",behind");
+    assertThat(text(client.send(new Decide(5, ID, true, Body.NONE)))).isEqualTo("3");
+    assertThat(word(client.offer(new Once(7, ID, 7, HOUR, large).encode()).get(0)))
+        .isEqualTo("TOO_LARGE");
+  }
+
+  @Test
+  void resultsOfAllPartitions_shareOneBound() {
+    Supplier<StateMachine<String, String, String>> wordy =
+        () ->
+            new Ledger() {
+              @Override
+              public synchronized String apply(ApplyContext at, String command) {
+                return super.apply(at, command).repeat(40_000);
+              }
+            };
+    List<Once> requests =
+        List.of(new Once(1, ID, 7, HOUR, body("a")), new Once(2, ID, 7, HOUR, body("b")));
+    create(1, "", wordy);
+    partition.start(ONE);
+    TestPartition other =
+        new TestPartition(kit, 1, HostedClient.settings(directory.resolve("other"), 1), wordy);
+    other.start(ONE);
+    try {
+      HostedClient first = new HostedClient(kit, other);
+      requests.forEach(first::send);
+      assertThat(requests).map(each -> first.send(each).kind()).containsOnly(Kind.RESULT);
+
+      requests.forEach(client::send);
+      assertThat(requests)
+          .map(each -> client.send(each).kind())
+          .containsExactly(Kind.LOST, Kind.RESULT);
+    } finally {
+      other.stopAll();
+    }
+
+    client.send(new Once(3, ID, 7, HOUR, body("c")));
+    assertThat(client.send(requests.get(1)).kind())
+        .as("with the room of the other")
+        .isEqualTo(Kind.RESULT);
+    client.awaitState(ONE, "a,b,c");
   }
 
   @Test

@@ -108,7 +108,7 @@ final class TestPartition {
 
   private final TestSystem kit;
   private final String clusterId = "test" + PARTITIONS.incrementAndGet();
-  private final PartitionSettings settings;
+  private volatile PartitionSettings settings;
   private final List<ReplicaId> ids;
   private final Function<ReplicaId, ? extends StateMachine<String, String, String>> machines;
   private final Map<ReplicaId, ActorRef<RaftPartition.Command>> replicas =
@@ -222,6 +222,13 @@ final class TestPartition {
 
   ReplicaSpec spec(ReplicaId id) {
     return new ReplicaSpec(clusterId, new PartitionId(1), id, ids);
+  }
+
+  /** Replaces the overrides of the settings, for replicas that are started from now on. */
+  void reconfigure(String overrides) {
+    settings =
+        PartitionSettings.of(
+            ConfigFactory.parseString(overrides).withFallback(kit.system().settings().config()));
   }
 
   PartitionSettings settings() {

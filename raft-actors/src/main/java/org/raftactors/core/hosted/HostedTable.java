@@ -169,6 +169,16 @@ public final class HostedTable {
     return state == null ? List.of() : state.timers.due(logMillis, maxCount, maxBytes);
   }
 
+  /**
+   * Loses the oldest results beyond a bound. No decision depends on them.
+   *
+   * @param maxBytes bound on their encoded size
+   * @return the encoded size of those that stay
+   */
+  public long trimResults(long maxBytes) {
+    return state == null ? 0 : state.results.trim(maxBytes);
+  }
+
   /** {@return the entries so far whose commands were not applied} */
   public Skipped skipped() {
     return skipped;

@@ -31,6 +31,7 @@ final class KeptResults {
 
   private final long maxBytes;
   private long bytes;
+  private long encodedBytes;
   private @Nullable Holder oldest;
   private @Nullable Holder newest;
 
@@ -47,12 +48,19 @@ final class KeptResults {
     }
     newest = holder;
     bytes += cost(holder);
-    while (bytes > maxBytes && oldest != null) {
+    encodedBytes += holder.outcome.resultBytes();
+    trim(Long.MAX_VALUE);
+  }
+
+  /** Loses the oldest results beyond a bound on their encoded size, and returns what is left. */
+  long trim(long maxEncodedBytes) {
+    while ((bytes > maxBytes || encodedBytes > maxEncodedBytes) && oldest != null) {
       Holder victim = oldest;
       remove(victim);
       victim.outcome = victim.outcome.withoutResult();
       victim.evicted();
     }
+    return encodedBytes;
   }
 
   /** Frees the bytes of a record, unless it was evicted before. */
@@ -75,6 +83,7 @@ final class KeptResults {
     holder.older = null;
     holder.newer = null;
     bytes -= cost(holder);
+    encodedBytes -= holder.outcome.resultBytes();
   }
 
   private static long cost(Holder holder) {

@@ -1,0 +1,70 @@
+package org.raftactors.actor;
+
+import com.typesafe.config.Config;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * The memory that the replicas of an actor system have for the results of requests that may be sent
+ * again. A replica may use what the others leave, and an equal share in any case. Thread-safe;
+ * nothing is durable.
+ */
+final class ResultBudget implements Extension {
+
+  private static final class Id extends ExtensionId<ResultBudget> {
+    @Override
+    public ResultBudget createExtension(ActorSystem<?> system) {
+      return new ResultBudget(system.settings().config());
+    }
+  }
+
+  private static final Id ID = new Id();
+  private static final String MEMORY = "raft-actors.kept-results.memory";
+  private static final int PART_OF_HEAP = 8;
+
+  private final long memory;
+  private final AtomicInteger replicas = new AtomicInteger();
+  private final AtomicLong usedBytes = new AtomicLong();
+
+  private ResultBudget(Config config) {
+    this.memory =
+        config.getString(MEMORY).equals("auto")
+            ? Runtime.getRuntime().maxMemory() / PART_OF_HEAP
+            : config.getBytes(MEMORY);
+  }
+
+  static ResultBudget get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  Share join() {
+    replicas.incrementAndGet();
+    return new Share();
+  }
+
+  /** The part of one replica. Belongs to the thread that applies its entries. */
+  final class Share {
+    private long heldBytes;
+
+    /** Bytes that the replica may hold now. */
+    long allowance() {
+      return Math.max(memory / replicas.get(), memory - (usedBytes.get() - heldBytes));
+    }
+
+    void hold(long bytes) {
+      if (bytes != heldBytes) {
+        usedBytes.addAndGet(bytes - heldBytes);
+        heldBytes = bytes;
+      }
+    }
+
+    /** Gives all back. The last call. */
+    void leave() {
+      hold(0);
+      replicas.decrementAndGet();
+    }
+  }
+}
