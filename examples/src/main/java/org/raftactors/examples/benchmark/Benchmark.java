@@ -103,6 +103,7 @@ public final class Benchmark {
       case REQUESTS -> new LoadScenario(options, cluster, results).runEachRequest();
       case FAILOVER -> new FailoverScenario(options, cluster, results).run();
       case RESTART -> new RestartScenario(options, cluster, results).run();
+      case SLEEP -> new SleepScenario(options, cluster, results).run();
       case IDLE -> new IdleScenario(options, cluster, results).run();
     };
   }

@@ -107,7 +107,9 @@ final class BenchmarkCluster implements AutoCloseable {
     if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
       jvm.add("-Draft-actors.node.client.linger=0ms");
     }
-    if (options.scenario() != Scenario.IDLE) { // the others gather the leaders on the first node
+    if (options.scenario() != Scenario.IDLE && options.scenario() != Scenario.SLEEP) {
+      // These scenarios gather the leaders of all partitions on the first node.
+      jvm.add("-Draft-actors.node.eager-partitions=" + options.partitions());
       jvm.add("-Draft-actors.leader-balancing.enabled=off");
     }
     jvm.addAll(options.jvm());
@@ -155,7 +157,7 @@ final class BenchmarkCluster implements AutoCloseable {
     return running;
   }
 
-  /** Kills the first node, which leads every partition. */
+  /** Kills the first node, on which leaders are gathered. */
   void killFirst() throws InterruptedException {
     nodes.get(0).kill();
   }
@@ -224,12 +226,36 @@ final class BenchmarkCluster implements AutoCloseable {
     return (System.nanoTime() - start) / 1e6;
   }
 
-  /** Waits until every partition has a leader. */
-  void awaitLeaders() throws InterruptedException {
-    Until all = new Until("every partition has a leader");
-    while (statuses().stream().mapToInt(Status::leads).sum() < options.partitions()) {
-      all.pause(100);
+  /** Waits until every partition has a leader on one of these nodes. */
+  void awaitLeaders(List<ServerProcess> among) throws InterruptedException {
+    awaitCount("every partition has a leader", "leaders", among, options.partitions());
+  }
+
+  void awaitSleep() throws InterruptedException {
+    awaitCount("every replica sleeps", "sleepers", nodes, NODES * options.partitions());
+  }
+
+  private void awaitCount(String what, String question, List<ServerProcess> among, int wanted)
+      throws InterruptedException {
+    Until all = new Until(what);
+    while (true) {
+      int count = 0;
+      for (ServerProcess node : among) {
+        count += Integer.parseInt(node.ask(question, question, 60).get(1));
+      }
+      if (count >= wanted) {
+        return;
+      }
+      all.pause(100 + options.partitions() / 50); // each question looks at all partitions
     }
+  }
+
+  /** Has the first node's {@link PartitionWriter} write. */
+  PartitionWriter.Outcome write(PartitionWriter.Among among, int count, int window, int seconds)
+      throws InterruptedException {
+    String command = "write " + among + " " + count + " " + window + " " + seconds;
+    return PartitionWriter.Outcome.parse(
+        nodes.get(0).ask(command, "written", SECONDS + seconds + count / 10));
   }
 
   /** Bytes that each node has on disk, in MiB: its log, and its snapshots. */

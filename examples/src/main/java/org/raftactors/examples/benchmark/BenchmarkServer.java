@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -54,6 +55,7 @@ final class BenchmarkServer {
   private final LoadRunner runner;
   private final FirstCommits firstCommits;
   private final OpenLoad openLoad;
+  private final PartitionWriter partitionWriter;
 
   private BenchmarkServer(
       Sayings sayings,
@@ -69,6 +71,7 @@ final class BenchmarkServer {
     this.tallies = tallies;
     this.runner = new LoadRunner(system, DispatcherSelector.fromConfig(DISPATCHER), sayings);
     this.firstCommits = new FirstCommits(system, node);
+    this.partitionWriter = new PartitionWriter(node, client);
     this.openLoad =
         new OpenLoad(mode == Mode.SESSION ? client.session()::propose : client::propose);
   }
@@ -135,9 +138,28 @@ final class BenchmarkServer {
       case "terms" ->
           sayings.say("terms " + describeAll().stream().mapToLong(PartitionStatus::term).sum());
       case "heap" -> sayings.say("heap " + liveHeapMib());
+      case "write" -> write(words);
+      case "leaders" -> sayings.say("leaders " + count(BenchmarkServer::leads));
+      case "sleepers" -> sayings.say("sleepers " + count(PartitionStatus::asleep));
       case "stop" -> stop();
       default -> throw Sayings.unknown(words);
     }
+  }
+
+  private void write(List<String> words) throws Exception {
+    sayings.say(
+        partitionWriter
+            .write(
+                describeAll(),
+                PartitionWriter.Among.valueOf(words.get(1)),
+                Integer.parseInt(words.get(2)),
+                Integer.parseInt(words.get(3)),
+                Integer.parseInt(words.get(4)))
+            .line());
+  }
+
+  private long count(Predicate<PartitionStatus> counted) throws Exception {
+    return describeAll().stream().filter(counted).count();
   }
 
   private void status() throws Exception {

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 /** Processors and memory of a cluster without load. */
 final class IdleScenario {
 
+  static final int STARTS_IN_FLIGHT = 32;
+
   private static final double PERCENT = 100;
 
   private final Options options;
@@ -26,7 +28,14 @@ final class IdleScenario {
   boolean run() throws Exception {
     long start = System.nanoTime();
     cluster.awaitReady();
-    cluster.awaitLeaders();
+    measure(start);
+    return true;
+  }
+
+  /** Starts the partitions that wait for their first request, and measures once all are led. */
+  void measure(long start) throws Exception {
+    cluster.write(PartitionWriter.Among.DEFERRED, options.partitions(), STARTS_IN_FLIGHT, 0);
+    cluster.awaitLeaders(cluster.nodes());
     double ready = (System.nanoTime() - start) / 1e9;
     System.err.println("benchmark: idle, all partitions are led");
     TimeUnit.SECONDS.sleep(options.warmSeconds());
@@ -56,7 +65,6 @@ final class IdleScenario {
     ArrayNode memory = line.putArray("rss_mb");
     cluster.residentMib().forEach(memory::add);
     results.add(line);
-    return true;
   }
 
   private List<Double> cpu() throws IOException {

@@ -51,6 +51,8 @@ final class OptionRules {
               "--chart"),
           Scenario.REQUESTS,
           Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
+          Scenario.SLEEP,
+          Set.of("--prewarm", "--warm", "--measure"),
           Scenario.IDLE,
           Set.of("--warm", "--measure"));
 

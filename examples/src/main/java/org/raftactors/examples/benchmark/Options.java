@@ -81,6 +81,9 @@ record Options(
                              is applied; with --cells (one), --keys, --entries and
                              --class-archive
         --scenario idle      processors and memory while nothing happens; with --warm and --measure
+        --scenario sleep     the same, and: the first answer after the start, first writes to deferred
+                             and to sleeping partitions, the heap, 100 busy partitions (after
+                             --prewarm), and new leaders after a kill while all sleep
         --scenario overload  finds the peak with --cells (one), then offers a client 0.5, 1, 2, 4 and
                              again 0.5 times as much, each for --measure seconds; --chart draws it
         --scenario requests  for each cell, by a client: plain writes, writes in a session, and reads

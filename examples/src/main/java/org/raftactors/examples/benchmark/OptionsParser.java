@@ -74,7 +74,7 @@ final class OptionsParser {
       case "--reads" -> reads = integer(name, value, 0, 100);
       case "--read-level" -> readLevel = word(name, value, Reads.class);
       case "--rate" -> rate = integer(name, value, 0, 10_000_000);
-      case "--partitions" -> partitions = integer(name, value, 1, 1024);
+      case "--partitions" -> partitions = integer(name, value, 1, 100_000);
       case "--keys" -> keys = integer(name, value, 0, 10_000_000);
       case "--apply-micros" -> applyMicros = integer(name, value, 0, 1_000_000);
       case "--entries" -> entries = integer(name, value, 1, 99_999_999);

@@ -18,7 +18,10 @@ enum Scenario {
   OVERLOAD("256:4096"),
 
   /** Plain writes, writes in a session, and reads of each level, side by side. */
-  REQUESTS("256:1,256:256");
+  REQUESTS("256:1,256:256"),
+
+  /** Many partitions that start, rest and wake. */
+  SLEEP("256:1024");
 
   private final String cells;
 

@@ -168,7 +168,12 @@ class BenchmarkIT {
 
   @Test
   void idleCluster_isMeasured() throws Exception {
-    JsonNode line = run("--scenario idle --tls --partitions 4 --warm 0 --measure 1").get(0);
+    List<JsonNode> lines =
+        run("--scenario sleep --tls --partitions 4 --prewarm 0 --warm 0 --measure 1");
+
+    assertThat(lines.get(1).path("busy_ops_s").asLong()).isPositive();
+    assertThat(lines.get(1).path("kill_to_all_led_s").asDouble()).isPositive();
+    JsonNode line = lines.get(0);
     assertThat(line.path("groups").asInt()).isEqualTo(4);
     assertThat(line.path("start_to_all_led_s").asDouble()).isPositive();
     assertNodesOf(line, "cpu_pct_of_one_core", "rss_mb", "threads", "leaders");

@@ -55,14 +55,14 @@ class OptionsTest {
         "--cells | 256 | --cells has '256', but a cell is written PAYLOAD:WINDOW",
         "--cells | 7:1 | a payload has at least 8 bytes",
         "--cells | 8:0 | a window at least 1",
-        "--partitions | 0 | --partitions is '0', but must be a number from 1 to 1024",
+        "--partitions | 0 | --partitions is '0', but must be a number from 1 to 100000",
         "--keys | -1 | --keys is '-1', but must be a number from 0 to 10000000",
         "--measure | x | --measure is 'x'",
         "--mode | tcp | --mode is 'tcp', but must be embedded, client, session or http",
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload or requests",
+            + " overload, requests or sleep",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
