@@ -22,6 +22,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.backup.NodeRestoration;
 import org.raftactors.cluster.backup.Restoration;
+import org.raftactors.cluster.balance.LeaderBalancing;
 import org.raftactors.cluster.client.BatchReplies;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
@@ -38,6 +39,7 @@ import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.PartitionSpawner;
 import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.SystemPartition;
+import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.EmptyStart;
 import org.raftactors.cluster.storage.MissedEnd;
@@ -71,6 +73,7 @@ final class NodeLifecycle {
   private final Routes routes;
   private final MissedEnd missedEnd;
   private final Backups backups;
+  private final LeaderBalancing balancing;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Map<ClientEngine, Boolean> clients = new WeakHashMap<>();
   private volatile @Nullable MapChanges changes;
@@ -95,6 +98,7 @@ final class NodeLifecycle {
     this.addresses = addresses;
     this.state = state;
     this.backups = new Backups(system, settings, this::partitionSettings, addresses, state);
+    this.balancing = new LeaderBalancing(BalanceSettings.read(system.settings().config()));
     this.missedEnd =
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
@@ -239,6 +243,7 @@ final class NodeLifecycle {
       actor = system.systemActorOf(NodeActor.create(setup), Addresses.NODE, Props.empty());
       system.systemActorOf(
           MoveController.create(settings, state, addresses), "raft-moves", Props.empty());
+      balancing.start(system, state, addresses, opened);
       backups.lend();
     }
     var unused = state.stopped().thenAccept(done -> onStopped());
@@ -321,7 +326,11 @@ final class NodeLifecycle {
 
   private synchronized CompletionStage<Done> handOver() {
     if (handOver == null) {
-      handOver = HandOver.of(system, state.actors(), settings.handOverTimeout());
+      handOver =
+          balancing
+              .stop()
+              .thenCompose(
+                  arrived -> HandOver.beforeStop(system, state, settings.handOverTimeout()));
     }
     return handOver;
   }

@@ -16,6 +16,7 @@ class ArchitectureTest {
   private static final String PURE =
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
           + "|RecentRuns|FormationPolicy|ProposalPipeline|ReadPlan|BackOff|Roster"
+          + "|BalancePlanner|Pacing|Leaderships|Fitness"
           + "|system\\.(?!package-info).*)";
 
   @ArchTest

@@ -31,7 +31,7 @@ class RandomKillsIT {
 
   private static final int WRITERS_OF_EACH_NODE = 4;
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final TestCluster cluster = new TestCluster(TestCluster.BALANCED);
 
   private final long seed = Long.getLong("kills.seed", System.nanoTime());
   private final Random random = new Random(seed);

@@ -35,6 +35,12 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
   /** Longest wait for a condition. A machine under load needs a multiple of the usual time. */
   static final Duration CEILING = Duration.ofSeconds(60);
 
+  /** Setting for tests that hold wherever the leaders are. */
+  static final String BALANCED = "raft-actors.leader-balancing.enabled=on";
+
+  /** Most tests look up a leader and then rely on it. Later settings win. */
+  private static final String UNBALANCED = "raft-actors.leader-balancing.enabled=off";
+
   final NodeClient client = new NodeClient();
   private final String name;
   private Path root = Path.of("target", "process-tests");
@@ -52,7 +58,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
   /** One of several clusters of a test, with a name. */
   TestCluster(String name, List<String> settings) {
     this.name = name;
-    this.settings = List.copyOf(settings);
+    this.settings = Stream.concat(Stream.of(UNBALANCED), settings.stream()).toList();
   }
 
   static ConditionFactory awaiting(String what) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
@@ -31,7 +32,7 @@ class UpgradeIT {
   /** Between two writes through a node. The test is long, and each write is read back. */
   private static final Duration PAUSE = Duration.ofMillis(150);
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final TestCluster cluster = new TestCluster(TestCluster.BALANCED);
 
   private final Set<NodeProcess> upgraded = new HashSet<>();
 
@@ -112,7 +113,7 @@ class UpgradeIT {
       return;
     }
     for (NodeProcess node : cluster.nodes()) {
-      String row = "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 1 : 0);
+      String row = "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 2 : 0);
       awaiting("the level of " + node)
           .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
     }
@@ -122,6 +123,15 @@ class UpgradeIT {
       awaiting("a refusal that names " + old)
           .untilAsserted(
               () -> assertThat(admin(1, "drain", "n2")).contains("Nodes to upgrade: " + old));
+      awaiting("an addition is refused")
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          cluster
+                              .client
+                              .post(upgraded.iterator().next(), "/kv/n/add", "{\"by\":1}", Map.of())
+                              .body())
+                      .contains("upgrade-required"));
     }
   }
 

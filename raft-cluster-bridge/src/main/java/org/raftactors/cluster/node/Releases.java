@@ -41,7 +41,7 @@ public final class Releases {
   }
 
   /** Tells whether a node has said hello since this one started. */
-  boolean wasHeard(NodeId node) {
+  public boolean wasHeard(NodeId node) {
     return heard.containsKey(node);
   }
 

@@ -13,22 +13,16 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Describe;
-import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.formation.NameWatch;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -56,6 +50,8 @@ final class Upkeep {
   private final Waker waker;
   private final Set<Long> damaged = new TreeSet<>();
   private CompletableFuture<?> reporting = CompletableFuture.completedFuture(Done.getInstance());
+  private CompletableFuture<?> draining = CompletableFuture.completedFuture(Done.getInstance());
+  private long drains;
   private long ticks;
   private int next;
 
@@ -148,8 +144,10 @@ final class Upkeep {
       return;
     }
     introduce(own);
-    if (!own.mayLead()) {
-      giveAway(map);
+    if (!own.mayLead() && draining.isDone()) {
+      draining =
+          HandOver.forDrain(context.getSystem(), setup.state(), drains++, PATIENCE)
+              .toCompletableFuture();
     }
     keep(map);
   }
@@ -209,40 +207,6 @@ final class Upkeep {
                   },
                   PATIENCE);
     }
-  }
-
-  /** Asks each replica here to hand over to one on a node that may lead. Most do not lead. */
-  private void giveAway(ClusterMap map) {
-    setup
-        .state()
-        .actors()
-        .forEach(
-            (id, actor) ->
-                successor(map, id)
-                    .ifPresent(
-                        next ->
-                            actor.tell(
-                                new TransferLeadership(
-                                    Optional.of(next), context.getSystem().ignoreRef()))));
-  }
-
-  private Optional<ReplicaId> successor(ClusterMap map, PartitionId id) {
-    MappedPartition partition = map.partition(id);
-    List<MappedReplica> fit = new ArrayList<>();
-    for (MappedReplica replica :
-        partition == null ? List.<MappedReplica>of() : partition.replicas()) {
-      MappedNode node = map.node(replica.node());
-      if (replica.role() == ReplicaRole.VOTER
-          && node != null
-          && node.mayLead()
-          && !node.id().equals(self)
-          && setup.state().presence().isPresent(node.id())) {
-        fit.add(replica);
-      }
-    }
-    return fit.isEmpty()
-        ? Optional.empty()
-        : Optional.of(fit.get((int) ((ticks / PAUSE + id.value()) % fit.size())).id());
   }
 
   private void keep(ClusterMap map) {

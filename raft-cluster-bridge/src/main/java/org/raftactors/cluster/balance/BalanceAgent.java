@@ -1,0 +1,241 @@
+package org.raftactors.cluster.balance;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+import org.raftactors.StartReplica;
+import org.raftactors.TransferLeadership;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.balance.BalanceMessage.Give;
+import org.raftactors.cluster.balance.BalanceMessage.Offer;
+import org.raftactors.cluster.balance.BalanceMessage.Poll;
+import org.raftactors.cluster.balance.BalanceMessage.Polled;
+import org.raftactors.cluster.balance.BalanceMessage.Reply;
+import org.raftactors.cluster.balance.BalanceMessage.Verdict;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.core.Role;
+import org.raftactors.core.TransferOutcome;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.StorePressure;
+
+/**
+ * Reports the leaders of this node, and has the last word on each transfer from or to it. It reads
+ * the samples that replicas publish, so it wakes none to look at it. It has no timer, and nothing
+ * of it is durable.
+ */
+final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
+
+  /** Message to this actor. */
+  interface Command {}
+
+  /** An offer that waits for the start of its replica. */
+  private record Waiting(Offer offer, int looksLeft) implements Command {}
+
+  /** Its name below {@code /system}. */
+  static final String NAME = "raft-balance";
+
+  /** Longest wait for the end of a transfer. */
+  static final Duration TRANSFER_PATIENCE = Duration.ofSeconds(5);
+
+  private static final Duration START_PAUSE = Duration.ofMillis(10);
+  private static final int START_LOOKS = 50;
+
+  /** Polls between two looks at the replicas of a node where nothing happens. */
+  private static final int POLLS_AT_REST = 60;
+
+  private final BalanceSettings settings;
+  private final LeaderBalancing balancing;
+  private final NodeState state;
+  private final RocksDbStore store;
+  private final Monitor monitor;
+  private final Leaderships leaderships;
+  private final long epoch = System.nanoTime();
+  private long activity = -1;
+  private long quietPolls;
+
+  private BalanceAgent(
+      ActorContext<Command> context,
+      BalanceSettings settings,
+      LeaderBalancing balancing,
+      NodeState state,
+      RocksDbStore store) {
+    super(context);
+    this.settings = settings;
+    this.balancing = balancing;
+    this.state = state;
+    this.store = store;
+    this.monitor = Monitor.get(context.getSystem());
+    this.leaderships = new Leaderships(state.presence().self(), settings, new Random());
+  }
+
+  static Behavior<Command> create(
+      BalanceSettings settings, LeaderBalancing balancing, NodeState state, RocksDbStore store) {
+    return Behaviors.setup(context -> new BalanceAgent(context, settings, balancing, state, store));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Poll.class, this::onPoll)
+        .onMessage(Offer.class, this::onOffer)
+        .onMessage(Waiting.class, waiting -> answer(waiting.offer(), waiting.looksLeft()))
+        .onMessage(Give.class, this::onGive)
+        .build();
+  }
+
+  private boolean takesPart() {
+    return settings.enabled()
+        && !balancing.isStopping()
+        && state.started().isDone()
+        && !state.stopped().isDone()
+        && state.standstill().isRuledOut()
+        && Fitness.mayLead(state.map().node(state.presence().self()))
+        && store.pressure() == StorePressure.NONE
+        && store.whyUnavailable().isEmpty();
+  }
+
+  private Behavior<Command> onPoll(Poll poll) {
+    poll.replyTo()
+        .tell(new Polled(takesPart() ? Optional.of(report(poll.detailed())) : Optional.empty()));
+    return this;
+  }
+
+  /** Samples follow the counters with a delay, so the first quiet poll still looks at them. */
+  private LeaderReport report(boolean detailed) {
+    long before = activity;
+    activity = monitor.total(Counter.TERM_CHANGES) + monitor.total(Counter.COMMANDS_COMMITTED);
+    quietPolls = activity == before ? quietPolls + 1 : 0;
+    LeaderReport last = leaderships.summary();
+    if (detailed || quietPolls % POLLS_AT_REST <= 1 || last.load() > 0 || !last.measured()) {
+      look();
+    }
+    return detailed
+        ? leaderships.details(id -> monitor.replica(id).map(this::targets).orElse(List.of()), now())
+        : leaderships.summary();
+  }
+
+  /** A candidate counts: a transfer is reported as done before its target has won. */
+  private void look() {
+    List<Leaderships.Seen> seen = new ArrayList<>();
+    for (PartitionId id : state.partitions().keySet()) {
+      monitor
+          .replica(id)
+          .filter(
+              each -> each.status().role() == Role.LEADER || each.status().role() == Role.CANDIDATE)
+          .ifPresent(each -> seen.add(seen(each)));
+    }
+    leaderships.update(seen, now());
+  }
+
+  private Leaderships.Seen seen(ReplicaSample sample) {
+    PartitionStatus status = sample.status();
+    long earlierLeaders = sample.leaderChanges() - (status.role() == Role.LEADER ? 1 : 0);
+    return new Leaderships.Seen(
+        status.partition(),
+        status.term(),
+        earlierLeaders > 0,
+        status.lastIndex(),
+        now() - sample.ageNanos());
+  }
+
+  private List<NodeId> targets(ReplicaSample leader) {
+    return Fitness.targets(leader, leaderships.load(leader.status().partition()), state.map())
+        .stream()
+        .filter(state.presence()::isPresent)
+        .toList();
+  }
+
+  /** A node that has returned need not have started the replicas of partitions that sleep. */
+  private Behavior<Command> onOffer(Offer offer) {
+    boolean starts =
+        obeys(offer.report())
+            && monitor
+                .replica(offer.partition())
+                .filter(own -> own.status().deferred())
+                .isPresent();
+    if (starts) {
+      state.replica(offer.partition()).ifPresent(replica -> replica.tell(StartReplica.now()));
+    }
+    return answer(offer, starts ? START_LOOKS : 0);
+  }
+
+  private Behavior<Command> answer(Offer offer, int looksLeft) {
+    boolean fit =
+        monitor
+            .replica(offer.partition())
+            .filter(own -> Fitness.canTake(own, offer.load()))
+            .isPresent();
+    if (!fit && looksLeft > 0) {
+      getContext()
+          .scheduleOnce(START_PAUSE, getContext().getSelf(), new Waiting(offer, looksLeft - 1));
+    } else if (fit && obeys(offer.report()) && balancing.admit()) {
+      leaderships.expect(offer.partition(), offer.load(), now());
+      offer.replyTo().tell(new Reply(Verdict.DONE));
+    } else {
+      offer.replyTo().tell(new Reply(Verdict.DECLINED));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onGive(Give give) {
+    PartitionId id = give.partition();
+    ReplicaSample own = monitor.replica(id).orElse(null);
+    ActorRef<RaftPartition.Command> replica = state.partitions().get(id);
+    Optional<ReplicaId> target =
+        Optional.ofNullable(state.map().partition(id))
+            .map(partition -> partition.replicaOn(give.to()))
+            .map(MappedReplica::id);
+    if (own == null
+        || replica == null
+        || target.isEmpty()
+        || !obeys(give.report())
+        || !targets(own).contains(give.to())
+        || !leaderships.release(id, own.status().term(), now())) {
+      give.replyTo().tell(new Reply(Verdict.DECLINED));
+      return this;
+    }
+    var unused =
+        AskPattern.<RaftPartition.Command, TransferOutcome>ask(
+                replica,
+                replyTo -> new TransferLeadership(target, replyTo),
+                TRANSFER_PATIENCE,
+                getContext().getSystem().scheduler())
+            .exceptionally(silence -> TransferOutcome.TIMED_OUT)
+            .thenAccept(outcome -> give.replyTo().tell(new Reply(verdict(outcome))));
+    return this;
+  }
+
+  private static Verdict verdict(TransferOutcome outcome) {
+    return switch (outcome) {
+      case DONE -> Verdict.DONE;
+      case TIMED_OUT -> Verdict.FAILED;
+      case ALREADY_LEADER, NOT_LEADER, NO_SUCH_VOTER, IN_PROGRESS -> Verdict.DECLINED;
+    };
+  }
+
+  private boolean obeys(long report) {
+    return leaderships.isCurrent(report, now()) && takesPart();
+  }
+
+  private long now() {
+    return System.nanoTime() - epoch;
+  }
+}

@@ -1,0 +1,291 @@
+package org.raftactors.cluster.balance;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.balance.BalanceMessage.Give;
+import org.raftactors.cluster.balance.BalanceMessage.Offer;
+import org.raftactors.cluster.balance.BalanceMessage.Poll;
+import org.raftactors.cluster.balance.BalanceMessage.Polled;
+import org.raftactors.cluster.balance.BalanceMessage.Reply;
+import org.raftactors.cluster.balance.BalanceMessage.Verdict;
+import org.raftactors.cluster.balance.BalanceStep.Transfer;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.Role;
+import org.raftactors.monitoring.Monitor;
+import org.slf4j.event.Level;
+
+/**
+ * Runs rounds while this node leads the system partition: polls the nodes, polls them for details
+ * if they are uneven, plans, and carries the plan out. A round begins only after the last has
+ * ended, so its reports include all earlier transfers. Nothing is durable: a successor begins with
+ * a poll.
+ */
+final class BalanceController extends AbstractBehavior<BalanceController.Command> {
+
+  /** Message to this actor. */
+  interface Command {}
+
+  private record Begin(boolean detailed) implements Command {}
+
+  private record Reports(boolean detailed, List<LeaderReport> reports) implements Command {}
+
+  /** The end of a request of a step. A step offers each of its transfers, then asks for each. */
+  private record Replied(BalanceStep step, int request, Verdict verdict) implements Command {}
+
+  /** Transfers that share a line in the log. */
+  private record Cause(NodeId from, NodeId to, String reason) {}
+
+  private static final Duration POLL_PATIENCE = Duration.ofSeconds(2);
+
+  /** Longest pause after a round that had something to do. */
+  private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
+
+  /** Steps under way at once: of partitions with load, and of any. */
+  private static final int BUSY_AT_ONCE = 2;
+
+  private static final int AT_ONCE = 8;
+
+  private static final int NAMED_IN_LOG = 8;
+
+  private final TimerScheduler<Command> timers;
+  private final BalanceSettings settings;
+  private final LeaderBalancing balancing;
+  private final NodeState state;
+  private final Addresses addresses;
+  private final Monitor monitor;
+  private final Pacing pacing;
+  private final long epoch = System.nanoTime();
+  private final Map<NodeId, ActorRef<BalanceAgent.Command>> agents = new HashMap<>();
+  private final Map<NodeId, Long> reportNumbers = new HashMap<>();
+  private final Deque<BalanceStep> waiting = new ArrayDeque<>();
+  private final Map<Cause, List<PartitionId>> moved = new LinkedHashMap<>();
+  private int underWay;
+
+  private BalanceController(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      BalanceSettings settings,
+      LeaderBalancing balancing,
+      NodeState state,
+      Addresses addresses) {
+    super(context);
+    this.timers = timers;
+    this.settings = settings;
+    this.balancing = balancing;
+    this.state = state;
+    this.addresses = addresses;
+    this.monitor = Monitor.get(context.getSystem());
+    this.pacing = new Pacing(settings);
+    beginAfter(settings.stability(), false);
+  }
+
+  static Behavior<Command> create(
+      BalanceSettings settings, LeaderBalancing balancing, NodeState state, Addresses addresses) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new BalanceController(context, timers, settings, balancing, state, addresses)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(
+            Begin.class,
+            begin -> balancing.isStopping() ? Behaviors.stopped() : poll(begin.detailed()))
+        .onMessage(Reports.class, this::onReports)
+        .onMessage(Replied.class, replied -> underWay > 0, this::onReplied)
+        .build();
+  }
+
+  private void beginAfter(Duration pause, boolean detailed) {
+    timers.startSingleTimer(Begin.class, new Begin(detailed), pause);
+  }
+
+  private boolean isInCharge() {
+    return !balancing.isStopping()
+        && monitor
+            .replica(ClusterMap.SYSTEM)
+            .filter(own -> own.status().role() == Role.LEADER)
+            .isPresent();
+  }
+
+  private Behavior<Command> poll(boolean detailed) {
+    agents.clear();
+    if (isInCharge()) {
+      ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
+      for (RosterNode node : addresses.nodes(state.map())) {
+        if (isAsked(node.id())) {
+          agents.put(
+              node.id(),
+              resolver.resolveActorRef(addresses.of(node) + "/system/" + BalanceAgent.NAME));
+        }
+      }
+    }
+    List<CompletableFuture<Optional<LeaderReport>>> asked =
+        agents.keySet().stream().map(node -> reportOf(node, detailed)).toList();
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)),
+            (all, never) ->
+                new Reports(
+                    detailed, asked.stream().flatMap(each -> each.join().stream()).toList()));
+    return this;
+  }
+
+  private boolean isAsked(NodeId node) {
+    return Fitness.mayLead(state.map().node(node))
+        && state.presence().isPresent(node)
+        && state.releases().wasHeard(node)
+        && !state.releases().isFirstRelease(node);
+  }
+
+  /** A node that is silent takes no part; it does not count as one that leads nothing. */
+  private CompletableFuture<Optional<LeaderReport>> reportOf(NodeId node, boolean detailed) {
+    return AskPattern.<BalanceAgent.Command, Polled>ask(
+            agents.get(node),
+            replyTo -> new Poll(detailed, replyTo),
+            POLL_PATIENCE,
+            getContext().getSystem().scheduler())
+        .thenApply(polled -> polled.report().filter(report -> report.node().equals(node)))
+        .exceptionally(silence -> Optional.empty())
+        .toCompletableFuture();
+  }
+
+  private Behavior<Command> onReports(Reports polled) {
+    int partitions = state.keyedPartitions().size();
+    if (pacing.observe(polled.reports(), partitions, now())) {
+      if (!polled.detailed()) {
+        return poll(true);
+      }
+      reportNumbers.clear();
+      polled.reports().forEach(report -> reportNumbers.put(report.node(), report.number()));
+      waiting.addAll(pacing.plan(polled.reports(), partitions, now()));
+    }
+    if (waiting.isEmpty()) {
+      beginAfter(settings.stability(), false);
+      return this;
+    }
+    return goOn();
+  }
+
+  private Behavior<Command> goOn() {
+    if (!isInCharge()) {
+      waiting.clear();
+    }
+    while (!waiting.isEmpty()
+        && underWay < (waiting.getFirst().transfers().get(0).load() > 0 ? BUSY_AT_ONCE : AT_ONCE)) {
+      underWay++;
+      send(waiting.removeFirst(), 0);
+    }
+    if (underWay == 0) {
+      moved.forEach(this::log);
+      moved.clear();
+      beginAfter(Collections.min(List.of(BUSY_PAUSE, settings.stability())), true);
+    }
+    return this;
+  }
+
+  private void send(BalanceStep step, int request) {
+    Transfer transfer = step.transfers().get(request % step.transfers().size());
+    boolean isOffer = request < step.transfers().size();
+    NodeId receiver = isOffer ? transfer.to() : transfer.from();
+    long report = Objects.requireNonNull(reportNumbers.get(receiver));
+    getContext()
+        .ask(
+            Reply.class,
+            agents.get(receiver),
+            BalanceAgent.TRANSFER_PATIENCE.plus(POLL_PATIENCE),
+            replyTo ->
+                isOffer
+                    ? new Offer(report, transfer.partition(), transfer.load(), replyTo)
+                    : new Give(report, transfer.partition(), transfer.to(), replyTo),
+            (reply, silence) ->
+                new Replied(step, request, reply == null ? Verdict.FAILED : reply.verdict()));
+  }
+
+  private Behavior<Command> onReplied(Replied replied) {
+    BalanceStep step = replied.step();
+    int transfers = step.transfers().size();
+    Transfer transfer = step.transfers().get(replied.request() % transfers);
+    if (replied.verdict() != Verdict.DONE) {
+      missed(transfer, replied.verdict());
+    } else if (replied.request() >= transfers) {
+      pacing.made(step, now());
+      moved
+          .computeIfAbsent(
+              new Cause(transfer.from(), transfer.to(), step.reason()), cause -> new ArrayList<>())
+          .add(transfer.partition());
+    }
+    if (replied.verdict() == Verdict.DONE && replied.request() + 1 < 2 * transfers) {
+      send(step, replied.request() + 1);
+      return this;
+    }
+    underWay--;
+    return goOn();
+  }
+
+  private void missed(Transfer transfer, Verdict verdict) {
+    pacing.missed(transfer, verdict, now());
+    if (verdict == Verdict.FAILED) {
+      waiting.clear();
+      monitor.report(
+          Level.INFO,
+          "leader balancing: %s did not take over %s from %s in time, and is given nothing for %d s"
+              .formatted(
+                  transfer.to(),
+                  transfer.partition(),
+                  transfer.from(),
+                  settings.coolDown().toSeconds()));
+    }
+  }
+
+  private void log(Cause cause, List<PartitionId> partitions) {
+    String names =
+        partitions.stream()
+            .sorted()
+            .limit(NAMED_IN_LOG)
+            .map(PartitionId::toString)
+            .collect(Collectors.joining(", "));
+    int more = partitions.size() - NAMED_IN_LOG;
+    monitor.report(
+        Level.INFO,
+        "leader balancing: moved %s from %s to %s, since %s"
+            .formatted(
+                more > 0 ? names + " and " + more + " more" : names,
+                cause.from(),
+                cause.to(),
+                cause.reason()));
+  }
+
+  private long now() {
+    return System.nanoTime() - epoch;
+  }
+}

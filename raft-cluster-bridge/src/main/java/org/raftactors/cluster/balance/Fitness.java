@@ -1,0 +1,93 @@
+package org.raftactors.cluster.balance;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.Role;
+import org.raftactors.monitoring.ReplicaSample;
+
+/**
+ * Tells which nodes and replicas can take part in a transfer without holding up its partition.
+ * Pure. Loads are entries per second.
+ */
+final class Fitness {
+
+  /** A replica may be behind by the entries of this time, and its disk may take as long. */
+  private static final Duration LAG = Duration.ofMillis(250);
+
+  /** Entries that a replica may be behind at any load. */
+  private static final long SLACK = 8;
+
+  /** Age from which a sample says that its replica hangs. */
+  private static final Duration SAMPLE_LIFE = Duration.ofSeconds(3);
+
+  private Fitness() {}
+
+  /** Tells whether the map lets a node have leaders. */
+  static boolean mayLead(@Nullable MappedNode node) {
+    return node != null && node.mayLead() && node.standing() == NodeStanding.UP;
+  }
+
+  /** Tells whether a follower would serve at once as the leader. */
+  static boolean canTake(ReplicaSample follower, long load) {
+    PartitionStatus status = follower.status();
+    return status.role() == Role.FOLLOWER
+        && status.leader().isPresent()
+        && status.caughtUp()
+        && !follower.vitals().cautious()
+        && serves(follower, load);
+  }
+
+  /**
+   * The nodes that a leader could hand over to. A leader with a backlog has none: its clients would
+   * give up on their answers once the next one serves.
+   */
+  static List<NodeId> targets(ReplicaSample leader, long load, ClusterMap map) {
+    PartitionStatus status = leader.status();
+    MappedPartition partition = map.partition(status.partition());
+    if (partition == null
+        || partition.move().isPresent()
+        || status.role() != Role.LEADER
+        || !status.leaderPublished()
+        || leader.vitals().commitWaitNanos() > LAG.toNanos()
+        || !serves(leader, load)) {
+      return List.of();
+    }
+    List<NodeId> targets = new ArrayList<>();
+    for (PartitionStatus.Peer peer : status.peers()) {
+      MappedReplica replica = partition.replica(peer.replica());
+      long silence = leader.vitals().followerSilenceNanos().getOrDefault(peer.replica(), 0L);
+      if (replica != null
+          && mayLead(map.node(replica.node()))
+          && status.voters().contains(peer.replica())
+          && silence < leader.vitals().electionTimeoutNanos() / 2
+          && peer.matchIndex() > 0
+          && isNear(peer.matchIndex(), status.commitIndex(), load)) {
+        targets.add(replica.node());
+      }
+    }
+    return targets;
+  }
+
+  private static boolean serves(ReplicaSample sample, long load) {
+    PartitionStatus status = sample.status();
+    return status.state() == PartitionStatus.State.RUNNING
+        && sample.vitals().machine() == MachineCondition.SERVING
+        && sample.ageNanos() < SAMPLE_LIFE.toNanos()
+        && sample.vitals().writeAgeNanos() <= LAG.toNanos()
+        && isNear(status.appliedIndex(), status.commitIndex(), load);
+  }
+
+  private static boolean isNear(long index, long commitIndex, long load) {
+    return commitIndex - index <= SLACK + load * LAG.toMillis() / 1_000;
+  }
+}

@@ -1,0 +1,75 @@
+package org.raftactors.cluster.balance;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+
+/**
+ * The part of one node in spreading leaders: starts it, and ends it before a stop. For any thread.
+ */
+public final class LeaderBalancing {
+
+  /** Time within which a leadership that was accepted arrives, as a rule. */
+  private static final Duration ARRIVAL = Duration.ofMillis(500);
+
+  private final BalanceSettings settings;
+  private boolean stopping;
+  private long arrivalsEndAt = System.nanoTime();
+
+  /** Of a node that has not started. */
+  public LeaderBalancing(BalanceSettings settings) {
+    this.settings = settings;
+  }
+
+  /** Starts the actors. A node with balancing switched off only answers that it takes no part. */
+  public void start(
+      ActorSystem<?> system, NodeState state, Addresses addresses, RocksDbStore store) {
+    spawn(system, BalanceAgent.NAME, BalanceAgent.create(settings, this, state, store));
+    if (settings.enabled()) {
+      spawn(
+          system,
+          "raft-balance-controller",
+          BalanceController.create(settings, this, state, addresses));
+    }
+  }
+
+  private static <T> void spawn(ActorSystem<?> system, String name, Behavior<T> behavior) {
+    system.systemActorOf(
+        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), name, Props.empty());
+  }
+
+  /**
+   * Accepts no leadership from now on.
+   *
+   * @return completes when those that were just accepted have had time to arrive
+   */
+  public synchronized CompletionStage<Done> stop() {
+    stopping = true;
+    long left = arrivalsEndAt - System.nanoTime();
+    return left <= 0
+        ? CompletableFuture.completedFuture(Done.getInstance())
+        : new CompletableFuture<Done>()
+            .completeOnTimeout(Done.getInstance(), left, TimeUnit.NANOSECONDS);
+  }
+
+  synchronized boolean isStopping() {
+    return stopping;
+  }
+
+  /** Announces a leadership. Returns false if the node stops. */
+  synchronized boolean admit() {
+    arrivalsEndAt = System.nanoTime() + ARRIVAL.toNanos();
+    return !stopping;
+  }
+}

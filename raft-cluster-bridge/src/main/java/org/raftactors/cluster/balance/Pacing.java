@@ -1,0 +1,103 @@
+package org.raftactors.cluster.balance;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.balance.BalanceMessage.Verdict;
+import org.raftactors.cluster.balance.BalanceStep.Transfer;
+import org.raftactors.cluster.settings.BalanceSettings;
+
+/**
+ * Decides when the planner runs, and what it must leave out. Pure; owned by the {@link
+ * BalanceController}. A node that begins to plan knows nothing, and so waits for stability first.
+ * Times are monotonic nanoseconds from 0.
+ */
+final class Pacing {
+
+  /** The pause between rounds by load doubles this often, from one cool-down. */
+  private static final int MOST_DOUBLINGS = 6;
+
+  /** Periods of stability for which loads may differ before it counts. */
+  private static final int BURST = 4;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private record Destination(PartitionId partition, NodeId node) {}
+
+  private final long stability;
+  private final long coolDown;
+  private final int limit;
+  private final Map<Destination, Long> declinedUntil = new HashMap<>();
+  private final Map<NodeId, Long> failedUntil = new HashMap<>();
+  private Set<NodeId> nodes = Set.of();
+  private long stableAt;
+  private long loadCountsAt = NEVER;
+  private long loadDueAt;
+  private int doublings;
+
+  Pacing(BalanceSettings settings) {
+    this.stability = settings.stability().toNanos();
+    this.coolDown = settings.coolDown().toNanos();
+    this.limit = settings.transfersPerRound();
+  }
+
+  /** Notes the reports of a round. Returns true if they call for a plan now. */
+  boolean observe(List<LeaderReport> reports, int partitions, long now) {
+    declinedUntil.values().removeIf(until -> until <= now);
+    failedUntil.values().removeIf(until -> until <= now);
+    Set<NodeId> reporting = reports.stream().map(LeaderReport::node).collect(Collectors.toSet());
+    if (!reporting.equals(nodes)) {
+      nodes = reporting;
+      stableAt = now + stability;
+    }
+    if (!BalancePlanner.loadsDiffer(reports)) {
+      loadCountsAt = NEVER;
+    } else if (loadCountsAt == NEVER) {
+      loadCountsAt = now + BURST * stability;
+    }
+    if (now >= loadDueAt + coolDown) {
+      doublings = 0;
+    }
+    return now >= stableAt && (goesByLoad(now) || BalancePlanner.countsDiffer(reports, partitions));
+  }
+
+  private boolean goesByLoad(long now) {
+    return now >= loadCountsAt && now >= loadDueAt;
+  }
+
+  /** Plans from detailed reports that call for it. */
+  List<BalanceStep> plan(List<LeaderReport> reports, int partitions, long now) {
+    return BalancePlanner.plan(
+        reports,
+        partitions,
+        limit,
+        goesByLoad(now),
+        (partition, node) ->
+            !failedUntil.containsKey(node)
+                && !declinedUntil.containsKey(new Destination(partition, node)));
+  }
+
+  /**
+   * Notes a step that was made. Load can belong to a node, as when clients there are faster with
+   * local leaders. No transfer evens that out, so rounds by load that follow each other get rarer.
+   */
+  void made(BalanceStep step, long now) {
+    if (step.forLoad() && now >= loadDueAt) {
+      loadDueAt = now + (coolDown << doublings);
+      doublings = Math.min(MOST_DOUBLINGS, doublings + 1);
+    }
+  }
+
+  /** Notes a transfer that was not made. One that failed has held up writes: its target rests. */
+  void missed(Transfer transfer, Verdict verdict, long now) {
+    if (verdict == Verdict.FAILED) {
+      failedUntil.put(transfer.to(), now + coolDown);
+    } else {
+      declinedUntil.put(new Destination(transfer.partition(), transfer.to()), now + 2 * stability);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package org.raftactors.cluster.settings;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Settings of the spreading of leaders; {@code raft-actors.leader-balancing} explains each.
+ *
+ * @param enabled false if this node neither plans, gives nor takes
+ * @param stability time for which nodes and a first leader must be unchanged; also between rounds
+ * @param coolDown time for which a partition keeps a leader that has followed another
+ * @param transfersPerRound most transfers of one round
+ */
+public record BalanceSettings(
+    boolean enabled, Duration stability, Duration coolDown, int transfersPerRound) {
+
+  /** Reads and checks the section. */
+  public static BalanceSettings read(Config config) {
+    ConfigReader reader = new ConfigReader(config, "raft-actors.leader-balancing");
+    reader.allowOnly(Set.of("enabled", "stability", "cool-down", "transfers-per-round"));
+    Duration stability = reader.duration("stability", Duration.ofMillis(100), Duration.ofHours(1));
+    return new BalanceSettings(
+        reader.flag("enabled"),
+        stability,
+        reader.duration("cool-down", stability, Duration.ofDays(1)),
+        reader.number("transfers-per-round", 2, 256));
+  }
+}

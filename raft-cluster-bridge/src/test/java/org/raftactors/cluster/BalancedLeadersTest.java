@@ -1,0 +1,104 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.Role;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.NodeEvent;
+import org.raftactors.monitoring.ReplicaSample;
+
+class BalancedLeadersTest {
+  private static final NodeId DRAINED = new NodeId("c");
+
+  private static final String SETTINGS =
+      """
+      raft-actors.node.partitions = 6
+      raft-actors.node.client.give-up-grace = 1m
+      raft-actors.leader-balancing { enabled = on, stability = 200ms, cool-down = 1s }
+      """;
+
+  @Test
+  void leaders_avoidADrainedNodeAndReturnToItUnderLoad(@TempDir Path directory) {
+    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
+      Stream.of("a", "b", "c").forEach(id -> cluster.up(id, SETTINGS));
+      cluster.awaitReady();
+      cluster.awaitIntroduced();
+      RaftCluster operator = cluster.get("a").node().cluster();
+      await()
+          .atMost(LONG)
+          .until(() -> done(operator.drain(DRAINED)) instanceof ClusterChange.Accepted);
+      await().atMost(LONG).until(() -> counts(cluster), List.of(3L, 3L, 0L)::equals);
+
+      long since = System.currentTimeMillis();
+      List<ProposalResult<String>> outcomes = new ArrayList<>();
+      await()
+          .atMost(LONG)
+          .until(() -> done(operator.undrain(DRAINED)) instanceof ClusterChange.Accepted);
+      await()
+          .atMost(LONG)
+          .pollInterval(Duration.ofMillis(1))
+          .until(
+              () -> {
+                outcomes.addAll(write(cluster.get("a").client()));
+                return counts(cluster).equals(List.of(2L, 2L, 2L));
+              });
+
+      // A stalled machine causes elections, which may move leaders and leave outcomes unknown.
+      Predicate<String> election =
+          text ->
+              text.contains("pre-candidate")
+                  || text.contains("majority")
+                  || text.contains("its disk");
+      Predicate<String> reason =
+          text ->
+              text.matches(
+                  "leader balancing: moved p. from . to c, since . led 3 partitions and c led .");
+      await().atMost(LONG).until(() -> events(cluster, since).anyMatch(reason.or(election)));
+      if (events(cluster, since).noneMatch(election)) {
+        assertThat(outcomes).allMatch(ProposalResult.Committed.class::isInstance);
+      }
+    }
+  }
+
+  private static List<ProposalResult<String>> write(RaftClient<String, String, String> client) {
+    List<CompletionStage<ProposalResult<String>>> sent =
+        IntStream.range(0, 32).mapToObj(i -> client.propose("k" + i, "k" + i + "=v")).toList();
+    return sent.stream().map(TestCluster::done).toList();
+  }
+
+  private static List<Long> counts(TestCluster cluster) {
+    return cluster.all().stream()
+        .map(
+            each ->
+                Monitor.get(each.system()).replicas().stream()
+                    .map(ReplicaSample::status)
+                    .filter(
+                        status ->
+                            status.role() == Role.LEADER
+                                && !status.partition().equals(ClusterMap.SYSTEM))
+                    .count())
+        .toList();
+  }
+
+  private static Stream<String> events(TestCluster cluster, long sinceMillis) {
+    return cluster.all().stream()
+        .flatMap(each -> Monitor.get(each.system()).events().stream())
+        .filter(event -> event.timeMillis() >= sinceMillis)
+        .map(NodeEvent::text);
+  }
+}
