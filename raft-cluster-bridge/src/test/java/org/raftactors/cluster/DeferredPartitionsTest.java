@@ -43,8 +43,8 @@ class DeferredPartitionsTest {
           .atMost(LONG)
           .untilAsserted(
               () -> {
-                Explanation explanation = done(node.cluster().explain(LAST));
-                assertThat(explanation.summary()).startsWith("p600 starts when it is needed");
+                Explanation explanation = done(node.cluster().explain());
+                assertThat(explanation.summary()).contains("will start when needed");
                 assertThat(explanation.findings())
                     .noneMatch(finding -> finding.partitions().contains(LAST));
               });

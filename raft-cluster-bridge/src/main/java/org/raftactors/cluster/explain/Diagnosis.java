@@ -47,7 +47,12 @@ public final class Diagnosis {
             .toList();
     Group system = join.apply(survey.map().system());
     Findings findings = new Findings();
+    // While partitions are started in the background, some are always in their first election.
+    boolean startsGoOn = groups.stream().anyMatch(Group::isDeferred);
     for (Group group : groups) {
+      if (startsGoOn && group.isBeingStarted()) {
+        continue;
+      }
       new LeaderRules(survey, group, findings).apply();
       new WriteRules(survey, group, findings).apply();
       new PlacementRules(survey, group, system, findings).apply();

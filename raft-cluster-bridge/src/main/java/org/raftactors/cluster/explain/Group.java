@@ -31,7 +31,22 @@ final class Group {
     Optional<ReplicaFacts.Inner> inner() {
       return facts.flatMap(ReplicaFacts::inner);
     }
+
+    private boolean serves() {
+      return status().filter(own -> own.leader().isPresent() && own.detail().isEmpty()).isPresent();
+    }
+
+    private boolean isFresh() {
+      return status()
+              .filter(own -> own.leader().isEmpty() && !own.caughtUp())
+              .filter(
+                  own -> own.state() == PartitionStatus.State.RESTORING || own.detail().isEmpty())
+              .isPresent()
+          && inner().map(ReplicaFacts.Inner::leaderlessMillis).orElse(0L) < START_MILLIS;
+    }
   }
+
+  private static final long START_MILLIS = 5_000;
 
   private final Survey survey;
   private final MappedPartition mapped;
@@ -139,6 +154,13 @@ final class Group {
   /** Tells whether nothing has needed the partition yet, as far as its replicas have answered. */
   boolean isDeferred() {
     return statuses().findAny().isPresent() && statuses().allMatch(PartitionStatus::deferred);
+  }
+
+  /** Tells whether some replicas have just begun to start, and nothing is wrong with the others. */
+  boolean isBeingStarted() {
+    return !isDeferred()
+        && members.stream().anyMatch(Member::isFresh)
+        && members.stream().allMatch(each -> each.isFresh() || each.serves());
   }
 
   boolean votes(ReplicaId id) {

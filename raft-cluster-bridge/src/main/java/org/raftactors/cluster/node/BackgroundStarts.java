@@ -1,14 +1,18 @@
 package org.raftactors.cluster.node;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -41,9 +45,15 @@ final class BackgroundStarts {
   private final NodeSettings settings;
   private final NodeState state;
   private final TreeSet<Waiting> waiting = new TreeSet<>(ORDER);
+  private final BiConsumer<Duration, ActorRef<RaftPartition.Command>> starter;
   private double credit;
 
-  BackgroundStarts(NodeSettings settings, NodeState state) {
+  /** The last argument sends a replica {@link StartReplica#now} after a delay. */
+  BackgroundStarts(
+      NodeSettings settings,
+      NodeState state,
+      BiConsumer<Duration, ActorRef<RaftPartition.Command>> starter) {
+    this.starter = starter;
     this.settings = settings;
     this.state = state;
   }
@@ -71,10 +81,10 @@ final class BackgroundStarts {
   }
 
   /** Starts a replica. Returns false if that was done before. */
-  boolean start(PartitionId partition) {
+  boolean start(PartitionId partition, Duration delay) {
     boolean waits = state.deferred().isWaiting(partition);
     if (waits) {
-      state.replica(partition).ifPresent(replica -> replica.tell(StartReplica.now()));
+      state.replica(partition).ifPresent(replica -> starter.accept(delay, replica));
     }
     return waits;
   }
@@ -95,9 +105,13 @@ final class BackgroundStarts {
     double share = seconds * settings.backgroundStartsPerSecond();
     long unsettled = active.get().stream().filter(BackgroundStarts::isUnsettled).count();
     credit = credit % 1 + Math.max(share / SLOWEST, share * factor - unsettled);
+    // Spread over the interval: a start for a request would queue behind a burst.
+    Duration gap = settings.helloInterval().dividedBy(Math.max(1, (long) credit));
+    Duration delay = Duration.ZERO;
     while (credit >= 1 && !waiting.isEmpty()) {
-      if (start(Objects.requireNonNull(waiting.pollFirst()).partition())) {
+      if (start(Objects.requireNonNull(waiting.pollFirst()).partition(), delay)) {
         credit--;
+        delay = delay.plus(gap);
       }
     }
   }

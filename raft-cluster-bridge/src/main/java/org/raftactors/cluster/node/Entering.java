@@ -142,6 +142,7 @@ final class Entering {
     } else if (output instanceof BootstrapOutput.TakeOver takeOver) {
       takeOver(takeOver.record());
     } else if (output instanceof BootstrapOutput.Created created) {
+      setup.state().markCreated();
       context.getLog().warn("{}", created(created.record()));
     }
   }

@@ -58,7 +58,7 @@ record FactsInquiry(
         .thenCompose(
             alive ->
                 facts()
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(patience().toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(late -> without(Kind.BUSY)))
         .exceptionally(
             silent ->
@@ -68,6 +68,11 @@ record FactsInquiry(
                         : hellos > 0 && presence.hellos(node.id()) > hellos
                             ? Kind.ONLY_HEARD
                             : Kind.SILENT));
+  }
+
+  /** Grows by a second for each 2,000 partitions. */
+  private Duration patience() {
+    return PATIENCE.plusSeconds(only.isPresent() ? 0 : state.keyedPartitions().size() / 2_000);
   }
 
   private CompletableFuture<Optional<ActorRef<Request>>> identify(String name) {
@@ -122,7 +127,10 @@ record FactsInquiry(
 
   private CompletableFuture<Part> part(ActorRef<Request> actor, long look, int part) {
     return AskPattern.<Request, Part>ask(
-            actor, replyTo -> new Request(only, look, part, replyTo), PATIENCE, system.scheduler())
+            actor,
+            replyTo -> new Request(only, look, part, replyTo),
+            patience(),
+            system.scheduler())
         .toCompletableFuture();
   }
 

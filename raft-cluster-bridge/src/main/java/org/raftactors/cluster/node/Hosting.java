@@ -1,5 +1,6 @@
 package org.raftactors.cluster.node;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.StartReplica;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
@@ -79,7 +81,11 @@ final class Hosting {
       NodeState state) {
     this.context = context;
     this.self = settings.self();
-    this.starts = new BackgroundStarts(settings, state);
+    this.starts =
+        new BackgroundStarts(
+            settings,
+            state,
+            (delay, replica) -> context.scheduleOnce(delay, replica, StartReplica.now()));
     this.spawner = spawner;
     this.systemSpawner = systemSpawner;
     this.deletions = new Deletions(context, self, ending);
@@ -132,7 +138,7 @@ final class Hosting {
     running.replaceAll(
         (id, hosted) ->
             !hosted.stopping() && HostingRules.isOver(map, self, id, hosted.id())
-                ? stop(hosted)
+                ? stop(id, hosted)
                 : hosted);
     List<MappedPartition> all = new ArrayList<>(map.partitions().all());
     all.add(map.system());
@@ -158,7 +164,7 @@ final class Hosting {
       HostingRules.replicaHere(partition, self, stored)
           .ifPresent(replica -> running.put(partition.id(), spawn(of, partition, replica)));
     } else if (BackgroundStarts.isNeeded(partition)) {
-      starts.start(partition.id());
+      starts.start(partition.id(), Duration.ZERO);
     }
   }
 
@@ -180,7 +186,8 @@ final class Hosting {
             system -> SystemPartition.found(system, state.map(), context.getSystem().ignoreRef()));
   }
 
-  private Hosted stop(Hosted hosted) {
+  private Hosted stop(PartitionId partition, Hosted hosted) {
+    context.watchWith(hosted.actor(), new NodeCommand.PartitionGone(partition));
     context.stop(hosted.actor());
     return new Hosted(hosted.id(), hosted.actor(), true);
   }
@@ -191,7 +198,9 @@ final class Hosting {
             replica(partition, partition.spec(of.clusterId(), id, beginning(of, partition, id))),
             Addresses.name(partition, id) + of.nameSuffix(),
             DispatcherSelector.fromConfig(NodeSettings.DISPATCHER));
-    context.watchWith(actor, new NodeCommand.PartitionGone(partition.id()));
+    if (!state.deferred().isWaiting(partition.id())) { // thousands of watches delay the start
+      context.watchWith(actor, new NodeCommand.PartitionGone(partition.id()));
+    }
     return new Hosted(id, actor, false);
   }
 

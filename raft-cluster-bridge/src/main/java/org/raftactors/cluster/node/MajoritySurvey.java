@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -32,7 +34,8 @@ import org.raftactors.cluster.system.MappedReplica;
 
 /**
  * One survey of the majorities of all partitions. It asks the replicas themselves, by a message
- * that every release answers, and a bounded number at a time. It changes nothing.
+ * that every release answers, and a bounded number at a time. In a large cluster, each node first
+ * tells of all its replicas at rest together. It changes nothing.
  */
 final class MajoritySurvey {
 
@@ -52,6 +55,7 @@ final class MajoritySurvey {
   private final Set<NodeId> without;
   private final ClusterMap map;
   private final Executor later;
+  private final Map<NodeId, Map<PartitionId, PartitionStatus>> atRest = new ConcurrentHashMap<>();
 
   /** Prepares a survey in which the replicas on some nodes do not count. */
   MajoritySurvey(ActorSystem<?> system, NodeState state, Addresses addresses, Set<NodeId> without) {
@@ -90,7 +94,8 @@ final class MajoritySurvey {
           majority.problem(without).ifPresent(problems::add);
           majority.leaderNode().ifPresent(node -> leaders.put(majority.partition().id(), node));
         };
-    CompletionStage<?> done = CompletableFuture.completedStage(Done.getInstance());
+    CompletionStage<?> done =
+        all(map.nodes().stream().filter(this::tellsTogether).map(this::fetchAtRest));
     for (int from = 0; from < partitions.size(); from += BATCH) {
       List<MappedPartition> batch =
           partitions.subList(from, Math.min(from + BATCH, partitions.size()));
@@ -101,7 +106,48 @@ final class MajoritySurvey {
     return done.thenApply(last -> new ClusterReadiness(problems, leaders));
   }
 
+  private boolean tellsTogether(MappedNode node) {
+    return state.isLarge()
+        && state.presence().isPresent(node.id())
+        && !state.releases().isFirstRelease(node.id());
+  }
+
+  private CompletionStage<Done> fetchAtRest(MappedNode node) {
+    return new FactsInquiry(system, state, addresses, node, Optional.empty())
+        .ask()
+        .thenApply(
+            answer -> {
+              Map<PartitionId, PartitionStatus> statuses = new HashMap<>();
+              answer.facts().replicas().stream()
+                  .map(ReplicaFacts::status)
+                  .filter(status -> status.deferred() || status.asleep())
+                  .forEach(status -> statuses.put(status.partition(), status));
+              atRest.put(node.id(), statuses);
+              return Done.getInstance();
+            });
+  }
+
+  /** Empty unless all replicas that can answer rest alike: their nodes told at different times. */
+  private Optional<Majority> judgeAtRest(MappedPartition partition) {
+    List<PartitionStatus> told = new ArrayList<>();
+    for (MappedReplica replica : partition.replicas()) {
+      PartitionStatus status = atRest.getOrDefault(replica.node(), Map.of()).get(partition.id());
+      if (status != null) {
+        told.add(status);
+      } else if (state.presence().isPresent(replica.node())) {
+        return Optional.empty();
+      }
+    }
+    boolean alike =
+        told.stream().map(each -> List.of(each.term(), each.commitIndex())).distinct().count() == 1;
+    return alike ? Optional.of(Majority.of(partition, told)) : Optional.empty();
+  }
+
   private CompletionStage<Majority> judge(MappedPartition partition) {
+    Optional<Majority> resting = judgeAtRest(partition);
+    if (resting.isPresent()) {
+      return CompletableFuture.completedStage(resting.get());
+    }
     return ask(partition, replica -> state.presence().isPresent(replica.node()))
         .thenCompose(answers -> lookAgain(Majority.of(partition, answers), LOOKS));
   }

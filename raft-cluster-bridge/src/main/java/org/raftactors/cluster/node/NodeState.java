@@ -84,6 +84,7 @@ public final class NodeState {
   private volatile String clusterId = "";
   private volatile boolean passing;
   private volatile boolean removed;
+  private volatile boolean created;
   private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
   private final Map<String, String> lost = new ConcurrentHashMap<>();
@@ -168,6 +169,16 @@ public final class NodeState {
   /** The replicas that have data on this node, or are about to. Changed by one thread. */
   NavigableSet<StoredReplica> stored() {
     return stored;
+  }
+
+  /** The cluster has become active on this node in this run. */
+  void markCreated() {
+    created = true;
+  }
+
+  /** Tells whether no replica of the cluster can ever have run on this node. */
+  boolean isUnused() {
+    return created && stored.isEmpty();
   }
 
   /** The node belongs to a cluster. */

@@ -231,7 +231,7 @@ final class RollbackGuard {
 
   /** Asks the store, beside the actor, which replicas have a journal in it. */
   void lookForJournals(NodeRecord cluster) {
-    Set<StoredReplica> expected = mapped();
+    Set<StoredReplica> expected = setup.state().isUnused() ? Set.of() : mapped();
     context.pipeToSelf(
         CompletableFuture.supplyAsync(
                 () -> journals(cluster), SnapshotLimits.get(context.getSystem()).blocking())

@@ -20,6 +20,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.StartReplica;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -42,7 +43,8 @@ class BackgroundStartsTest {
               "raft-actors.node { partitions = 300, hello-interval = 1s,"
                   + " background-starts-per-second = 2 }"));
   private final NodeState state = new NodeState(settings);
-  private final BackgroundStarts starts = new BackgroundStarts(settings, state);
+  private final BackgroundStarts starts =
+      new BackgroundStarts(settings, state, (delay, replica) -> replica.tell(StartReplica.now()));
   private final Map<Long, DeferredStart> deferred = new HashMap<>();
   private final Map<Long, TestInbox<RaftPartition.Command>> inboxes = new TreeMap<>();
 

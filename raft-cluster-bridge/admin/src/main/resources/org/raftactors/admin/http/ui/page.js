@@ -26,6 +26,11 @@ function stop() {
   request = undefined;
 }
 
+// Thousands of partitions take the nodes seconds to explain: an open page must not keep them at it.
+function extraPause() {
+  return 2 * (data?.partitions.length ?? 0);
+}
+
 async function load(controller) {
   const path = partition() ? `raft/partitions/${partition()}/explain` : 'cluster/explain';
   const token = sessionStorage.getItem(TOKEN);
@@ -63,7 +68,7 @@ async function refresh() {
     problem = 'This node does not answer. Try the page of another one.';
   }
   if (!paused && !document.hidden) {
-    timer = setTimeout(refresh, PAUSE_MILLIS);
+    timer = setTimeout(refresh, PAUSE_MILLIS + extraPause());
   }
   show();
 }
@@ -114,7 +119,7 @@ function freshness() {
   } else if (paused) {
     return ['Paused', 'warning'];
   }
-  return problem || Date.now() - receivedAt > STALE_MILLIS ? ['Stale', 'critical'] : ['Live', 'ok'];
+  return problem || Date.now() - receivedAt > STALE_MILLIS + extraPause() ? ['Stale', 'critical'] : ['Live', 'ok'];
 }
 
 function showFreshness() {
