@@ -23,6 +23,7 @@ import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
 import org.raftactors.core.message.SleepRequest;
 import org.raftactors.core.message.SleepResponse;
+import org.raftactors.core.sleep.SleepWatch;
 import org.raftactors.link.ReplicaLinks;
 
 /**
@@ -36,7 +37,8 @@ import org.raftactors.link.ReplicaLinks;
  * (appends, their answers, read indexes) go by the link, or to the direct reference if that is not
  * open, while remoting was heard recently; else by the parent. Everything else goes by the parent,
  * and also names the sender's direct reference and link: so a replica that was started again is
- * found in any case.
+ * found in any case. Between replicas that may sleep it goes as heartbeats do: remoting cannot
+ * carry the thousands of elections that one dead node causes there.
  *
  * <p>Members in the log, and hosted entries, are for those who have said that their release can
  * read them: see {@link MemberChanges}.
@@ -77,6 +79,7 @@ final class Peers {
   private final ReplicaLinks links;
   private final Framing framing;
   private final ReplicaLookup lookup;
+  private final @Nullable SleepWatch sleepWatch;
   private final Map<ReplicaId, Peer> peers = new HashMap<>();
   private @Nullable Configuration members;
 
@@ -106,6 +109,7 @@ final class Peers {
     this.links = links;
     this.framing = framing;
     this.lookup = lookup;
+    this.sleepWatch = lookup.sleepWatch().orElse(null);
     stable.forEach(this::connect);
     links.attach(group, self, selfDirect);
   }
@@ -217,7 +221,9 @@ final class Peers {
     }
     boolean heartbeat = isHeartbeat(message);
     boolean byLink =
-        heartbeat ? mayLink : message instanceof HeartbeatAck && !peer.heartbeatCameByParent;
+        message instanceof HeartbeatAck
+            ? !peer.heartbeatCameByParent
+            : mayLink && (heartbeat || maySleep(to));
     LinkAddress own = links.address();
     int level = PeerMessage.tellsLevel(message) ? PeerMessage.LEVEL : 0;
     boolean linked =
@@ -280,5 +286,9 @@ final class Peers {
 
   private static boolean isHeartbeat(RaftMessage message) {
     return message instanceof Heartbeat || message instanceof SleepRequest;
+  }
+
+  private boolean maySleep(ReplicaId replica) {
+    return sleepWatch != null && sleepWatch.knowsSleep(replica);
   }
 }

@@ -53,6 +53,9 @@ final class Sleep {
   private long heardTerm;
   private int vainAttempts;
 
+  /** True if the last pre-vote was refused. One without an answer may only have met overload. */
+  private boolean refused;
+
   Sleep(Replica replica, ReplicaState state) {
     this.replica = replica;
     this.state = state;
@@ -101,6 +104,7 @@ final class Sleep {
     } else if (asleep != null) {
       return;
     }
+    refused |= message instanceof PreVoteResponse response && !response.granted();
     if (message instanceof SleepResponse response) {
       agreement.onResponse(from, response);
       sleepIfAgreed();
@@ -220,16 +224,19 @@ final class Sleep {
     }
     replica.onTick();
     sleepIfAgreed();
-    if (timesOut && state.role() == Role.FOLLOWER) {
+    if (timesOut
+        && state.role() == Role.FOLLOWER
+        && state.configuration().members().contains(state.self)) {
       call(state.configuration().allVoters()); // in place of pre-votes, which it does not ask for
     }
   }
 
   /** Endless pre-votes would keep all partitions awake for as long as a cut lasts. */
   private void giveUpIfCutOff(SleepWatch node) {
-    if (state.role() == Role.PRE_CANDIDATE || !state.isVoter()) {
+    if (refused || !state.isVoter()) {
       vainAttempts++;
     }
+    refused = false;
     long idle = Math.max(node.sleepAfter(), ATTEMPTS * state.settings.electionTimeoutMax());
     boolean hopeless =
         vainAttempts >= ATTEMPTS || !WakeRules.hasMajority(state.configuration(), node);

@@ -43,6 +43,7 @@ class PlantedBugsTest {
           "old-entry-committed-by-counting",
           "read-without-any-round",
           "vote-without-up-to-date-check",
+          "dead-leader-wakes-nobody",
           "waiters-in-reverse");
 
   /** Bugs that the simulator found by itself once, and must find with {@code -Pplanted-bugs}. */

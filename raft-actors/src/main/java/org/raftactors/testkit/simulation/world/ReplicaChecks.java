@@ -455,7 +455,7 @@ final class ReplicaChecks {
 
   /** After each tick. */
   void ticked() {
-    if (led && leads()) {
+    if (led && leads() && shell.core().asleep() == null) {
       long contact = freshness.contact();
       if (node.localNow() - Math.max(contact, ledSince) >= settings.electionTimeoutMin()) {
         throw violation(Property.CHECK_QUORUM, "leads, though no majority has answered in time");

@@ -8,6 +8,7 @@ import org.raftactors.core.Vitals;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.SleepRequest;
@@ -36,6 +37,11 @@ final class SleepChecks {
   private SleepRequest asked = new SleepRequest(0, 0, 0);
 
   private @Nullable Asleep asleep;
+
+  /** The sleep from which it has woken as a leader, until a follower answers; and when that was. */
+  private @Nullable Asleep unconfirmed;
+
+  private long wokeAt;
 
   SleepChecks(Shell shell, World world) {
     this.shell = shell;
@@ -71,6 +77,9 @@ final class SleepChecks {
     if (message instanceof PreVoteRequest || message instanceof VoteRequest) {
       require(shell.core().asleep() == null, "sleeps through an election");
     }
+    if (message instanceof HeartbeatAck) {
+      unconfirmed = null;
+    }
     boolean sleptThrough = asleep != null && asleep == shell.core().asleep();
     return !sleptThrough && !(message instanceof Wake || message instanceof SleepResponse);
   }
@@ -89,6 +98,9 @@ final class SleepChecks {
           vitals.queuedProposals() == 0 && vitals.transferTarget().isEmpty(),
           "sleeps over a request");
     }
+    if (unconfirmed != null) {
+      checkWaking(unconfirmed);
+    }
     if (Objects.equals(before, now)) {
       return;
     }
@@ -96,12 +108,24 @@ final class SleepChecks {
     world.trace(node, now == null ? "wakes" : "falls asleep");
     if (now == null) {
       shell.checks().woke();
+      unconfirmed = shell.isLeader() && !world.plan().changesMembers() ? before : null;
+      wokeAt = node.localNow();
     } else if (now.leader() != null) {
       checkOwnLog();
       if (shell.isLeader()) {
         checkFollowers(now);
       }
     }
+  }
+
+  private void checkWaking(Asleep ended) {
+    if (shell.core().hardState().term() > ended.term() || ended.members().hasOneVoter()) {
+      unconfirmed = null;
+      return;
+    }
+    long timeout = world.plan().parameters().settings().electionTimeoutMin();
+    require(shell.isLeader() || node.localNow() - wokeAt >= timeout, "counts its sleep as silence");
+    require(shell.log().lastIndex() == ended.lastIndex(), "appends before it knows that it leads");
   }
 
   private void checkOwnLog() {
