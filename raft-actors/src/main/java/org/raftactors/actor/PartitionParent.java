@@ -154,7 +154,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     StartLimiter.Start asked =
         blueprint.spec().partition().value() == SYSTEM
             ? starts.atOnce()
-            : starts.request(turn -> self.tell(new ShellMessage.Turn(turn)));
+            : starts.request(turn -> self.tell(new ShellMessage.Turn(turn)), gate != null);
     start = asked;
     if (asked.isGranted()) {
       spawnReplica(asked);

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each start has two turns. The first is over when the journal is read: then the replica votes
  * and acknowledges. The second is for its state machine. No second turn begins while anybody waits
- * for a first one, since partitions need votes before they need states.
+ * for a first one, since partitions need votes before they need states. Deferred starts do not
+ * count in that: they may keep coming for minutes.
  *
  * <p>Memory is bounded for each phase. A journal replays without waiting for its reader, so a first
  * turn may hold what the journal has behind the saved state of the log ({@code
@@ -58,6 +59,7 @@ public final class StartLimiter implements Extension {
   final class Start {
     private final Consumer<Start> onTurn;
     private final CompletableFuture<@Nullable Void> machineTurn = new CompletableFuture<>();
+    private final boolean deferred;
     private boolean granted;
 
     /** The place that it takes: none between its turns, and once it is stuck. */
@@ -70,7 +72,8 @@ public final class StartLimiter implements Extension {
     private long goal = -1;
     private long applied;
 
-    private Start(Consumer<Start> onTurn) {
+    private Start(Consumer<Start> onTurn, boolean deferred) {
+      this.deferred = deferred;
       this.onTurn = onTurn;
     }
 
@@ -253,7 +256,12 @@ public final class StartLimiter implements Extension {
    * @return its turn may be at once; to be ended in any case
    */
   Start request(Consumer<Start> onTurn) {
-    Start start = new Start(onTurn);
+    return request(onTurn, false);
+  }
+
+  /** The same for a replica whose start may have been deferred. */
+  Start request(Consumer<Start> onTurn, boolean deferred) {
+    Start start = new Start(onTurn, deferred);
     synchronized (this) {
       if (all == done && reports == null) {
         beginRound();
@@ -275,7 +283,7 @@ public final class StartLimiter implements Extension {
    * @return has had both turns
    */
   Start atOnce() {
-    Start start = new Start(turn -> {});
+    Start start = new Start(turn -> {}, false);
     start.granted = true;
     start.ended = true;
     start.machineTurn.complete(null);
@@ -319,7 +327,9 @@ public final class StartLimiter implements Extension {
       next.granted = true;
       turns.add(() -> next.onTurn.accept(next));
     }
-    while (machines.free > 0 && !machines.waiting.isEmpty() && journals.waiting.isEmpty()) {
+    while (machines.free > 0
+        && !machines.waiting.isEmpty()
+        && (journals.waiting.isEmpty() || journals.waiting.getFirst().deferred)) {
       Start next = machines.waiting.remove();
       begin(next, machines);
       turns.add(() -> next.machineTurn.complete(null));

@@ -236,4 +236,17 @@ class StartLimiterTest {
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("raft-actors.starts.max-concurrent");
   }
+
+  @Test
+  void stateMachine_getsItsTurn_whileDeferredStartsKeepComing() {
+    StartLimiter starts = starts("max-concurrent = 1");
+    StartLimiter.Start first = starts.request(turns::add, true);
+    starts.request(turns::add, true);
+    StartLimiter.Start last = starts.request(turns::add, true);
+
+    first.recovered();
+
+    assertThat(last.isGranted()).isFalse();
+    assertThat(mayRestore(first.machineTurn())).isTrue();
+  }
 }

@@ -104,7 +104,7 @@ final class BackgroundStarts {
     double seconds = settings.helloInterval().toNanos() / 1e9;
     double share = seconds * settings.backgroundStartsPerSecond();
     long unsettled = active.get().stream().filter(BackgroundStarts::isUnsettled).count();
-    credit = credit % 1 + Math.max(share / SLOWEST, share * factor - unsettled);
+    credit = credit % 1 + Math.max(Math.min(1, share / SLOWEST), share * factor - unsettled);
     // Spread over the interval: a start for a request would queue behind a burst.
     Duration gap = settings.helloInterval().dividedBy(Math.max(1, (long) credit));
     Duration delay = Duration.ZERO;
