@@ -119,13 +119,11 @@ final class Answers {
 
   /** A proposal that the core has refused; {@code untilRoom} is its estimate in nanoseconds. */
   ProposalResult<byte[]> rejected(Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
-    Duration wait =
-        refusal == Refusal.OVERLOADED ? Duration.ofNanos(untilRoom) : waitAfter(refusal, leader);
-    return rejected(reasonOf(refusal), leader, wait);
+    return rejected(reasonOf(refusal), leader, waitAfter(refusal, leader, untilRoom));
   }
 
-  void reject(Read read, Refusal refusal, @Nullable ReplicaId leader) {
-    reject(read, reasonOf(refusal), leader, waitAfter(refusal, leader));
+  void reject(Read read, Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
+    reject(read, reasonOf(refusal), leader, waitAfter(refusal, leader, untilRoom));
   }
 
   private static ProposalResult<byte[]> rejected(
@@ -188,10 +186,11 @@ final class Answers {
     ((ActorRef<Object>) replyTo).tell(answer);
   }
 
-  private Duration waitAfter(Refusal refusal, @Nullable ReplicaId leader) {
+  private Duration waitAfter(Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
     return switch (refusal) {
       case NOT_LEADER -> leader != null ? Duration.ZERO : soon;
-      case OVERLOADED, TRANSFERRING -> soon;
+      case OVERLOADED -> Duration.ofNanos(untilRoom);
+      case TRANSFERRING -> soon;
       case TOO_LARGE -> Duration.ZERO;
       case STORAGE_STALLED, STOPPED -> afterElection;
     };

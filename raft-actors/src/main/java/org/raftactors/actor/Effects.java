@@ -180,7 +180,8 @@ final class Effects {
       confirmation.done().accept(false);
     } else {
       monitor.rejected(Answers.reasonOf(refusal), 1);
-      answers.reject((Read) waiter, refusal, leader);
+      long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
+      answers.reject((Read) waiter, refusal, leader, untilRoom);
     }
   }
 

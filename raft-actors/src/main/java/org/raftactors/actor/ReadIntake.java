@@ -37,9 +37,11 @@ final class ReadIntake {
   }
 
   void read(RaftCore core, Effects effects, Read read, long now) {
+    unanswered.readArrives(core.pendingReads(), now);
     if (unanswered.openReads() >= blueprint.settings().core().maxPendingReads()) {
       monitor.rejected(RejectReason.OVERLOADED, 1);
-      answers.reject(read, Refusal.OVERLOADED, core.leader());
+      long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
+      answers.reject(read, Refusal.OVERLOADED, core.leader(), untilRoom);
     } else if (read.level() instanceof ReadLevel.Stale stale && stale.token().isPresent()) {
       readAtLeast(core, read, stale.token().get(), now);
     } else if (read.level() instanceof ReadLevel.Stale

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Read;
 import org.raftactors.RejectReason;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.DrainRate;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.snapshot.HostedProgress;
@@ -80,7 +81,9 @@ final class UnansweredRequests {
   private final Progress progress = new Progress();
   private final ArrayDeque<ApplyBatch> batches = new ArrayDeque<>();
   private final ArrayDeque<Read> reads = new ArrayDeque<>();
+  private final DrainRate readRate = new DrainRate();
   private long removedReads;
+  private long measuredReads;
   private long seenMoves;
 
   Progress progress() {
@@ -108,6 +111,21 @@ final class UnansweredRequests {
   int openReads() {
     forgetServedReads(progress.servedReads.getAcquire());
     return reads.size();
+  }
+
+  /** Measures the rate of answers when a read arrives; {@code inCore} others wait in the core. */
+  void readArrives(int inCore, long now) {
+    if (openReads() + inCore == 0) {
+      readRate.filled(now); // the time of the last answer is unknown
+    } else if (removedReads > measuredReads) {
+      readRate.drained(removedReads - measuredReads, now);
+    }
+    measuredReads = removedReads;
+  }
+
+  /** The pause that a read refused as overloaded suggests, in nanoseconds. */
+  long readRetryAfter(int inCore, long now) {
+    return readRate.retryAfter((long) reads.size() + inCore, now);
   }
 
   /** Forgets the batches that the host has finished. */

@@ -247,6 +247,11 @@ public abstract class CoreQueries {
     return replica.proposals.retryAfter();
   }
 
+  /** {@return the number of reads that wait for a confirmation or for entries to be applied} */
+  public int pendingReads() {
+    return replica.reads.size();
+  }
+
   /** {@return true if something gathered that {@link RaftCore#drained} would send on its way} */
   public boolean wantsDrain() {
     boolean wantsBatch =

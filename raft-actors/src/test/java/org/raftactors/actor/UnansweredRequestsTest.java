@@ -49,6 +49,26 @@ class UnansweredRequestsTest {
   }
 
   @Test
+  void readRetryAfter_isTheTimeForHalfOfTheQueue_withoutIdleTime() {
+    long milli = 1_000_000;
+    long start = 60_000 * milli;
+    for (int i = 0; i < 12; i++) {
+      unanswered.readArrives(0, start);
+      unanswered.add(read());
+    }
+    unanswered.progress().mayAnswerRead();
+    unanswered.progress().mayAnswerRead();
+    long now = start + 6 * milli;
+    unanswered.readArrives(0, now);
+    assertThat(unanswered.readRetryAfter(0, now)).isEqualTo(15 * milli);
+    assertThat(unanswered.readRetryAfter(10, now)).isEqualTo(30 * milli);
+
+    now += 800 * milli;
+    unanswered.readArrives(0, now);
+    assertThat(unanswered.readRetryAfter(0, now)).as("standing still").isEqualTo(400 * milli);
+  }
+
+  @Test
   void shell_answersOnlyWhatTheHostHasNot() {
     unanswered.add(batch(1, 2));
     unanswered.add(batch(3, 3));
