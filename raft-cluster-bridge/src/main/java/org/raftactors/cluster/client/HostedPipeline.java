@@ -45,11 +45,17 @@ final class HostedPipeline {
   /** Bytes that a message needs for each entry beside the entry. */
   private static final int ENTRY_OVERHEAD = 32;
 
+  /** Time up to which all of a deadline counts for waiting in a queue. */
+  private static final long SHORT_DEADLINE = Duration.ofSeconds(5).toNanos();
+
+  /** Ratio of the default deadlines of these calls and of plain proposals. */
+  private static final int FAILOVER_ALLOWANCE = 6;
+
   private final HostedCalls calls;
   private final Channel<HostedCall> channel;
   private final HostedEffects effects;
   private final BackOff backOff;
-  private final PartitionLoad load = new PartitionLoad(0.125); // the deadlines allow for failovers
+  private final PartitionLoad load = new PartitionLoad();
   private final long suspectAfter;
   private final long maxBatchBytes;
   private final Set<HostedBatch> inFlight = new LinkedHashSet<>();
@@ -92,7 +98,7 @@ final class HostedPipeline {
   void add(HostedCall call, HostedEntry entry, long now) {
     if (calls.isEmpty()) {
       load.restart(now);
-    } else if (load.refuses(calls.size(), call.deadline, now)) {
+    } else if (load.refuses(calls.size(), now + patience(call.deadline - now), now)) {
       calls.refuse(call, load.retryAfter(calls.size(), now));
       return;
     }
@@ -101,6 +107,11 @@ final class HostedPipeline {
       target = effects.nearest();
     }
     calls.add(call, entry);
+  }
+
+  /** The part of a call's time that bounds its queue. The rest is there for failovers. */
+  private static long patience(long time) {
+    return Math.max(Math.min(time, SHORT_DEADLINE), time / FAILOVER_ALLOWANCE);
   }
 
   /** The replica that is taken for the leader. */

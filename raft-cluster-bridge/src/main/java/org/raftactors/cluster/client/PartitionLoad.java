@@ -19,12 +19,14 @@ final class PartitionLoad {
   private static final double DECREASE = 0.75;
   private static final double INCREASE_PER_COMMIT = 0.125;
 
+  /** Share of its time that a proposal may be expected to wait before refusals begin. */
+  private static final double SHARE = 0.5;
+
   /** Share of its time that a proposal may be expected to wait while others are being refused. */
   private static final double SHARE_WHILE_SHEDDING = 0.125;
 
   private static final long SHEDDING_LASTS = Duration.ofSeconds(1).toNanos();
 
-  private final double tolerated;
   private final DrainRate rate = new DrainRate();
   private double window = OPEN;
   private boolean draining;
@@ -33,11 +35,6 @@ final class PartitionLoad {
 
   /** Proposals with more time than this are not refused because others are. */
   private long sheddingUpTo;
-
-  /** Makes one that begins to refuse when a proposal would wait for this share of its time. */
-  PartitionLoad(double tolerated) {
-    this.tolerated = tolerated;
-  }
 
   /** Lifts the limits, and leaves the time until now out of the rate: it was idle, or lost. */
   void restart(long now) {
@@ -100,7 +97,7 @@ final class PartitionLoad {
     long wait = rate.timeFor(queued, now);
     long time = deadline - now;
     boolean shedding = now < sheddingUntil && time <= sheddingUpTo;
-    if (wait <= (shedding ? SHARE_WHILE_SHEDDING : tolerated) * time) {
+    if (wait <= (shedding ? SHARE_WHILE_SHEDDING : SHARE) * time) {
       return false;
     }
     if (!shedding) {

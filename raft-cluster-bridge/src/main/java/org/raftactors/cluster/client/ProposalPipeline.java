@@ -56,7 +56,7 @@ final class ProposalPipeline {
   private final long maxBatchBytes;
   private final BackOff backOff;
   private final LeaderSilence silence;
-  private final PartitionLoad load = new PartitionLoad(0.5);
+  private final PartitionLoad load = new PartitionLoad();
 
   private final WaitingProposals waiting = new WaitingProposals();
   private final Set<PendingProposal> inFlight = new LinkedHashSet<>();

@@ -3,6 +3,7 @@ package org.raftactors.cluster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -153,6 +154,65 @@ class HostedPipelineTest implements HostedEffects {
     assertThat(applied).hasSize(10_000).isSorted();
     assertThat(index).isEqualTo(10_001);
     assertThat(messages).isLessThan(30);
+  }
+
+  /** Runs 2 ms of a leader that commits one entry in that time, and queues 250. */
+  private void stepOfSlowLeader(ArrayDeque<Runnable> queue) {
+    while (!wire.isEmpty()) {
+      Sent sent = wire.remove(0);
+      for (int i = 0; i < sent.entries().size(); i++) {
+        int place = i;
+        Payload entry = sent.entries().get(i);
+        if (queue.size() < 250) {
+          queue.add(() -> pipeline.answered(sent.batch(), place, List.of(apply(entry)), now));
+        } else {
+          pipeline.answered(sent.batch(), place, List.of(refusal(RejectReason.OVERLOADED)), now);
+        }
+      }
+    }
+    pass(2);
+    if (!queue.isEmpty()) {
+      queue.remove().run();
+    }
+  }
+
+  @Test
+  void fourfoldLoad_isRefusedAtOnceAndLeavesAShortQueue() {
+    ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    int steps = 5_000;
+    int refusedAtOnce = 0;
+    for (int i = 0; i < steps; i++) {
+      int ended = ends.size();
+      submit(4, 30_000);
+      refusedAtOnce += ends.size() - ended;
+      stepOfSlowLeader(queue);
+    }
+    assertThat(applied.size()).isGreaterThan(steps * 9 / 10);
+    for (int i = 0; i < 400; i++) {
+      stepOfSlowLeader(queue);
+    }
+    assertThat(calls.size()).as("open calls 800 ms later").isZero();
+    assertThat(applied).isSorted().hasSize(4 * steps - refusedAtOnce);
+    applied.forEach(ends::remove);
+    assertThat(ends.values())
+        .allMatch(
+            end ->
+                end instanceof HostedEnd.Unanswered unanswered
+                    && unanswered.result() instanceof ProposalResult.Rejected<?> no
+                    && no.reason() == RejectReason.OVERLOADED
+                    && no.retryAfter().toMillis() >= 300);
+    submit(2_000, 30_000);
+    assertThat(calls.size()).as("a burst at rest").isEqualTo(2_000);
+  }
+
+  @Test
+  void bulkLoad_waits_whenItsDeadlineIsLong() {
+    ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    for (int i = 0; i < 1_000; i++) {
+      submit(4, 600_000);
+      stepOfSlowLeader(queue);
+    }
+    assertThat(applied.size() + calls.size()).isEqualTo(4_000);
   }
 
   @Test
