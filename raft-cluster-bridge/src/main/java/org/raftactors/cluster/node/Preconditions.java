@@ -64,7 +64,7 @@ public final class Preconditions {
     String queue = StorageSettings.storePath(config) + ".max-queued-bytes";
     if (config.hasPath(queue) && config.getBytes(queue) < 2 * config.getBytes(MAX_ENTRY)) {
       LOG.warn(
-          "{} = {} should be several times {} = {}: a write that the store refuses restarts its"
+          "{} = {} should be at least twice {} = {}: a single entry that exceeds it restarts its"
               + " replica",
           queue,
           config.getString(queue),
