@@ -35,6 +35,11 @@ final class BodyBudget {
       return bytes <= SMALL_BYTES || ofOthers == 0 || ofOthers + bytes <= maxBytes;
     }
 
+    /** Tells whether its body is one of several large ones. */
+    boolean competes() {
+      return heldBytes > 0 && usedBytes > heldBytes;
+    }
+
     /** Sets the size of its body, 0 if it has none. */
     void hold(long bytes) {
       long counted = bytes <= SMALL_BYTES ? 0 : bytes;

@@ -41,8 +41,11 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
 
-  private static final HttpResponse NO_MEMORY =
+  private static final HttpResponse OVERLOADED =
       Answers.rejected(RejectReason.OVERLOADED, Duration.ofSeconds(1));
+
+  /** Part of a body after which its time-out begins again. */
+  private static final int BYTES_PER_TIMEOUT = 1 << 20;
 
   /** Events of a server that stops. */
   enum Stop {
@@ -126,8 +129,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     phase = Phase.RECEIVING;
     request = head;
     body = Unpooled.buffer();
-    long millis = limits.bodyTimeout().toMillis();
-    respondAfter(context, millis, () -> incomplete("it took longer than " + millis + " ms"));
+    awaitBody(context);
     if (head.decoderResult().isFailure()) {
       refuse(context, 0);
     } else if (HttpUtil.getContentLength(head, 0L) > maxBodyBytes()) {
@@ -137,6 +139,15 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
           context.writeAndFlush(
               new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
+  }
+
+  /** A large body that is late beside others may have waited for this server: it can be retried. */
+  private void awaitBody(ChannelHandlerContext context) {
+    long millis = limits.bodyTimeout().toMillis();
+    respondAfter(
+        context,
+        millis,
+        () -> memory.competes() ? OVERLOADED : incomplete("it took longer than " + millis + " ms"));
   }
 
   /** The largest body that a route reads. */
@@ -154,8 +165,11 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else if (length > maxBodyBytes()) {
       refuse(context, length);
     } else if (!memory.hasRoomFor(length)) {
-      respondLast(context, NO_MEMORY);
+      respondLast(context, OVERLOADED);
     } else {
+      if (length / BYTES_PER_TIMEOUT > body.readableBytes() / BYTES_PER_TIMEOUT) {
+        awaitBody(context);
+      }
       memory.hold(length);
       body.writeBytes(part.content());
       if (part instanceof LastHttpContent) {
@@ -191,7 +205,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Refuses a read whose value there is no room for. A write must be told its outcome. */
   private HttpResponse withinBudget(HttpResponse response) {
     return !memory.hasRoomFor(bytesOf(response)) && isRead() && request.uri().startsWith("/kv/")
-        ? NO_MEMORY
+        ? OVERLOADED
         : response;
   }
 

@@ -61,7 +61,9 @@ final class KvRoutes extends AllDirectives {
                   case "add" -> post(() -> add(key));
                   default ->
                       complete(
-                          Answers.bad("a key is one segment of the path: its / is written %2F"));
+                          Answers.bad(
+                              "only /add or /cas may follow a key, which is one segment of the"
+                                  + " path: its / is written %2F"));
                 }));
   }
 
