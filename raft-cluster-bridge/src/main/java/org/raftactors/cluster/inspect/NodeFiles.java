@@ -223,7 +223,8 @@ public final class NodeFiles implements AutoCloseable {
     }
   }
 
-  ReplicaData read(ReplicaSpec spec) throws IOException {
+  /** Reads a replica. One without a journal counts as damaged, and may still have snapshots. */
+  public ReplicaData read(ReplicaSpec spec) throws IOException {
     ReplicaData replica = read.get(spec.persistenceId());
     if (replica == null) {
       replica = ReplicaData.read(spec, journal(spec.persistenceId()), snapshotsOf(spec));

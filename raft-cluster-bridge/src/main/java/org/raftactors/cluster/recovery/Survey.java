@@ -3,7 +3,12 @@ package org.raftactors.cluster.recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.rollback.LostJournals;
+import org.raftactors.cluster.rollback.StoredReplica;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,9 +54,10 @@ final class Survey {
       for (ReplicaData replica : files.replicas(cluster.clusterId())) {
         if (!replica.isRemoved()) {
           UsableLog log = UsableLog.of(replica, replica.partition().equals(ClusterMap.SYSTEM));
-          logs.put(describe(cluster, log), log);
+          logs.put(describe(cluster, log, log.damage()), log);
         }
       }
+      addRestoredWithoutJournal(files, cluster);
     }
     ClusterMap map = map();
     survivor =
@@ -66,6 +72,29 @@ final class Survey {
             hadMap(map),
             List.copyOf(logs.keySet()),
             RecoveryFiles.encode(whereabouts().map(map::with).orElse(map)));
+  }
+
+  /** Until its first start, a restored replica has only its snapshot of the backup. */
+  private void addRestoredWithoutJournal(NodeFiles files, NodeRecord cluster) throws IOException {
+    List<String> founders = List.copyOf(cluster.stores().keySet());
+    if (cluster.origin().isEmpty() || !founders.contains(node)) {
+      return;
+    }
+    Set<StoredReplica> written = new HashSet<>();
+    for (ReplicaData each : files.replicas(cluster.clusterId())) {
+      written.add(new StoredReplica(each.partition().value(), each.id().value()));
+    }
+    Set<StoredReplica> lost = LostJournals.of(node, founders, cluster.partitions(), notes, written);
+    for (long partition = 1; partition <= cluster.partitions(); partition++) {
+      StoredReplica first = new StoredReplica(partition, founders.indexOf(node) + 1L);
+      if (!written.contains(first)) {
+        ReplicaSpec spec = OfflineStore.spec(cluster.clusterId(), partition, first.replica());
+        UsableLog log = UsableLog.of(files.read(spec), false);
+        if (log.last().index() > 0) {
+          logs.put(describe(cluster, log, lost.contains(first) ? log.damage() : ""), log);
+        }
+      }
+    }
   }
 
   Survivor survivor() {
@@ -89,7 +118,7 @@ final class Survey {
         .getValue();
   }
 
-  private static SurvivingLog describe(NodeRecord cluster, UsableLog log) {
+  private static SurvivingLog describe(NodeRecord cluster, UsableLog log, String damage) {
     ReplicaData replica = log.replica();
     return new SurvivingLog(
         cluster.clusterId(),
@@ -100,7 +129,7 @@ final class Survey {
         log.lastMillis(),
         Math.max(log.commitIndex(), replica.commitIndex()),
         log.voters().stream().map(set -> set.stream().map(ReplicaId::value).toList()).toList(),
-        log.damage());
+        damage);
   }
 
   /** Applies all that the best log of the system partition holds. The first release had none. */
