@@ -26,7 +26,7 @@ class DeferredRecoveryTest {
   @TempDir private Path directory;
 
   @Test
-  void recovery_keepsRestoredPartitions_thatWereNeverStarted() throws Exception {
+  void recovery_keepsRestoredPartitions_whenTheyWereNeverStarted() throws Exception {
     Path backup = directory.resolve("b.backup");
     String key;
     try (TestCluster old = new TestCluster(directory, "n1")) {

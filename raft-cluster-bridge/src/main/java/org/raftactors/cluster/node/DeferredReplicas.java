@@ -85,7 +85,7 @@ public final class DeferredReplicas {
     return unfinished.containsKey(partition);
   }
 
-  /** Has all of them started soon, since work waits for their leaders. */
+  /** Has all of them started soon: work waits for their leaders, or they have to catch up. */
   public void needAll() {
     allNeeded = true;
   }

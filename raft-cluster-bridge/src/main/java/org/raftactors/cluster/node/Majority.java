@@ -22,21 +22,30 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * @param statuses of the replicas that have answered
  * @param committed the highest commit index among their first answers
+ * @param doubtful nodes whose store may lack its last write
  */
 record Majority(
-    MappedPartition partition, Map<ReplicaId, PartitionStatus> statuses, long committed) {
+    MappedPartition partition,
+    Map<ReplicaId, PartitionStatus> statuses,
+    long committed,
+    Set<NodeId> doubtful) {
 
   /** Judges by the first answers. */
   static Majority of(MappedPartition partition, List<PartitionStatus> answers) {
     long committed = answers.stream().mapToLong(PartitionStatus::commitIndex).max().orElse(0);
-    return new Majority(partition, Map.of(), committed).with(answers);
+    return new Majority(partition, Map.of(), committed, Set.of()).with(answers);
   }
 
   /** Judges by later answers instead, but against the same index. */
   Majority with(List<PartitionStatus> answers) {
     Map<ReplicaId, PartitionStatus> later = new HashMap<>();
     answers.forEach(status -> later.put(status.replica(), status));
-    return new Majority(partition, later, committed);
+    return new Majority(partition, later, committed, doubtful);
+  }
+
+  /** Leaves out deferred replicas on some nodes: they would vote only while all others are up. */
+  Majority doubting(Set<NodeId> nodes) {
+    return new Majority(partition, statuses, committed, nodes);
   }
 
   /** Tells whether a replica is behind, as any is for a moment under load or after its start. */
@@ -127,6 +136,8 @@ record Majority(
       return Optional.of(node + " is to stop");
     } else if (status == null) {
       return Optional.of(node + " does not answer");
+    } else if (status.deferred() && doubtful.contains(node)) {
+      return Optional.of(node + " may lack its last write, and has not caught up yet");
     } else if (leader == null || status.deferred()) {
       boolean lags =
           leader != null

@@ -56,6 +56,7 @@ final class MajoritySurvey {
   private final ClusterMap map;
   private final Executor later;
   private final Map<NodeId, Map<PartitionId, PartitionStatus>> atRest = new ConcurrentHashMap<>();
+  private final Set<NodeId> doubtful = ConcurrentHashMap.newKeySet();
 
   /** Prepares a survey in which the replicas on some nodes do not count. */
   MajoritySurvey(ActorSystem<?> system, NodeState state, Addresses addresses, Set<NodeId> without) {
@@ -91,7 +92,7 @@ final class MajoritySurvey {
     Map<PartitionId, NodeId> leaders = new HashMap<>();
     Consumer<Majority> note =
         majority -> {
-          majority.problem(without).ifPresent(problems::add);
+          majority.doubting(doubtful).problem(without).ifPresent(problems::add);
           majority.leaderNode().ifPresent(node -> leaders.put(majority.partition().id(), node));
         };
     CompletionStage<?> done =
@@ -123,6 +124,9 @@ final class MajoritySurvey {
                   .filter(status -> status.deferred() || status.asleep())
                   .forEach(status -> statuses.put(status.partition(), status));
               atRest.put(node.id(), statuses);
+              if (answer.facts().disk().filter(disk -> !disk.doubtfulEnd().isEmpty()).isPresent()) {
+                doubtful.add(node.id());
+              }
               return Done.getInstance();
             });
   }

@@ -137,6 +137,9 @@ final class Upkeep {
     if (ticks % LOOK_EVERY == 0) {
       describe();
     }
+    if (setup.store().mayLackItsEnd()) {
+      setup.state().deferred().needAll(); // until they have caught up, no other node can be spared
+    }
     setup.state().presence().heard(self, List.copyOf(damaged));
     ClusterMap map = setup.state().map();
     MappedNode own = map.node(self);

@@ -178,6 +178,18 @@ class MajorityTest {
   }
 
   @Test
+  void deferredReplica_doesNotCount_whereTheStoreMayLackItsEnd() {
+    for (Replica each : List.of(leader, second, third)) {
+      each.state = State.RESTORING;
+      each.detail = PartitionStatus.DEFERRED;
+    }
+    Majority all = answering(leader, second, third).doubting(Set.of(new NodeId("n3")));
+
+    assertThat(all.problem(without("n3"))).isEmpty();
+    assertThat(all.problem(without("n2")).orElseThrow()).contains("n3 may lack its last write");
+  }
+
+  @Test
   void deferredReplica_counts_unlessALeaderHasNotMatchedIt() {
     for (Replica each : List.of(second, third)) {
       each.state = State.RESTORING;
