@@ -14,7 +14,20 @@ sealed interface KvCommand {
   String key();
 
   /** Stores a value, whatever was there. */
-  record Put(String key, ByteString value) implements KvCommand {}
+  record Put(String key, ByteString value) implements KvCommand {
+    /** Compares in bulk. The server's thread does it for each write, and ByteString boxes bytes. */
+    @Override
+    public boolean equals(@Nullable Object object) {
+      return object instanceof Put other
+          && key.equals(other.key)
+          && value.asByteBuffer().equals(other.value.asByteBuffer());
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * key.hashCode() + value.asByteBuffer().hashCode();
+    }
+  }
 
   /** Removes a key, if it is there. */
   record Delete(String key) implements KvCommand {}

@@ -37,6 +37,16 @@ class KvCodecsTest {
           new KvResult.Digest(1, 2, 3, -4, 5));
 
   @Test
+  void puts_areEqualByKeyAndBytes() {
+    ByteString joined = ByteString.fromString("xa").drop(1).concat(ByteString.fromString("b"));
+    assertThat(new KvCommand.Put("k", ByteString.fromString("ab")))
+        .isEqualTo(new KvCommand.Put("k", joined))
+        .hasSameHashCodeAs(new KvCommand.Put("k", joined))
+        .isNotEqualTo(new KvCommand.Put("l", joined))
+        .isNotEqualTo(new KvCommand.Put("k", ByteString.fromString("ac")));
+  }
+
+  @Test
   void values_comeBackUnchanged() {
     COMMANDS.forEach(command -> roundTrip(KvCodecs.ALL.command(), command));
     QUERIES.forEach(query -> roundTrip(KvCodecs.ALL.query(), query));
