@@ -24,11 +24,13 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.TransferLeadership;
+import org.raftactors.WakeUp;
 import org.raftactors.core.Role;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
+import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 
@@ -182,6 +184,7 @@ class RaftSerializerTest {
     List<Object> messages =
         List.of(
             new Describe(statusTo),
+            new WakeUp(WakeCause.REQUEST),
             status,
             new TransferLeadership(Optional.of(Samples.TWO), outcomeTo),
             new TransferLeadership(Optional.empty(), outcomeTo),

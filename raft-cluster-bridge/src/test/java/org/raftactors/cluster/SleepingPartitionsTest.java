@@ -36,6 +36,12 @@ class SleepingPartitionsTest {
       ALL.forEach(id -> cluster.up(id, SLEEPY));
       cluster.awaitReady();
       timerFires(cluster);
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(done(cluster.get("n1").node().cluster().explain(ONLY)).summary())
+                      .contains("and sleeps"));
       killedLeaderIsReplacedAndCatchesUp(cluster);
       lonelyLeaderStepsDown(cluster);
       stoppedLeaderIsReplacedWhileItsNodeLives(cluster);

@@ -104,7 +104,9 @@ public final class Diagnosis {
       return group.id()
           + group
               .leader()
-              .map(leader -> " is led by " + leader.node() + ". ")
+              .map(
+                  leader ->
+                      " is led by " + leader.node() + (group.isAsleep() ? ", and sleeps. " : ". "))
               .orElse(group.isDeferred() ? " starts when it is needed. " : " has no leader. ")
           + nodes;
     }

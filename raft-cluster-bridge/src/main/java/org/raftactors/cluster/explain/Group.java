@@ -143,6 +143,11 @@ final class Group {
     return leader;
   }
 
+  /** Tells whether the leader sleeps, which it does last. */
+  boolean isAsleep() {
+    return leader.flatMap(Member::status).filter(PartitionStatus::asleep).isPresent();
+  }
+
   boolean leads(Member member) {
     return leader.filter(found -> found.id().equals(member.id())).isPresent();
   }

@@ -39,6 +39,20 @@ class NodeSettingsTest {
   }
 
   @Test
+  void sleep_isOffOrWithinItsRange() {
+    assertThat(read("").sleep().after()).contains(Duration.ofSeconds(2));
+    assertThat(sleep("after = off").after()).isEmpty();
+    assertThatThrownBy(() -> sleep("after = 0s")).hasMessageContaining("sleep.after = 0s");
+    assertThatThrownBy(() -> sleep("wakes-per-second = 0"))
+        .hasMessageContaining("wakes-per-second = 0");
+  }
+
+  private static SleepSettings sleep(String text) {
+    return SleepSettings.read(
+        ConfigFactory.parseString("raft-actors.sleep." + text).withFallback(ConfigFactory.load()));
+  }
+
+  @Test
   void replicaIds_arePlacesInTheSortedList() {
     NodeSettings settings = read("");
     assertThat(settings.roster().ids()).isEqualTo(List.of("n1", "n2", "n3"));

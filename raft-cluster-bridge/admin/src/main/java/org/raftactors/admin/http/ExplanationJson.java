@@ -3,6 +3,7 @@ package org.raftactors.admin.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.temporal.ChronoUnit;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 
@@ -70,6 +71,9 @@ final class ExplanationJson {
   private static ObjectNode replica(Explanation.Replica replica, boolean detailed) {
     ObjectNode json =
         Reports.object().put("node", replica.node().value()).put("role", replica.role());
+    if (replica.status().filter(PartitionStatus::asleep).isPresent()) {
+      json.put("asleep", true);
+    }
     replica.lag().ifPresent(lag -> json.put("lag", lag));
     replica
         .status()
