@@ -101,5 +101,10 @@ public sealed interface ReadLevel {
     public Stale(Duration maxLag) {
       this(maxLag, Optional.empty());
     }
+
+    @Override
+    public String toString() {
+      return token.map(at -> "AtLeast[" + at.asText() + "]").orElse("Stale[maxLag=" + maxLag + "]");
+    }
   }
 }

@@ -45,6 +45,8 @@ public record Token(PartitionId partition, long generation, long term, long inde
       }
     }
     throw new IllegalArgumentException(
-        "not a token: '" + text + "' (expected partition.generation.term.index)");
+        "not a token: '"
+            + text
+            + "' (expected partition.generation.term.index, as asText() gives it)");
   }
 }
