@@ -317,7 +317,8 @@ class LostMajorityTest {
     Files.move(directory.resolve("n1/snapshots"), directory.resolve("elsewhere"));
 
     RecoveryPlan plan = plan(Set.of(), "n1", "n2");
-    assertThat(plan.unaccepted()).containsExactly(P1);
+    // The system partition takes snapshots by itself, and may have lost one, too.
+    assertThat(plan.unaccepted()).contains(P1).doesNotContain(P2);
     assertThat(plan.describe())
         .anyMatch(line -> line.matches(".*p1: keeps the log of n2 .*committed up to index.*"));
   }
