@@ -37,6 +37,8 @@ import org.raftactors.core.Role;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.NodeConfig;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 /** One node of the benchmark. */
@@ -158,8 +160,14 @@ final class BenchmarkServer {
             .line());
   }
 
-  private long count(Predicate<PartitionStatus> counted) throws Exception {
-    return describeAll().stream().filter(counted).count();
+  /** Asks no replica: thousands of questions would slow down the elections that are measured. */
+  private long count(Predicate<PartitionStatus> counted) {
+    Monitor monitor = Monitor.get(system);
+    return tallies.keySet().stream()
+        .flatMap(partition -> monitor.replica(partition).stream())
+        .map(ReplicaSample::status)
+        .filter(counted)
+        .count();
   }
 
   private void status() throws Exception {

@@ -2,9 +2,13 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.PartitionStatus;
 import org.raftactors.WakeUp;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.core.Role;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.StorePressure;
 
 /**
@@ -17,6 +21,11 @@ final class Waker {
 
   /** Hello intervals after which replicas without a leader try again: a minute by default. */
   private static final int RETRY_EVERY = 120;
+
+  private static final int MOST_CAMPAIGNS = 100;
+
+  /** Never a stop: some partitions may campaign for ever. */
+  private static final int SLOWDOWN = 10;
 
   private final ActorContext<NodeCommand> context;
   private final NodeSetup setup;
@@ -75,12 +84,20 @@ final class Waker {
     wakeSome();
   }
 
+  /** Divisor of the pace. Elections that queue behind each other time out, and begin again. */
+  static int slowdown(Stream<Role> roles) {
+    long campaigning =
+        roles.filter(role -> role == Role.PRE_CANDIDATE || role == Role.CANDIDATE).count();
+    return campaigning > MOST_CAMPAIGNS ? SLOWDOWN : 1;
+  }
+
   private void wakeSome() {
     if (pausing || !sleepers.areWaiting()) {
       return;
     }
+    List<PartitionStatus> awake = Monitor.get(context.getSystem()).active();
     sleepers
-        .take(SLICE)
+        .take(SLICE.dividedBy(slowdown(awake.stream().map(PartitionStatus::role))))
         .forEach(
             (partition, cause) ->
                 setup
