@@ -14,7 +14,7 @@ class WakerTest {
   }
 
   @Test
-  void waker_slowsDown_onlyWhileElectionsPileUp() {
+  void waker_slowsDown_whileElectionsPileUp() {
     assertThat(Waker.slowdown(Stream.of(Role.CANDIDATE))).isOne();
     assertThat(slowdown(5_000, Role.FOLLOWER)).isOne();
     assertThat(slowdown(5_000, Role.LEADER)).isOne();
