@@ -160,7 +160,11 @@ final class Controllers {
   boolean finish(Node leader) {
     Configuration committed = world.safety().committedMembers();
     if (!committed.isJoint()) {
-      system.settled(world.safety().highestCommitted(), committed);
+      long index = world.safety().highestCommitted();
+      system.settled(index, committed);
+      // A view from a controller's answer may not know of a learner that came and went.
+      View exact = new View(index, committed, committed);
+      world.nodes().stream().filter(node -> exact.isGone(node.id())).forEach(Node::endForGood);
     }
     View view = system.current();
     world.nodes().forEach(node -> host(node, view));
