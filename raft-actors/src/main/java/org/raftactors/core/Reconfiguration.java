@@ -6,6 +6,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Configurations;
 import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.replication.Progress;
 
 /**
  * Changes of members at a leader (Raft 6). Voters change through a joint configuration, which every
@@ -100,12 +101,18 @@ final class Reconfiguration {
    */
   private static boolean canGoOn(List<ReplicaId> voters, Replication leading) {
     return Quorum.reached(Configuration.ofVoters(voters), leading::isThere)
-        && voters.stream().anyMatch(leading::hasState);
+        && voters.stream().anyMatch(voter -> showsState(voter, leading));
+  }
+
+  /** A replica reports a lost state with its answer to a heartbeat, so it must have given one. */
+  private static boolean showsState(ReplicaId member, Replication leading) {
+    Progress progress = leading.follower(member);
+    return leading.hasState(member) && (progress == null || progress.ackedRound() > 0);
   }
 
   private static MembersAnswer notThere(List<ReplicaId> voters, Replication leading) {
     ReplicaId first =
-        voters.stream().filter(voter -> !leading.hasState(voter)).findFirst().orElseThrow();
+        voters.stream().filter(voter -> !showsState(voter, leading)).findFirst().orElseThrow();
     return new MembersAnswer.NotCaughtUp(first, leading.missingBytes(first));
   }
 

@@ -175,8 +175,8 @@ final class Replica {
     if (message instanceof AppendRequest append) {
       followership.onAppend(from, append);
     } else {
+      installation.askFor(from); // first: the leader takes an answer alone for a whole state
       followership.onHeartbeat(from, (Heartbeat) message);
-      installation.askFor(from);
     }
     evict();
   }
