@@ -112,6 +112,7 @@ final class BenchmarkCluster implements AutoCloseable {
       jvm.add("-Draft-actors.node.eager-partitions=" + options.partitions());
       jvm.add("-Draft-actors.leader-balancing.enabled=off");
     }
+    jvm.add("-Draft-actors.node.describe-timeout=20s"); // a thousand replicas may start at once
     jvm.addAll(options.jvm());
     return ServerProcess.java(
         "n" + i,
