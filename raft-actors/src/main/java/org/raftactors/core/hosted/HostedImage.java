@@ -29,6 +29,7 @@ public final class HostedImage {
 
   record LaneRow(
       LaneId id,
+      boolean closed,
       long ttlMillis,
       long leftMillis,
       long head,

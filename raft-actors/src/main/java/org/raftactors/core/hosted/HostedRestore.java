@@ -60,7 +60,7 @@ public final class HostedRestore {
         require(state == null, "the time is there twice");
         state = new TableState(partition, keptResultBytes, in.getLong());
       }
-      case LANE -> readLane(in);
+      case LANE, CLOSED_LANE -> readLane(in, kind == RowKind.CLOSED_LANE);
       case RECORD -> readRecord(in);
       case ID -> state().ids.add(receipt(in));
       case OPEN_TICKET -> {
@@ -79,7 +79,7 @@ public final class HostedRestore {
     }
   }
 
-  private void readLane(ByteBuffer in) {
+  private void readLane(ByteBuffer in, boolean closed) {
     LaneId id = new LaneId(in.getLong(), in.getLong());
     long ttlMillis = duration(in);
     long leftMillis = duration(in);
@@ -90,7 +90,7 @@ public final class HostedRestore {
       lost = lost.plus(in.getLong(), in.getLong());
     }
     require(floor >= 0 && lost.highest() <= head, "a lane's head or floor is too low");
-    LaneState read = new LaneState(id, ttlMillis, leftMillis, head, floor, lost);
+    LaneState read = new LaneState(id, closed, ttlMillis, leftMillis, head, floor, lost);
     state().lanes.add(read);
     lane = read;
   }

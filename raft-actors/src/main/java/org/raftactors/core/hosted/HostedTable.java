@@ -1,6 +1,7 @@
 package org.raftactors.core.hosted;
 
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry.Decide;
 import org.raftactors.core.hosted.HostedEntry.Fire;
@@ -22,8 +23,11 @@ public final class HostedTable {
   /** Greatest distance of a request's number from the floor of its lane. */
   public static final int WINDOW = 4_096;
 
-  /** Greatest number of lanes. */
+  /** Greatest number of open lanes. */
   public static final int MAX_LANES = 16_384;
+
+  /** Greatest number of closed lanes: all that two partitions can have open when they merge. */
+  public static final int MAX_CLOSED_LANES = 2 * MAX_LANES;
 
   /** Greatest number of request ids, with those of calls that set or cancel a timer. */
   public static final int MAX_IDS = 262_144;
@@ -138,6 +142,48 @@ public final class HostedTable {
   }
 
   /**
+   * Begins a new generation with the same keys. The lanes only answer from now on. Like {@link
+   * #split} and {@link #merge}, it follows the {@link #pass} of the entry that says so.
+   */
+  public void closeLanes() {
+    become(Reshaping.part(rows(), position -> true));
+  }
+
+  /**
+   * Closes the lanes, and gives away the results, ids, tickets and timers of some keys.
+   *
+   * @param child the partition that gets them
+   * @param moves true for the positions of these keys
+   * @return the child's table
+   */
+  public HostedTable split(long child, LongPredicate moves) {
+    HostedImage.Rows rows = rows();
+    HostedTable other = new HostedTable(child, keptResultBytes);
+    other.become(Reshaping.part(rows, moves));
+    become(Reshaping.part(rows, moves.negate()));
+    return other;
+  }
+
+  /**
+   * Closes the lanes, and takes over all of another table. Times to live go on with what was left.
+   * The union may exceed the bounds on ids, tickets and timers: new ones are refused meanwhile.
+   *
+   * @param source the table of a sealed partition, as of its seal; not changed
+   * @param timestampMillis the time of the entry that merges
+   */
+  public void merge(HostedTable source, long timestampMillis) {
+    become(Reshaping.union(rows(), source.rows(), timestampMillis));
+  }
+
+  private void become(HostedImage.Rows rows) {
+    state = TableState.of(partition, keptResultBytes, rows);
+  }
+
+  private HostedImage.Rows rows() {
+    return state == null ? HostedImage.Rows.NONE : state.rows();
+  }
+
+  /**
    * Puts the commands of an open ticket into its commit, before the leader appends that.
    *
    * @param decision as the client sent it
@@ -195,6 +241,6 @@ public final class HostedTable {
 
   /** {@return an immutable copy, which shares the bytes of results and commands} */
   public HostedImage image() {
-    return new HostedImage(state == null ? HostedImage.Rows.NONE : state.rows(), skipped.indexes());
+    return new HostedImage(rows(), skipped.indexes());
   }
 }

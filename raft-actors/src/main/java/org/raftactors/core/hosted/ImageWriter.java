@@ -43,7 +43,7 @@ final class ImageWriter<X extends Exception> {
   private void lane(LaneRow lane) throws X {
     Ranges lost = lane.lost();
     begin(
-        RowKind.LANE,
+        lane.closed() ? RowKind.CLOSED_LANE : RowKind.LANE,
         Integer.BYTES + 2 * Long.BYTES * lost.count(),
         lane.id().partition(),
         lane.id().index(),

@@ -10,6 +10,9 @@ import org.raftactors.core.hosted.Outcome.Kind;
 /**
  * One lane in the table. Every number above the floor that was applied has a record: the newer ones
  * with their result, the older ones as ranges.
+ *
+ * <p>A closed lane only answers. Its floor stays, and its ranges hold all applied numbers, so it
+ * may have any of their results.
  */
 final class LaneState {
 
@@ -27,11 +30,14 @@ final class LaneState {
     @Override
     void evicted() {
       records.remove(number);
-      lost = lost.plus(number, number);
+      if (!closed) {
+        lost = lost.plus(number, number);
+      }
     }
   }
 
   final LaneId id;
+  final boolean closed;
   final long ttlMillis;
 
   /** The table's clock at which the lane expires, unless it is used before. */
@@ -45,8 +51,16 @@ final class LaneState {
   private Ranges lost;
   private final TreeMap<Long, Applied> records = new TreeMap<>();
 
-  LaneState(LaneId id, long ttlMillis, long expiresAt, long head, long floor, Ranges lost) {
+  LaneState(
+      LaneId id,
+      boolean closed,
+      long ttlMillis,
+      long expiresAt,
+      long head,
+      long floor,
+      Ranges lost) {
     this.id = id;
+    this.closed = closed;
     this.ttlMillis = ttlMillis;
     this.expiresAt = expiresAt;
     this.checkAt = expiresAt;
@@ -77,7 +91,7 @@ final class LaneState {
     if (lost.contains(number)) {
       return Outcome.of(Kind.LOST);
     }
-    if (number <= floor || number <= head) {
+    if (closed || number <= floor || number <= head) {
       return Outcome.of(Kind.NEVER);
     }
     if (entry.after() > head || number - floor > HostedTable.WINDOW) {
@@ -100,6 +114,9 @@ final class LaneState {
   /** True if a record of a snapshot may follow those that are here. */
   boolean fitsNext(long number, Outcome outcome) {
     Applied last = records.isEmpty() ? null : records.lastEntry().getValue();
+    if (closed) {
+      return lost.contains(number) && (last == null || number > last.number);
+    }
     return number <= head
         && number > Math.max(floor, lost.highest())
         && (last == null || (number > last.number && outcome.index() > last.outcome().index()));
@@ -110,6 +127,7 @@ final class LaneState {
     for (Applied record : records.values()) {
       rows.add(new HostedImage.RecordRow(record.number, record.position, record.outcome()));
     }
-    return new HostedImage.LaneRow(id, ttlMillis, expiresAt - clock, head, floor, lost, rows);
+    return new HostedImage.LaneRow(
+        id, closed, ttlMillis, expiresAt - clock, head, floor, lost, rows);
   }
 }

@@ -20,6 +20,8 @@ final class Lanes {
       new TreeSet<>(
           Comparator.<LaneState>comparingLong(lane -> lane.checkAt).thenComparing(lane -> lane.id));
 
+  private int openCount;
+
   Lanes(long partition, KeptResults results) {
     this.partition = partition;
     this.results = results;
@@ -30,11 +32,13 @@ final class Lanes {
   }
 
   Outcome open(Open entry, Step<?> step) {
-    if (byId.size() >= HostedTable.MAX_LANES) {
+    if (openCount >= HostedTable.MAX_LANES) {
       return Outcome.of(Kind.FULL);
     }
     LaneId id = new LaneId(partition, step.entry.index());
-    add(new LaneState(id, entry.ttlMillis(), step.clock + entry.ttlMillis(), 0, 0, Ranges.EMPTY));
+    add(
+        new LaneState(
+            id, false, entry.ttlMillis(), step.clock + entry.ttlMillis(), 0, 0, Ranges.EMPTY));
     return Outcome.at(Kind.OPENED, step.entry);
   }
 
@@ -43,6 +47,18 @@ final class Lanes {
       throw new IllegalArgumentException(lane.id + " is there twice");
     }
     byExpiry.add(lane);
+    openCount += lane.closed ? 0 : 1;
+  }
+
+  /** Adds a lane to a table whose clock is at 0. */
+  void addClosed(HostedImage.LaneRow row) {
+    LaneState lane =
+        new LaneState(
+            row.id(), true, row.ttlMillis(), row.leftMillis(), row.head(), row.floor(), row.lost());
+    add(lane);
+    for (HostedImage.RecordRow record : row.records()) {
+      results.add(lane.record(record.number(), record.position(), record.outcome()));
+    }
   }
 
   <X extends Exception> Outcome apply(Numbered entry, Step<X> step) throws X {
@@ -51,7 +67,9 @@ final class Lanes {
       return Outcome.of(Kind.EXPIRED);
     }
     lane.expiresAt = step.clock + lane.ttlMillis;
-    lane.raiseFloor(entry.floor(), results);
+    if (!lane.closed) {
+      lane.raiseFloor(entry.floor(), results);
+    }
     Outcome outcome = lane.answer(entry);
     if (outcome == null) {
       outcome = step.apply();
@@ -65,6 +83,7 @@ final class Lanes {
     if (lane != null) {
       byExpiry.remove(lane);
       lane.raiseFloor(Long.MAX_VALUE, results);
+      openCount -= lane.closed ? 0 : 1;
     }
   }
 

@@ -137,6 +137,10 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
     return result == null ? 0 : result.length;
   }
 
+  Outcome withoutEntry() {
+    return new Outcome(kind, result, 0, 0);
+  }
+
   Outcome withoutResult() {
     return result == null ? this : new Outcome(Kind.LOST, null, index, term);
   }

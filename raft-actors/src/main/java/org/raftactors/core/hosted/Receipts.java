@@ -55,6 +55,13 @@ final class Receipts {
     }
   }
 
+  /** Adds rows to a table whose clock is at 0. Those that expire first lose their results first. */
+  void keepAll(List<HostedImage.ReceiptRow> rows) {
+    rows.stream()
+        .sorted(Comparator.comparingLong(HostedImage.ReceiptRow::leftMillis))
+        .forEach(row -> keep(row.key(), row.fingerprint(), row.leftMillis(), row.outcome()));
+  }
+
   /** Adds a receipt, and leaves it to the caller to count its result. */
   void add(Receipt receipt) {
     if (byKey.putIfAbsent(receipt.key, receipt) != null) {

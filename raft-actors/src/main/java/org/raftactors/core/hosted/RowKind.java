@@ -10,6 +10,8 @@ enum RowKind {
   LANE(2, 1),
   /** Number, position and outcome, in the lane before it. */
   RECORD(2, 2),
+  /** Fields as in {@link #LANE}. The ranges hold all applied numbers, also those with a record. */
+  CLOSED_LANE(2, 3),
   /** Key, fingerprint, time left, outcome. */
   ID(3, 0),
   /** Key, due time, index, time to keep the outcome, commands. */

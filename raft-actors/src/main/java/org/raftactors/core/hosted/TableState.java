@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted;
 
+import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Close;
 import org.raftactors.core.hosted.HostedEntry.Decide;
@@ -34,6 +35,21 @@ final class TableState {
     this.ids = new Receipts(results);
     this.tickets = new Tickets(results);
     this.lastEntryMillis = lastEntryMillis;
+  }
+
+  /** Makes the content that {@link Reshaping} has worked out; null if there is none. */
+  static @Nullable TableState of(long partition, long keptResultBytes, HostedImage.Rows rows) {
+    if (rows.isEmpty()) {
+      return null;
+    }
+    TableState state = new TableState(partition, keptResultBytes, rows.lastEntryMillis());
+    state.ids.keepAll(rows.ids());
+    state.tickets.settled.keepAll(rows.settledTickets());
+    rows.openTickets().forEach(state.tickets.open::put);
+    state.tickets.expire(0, rows.lastEntryMillis());
+    rows.timers().forEach(state.timers.pending::put);
+    rows.lanes().forEach(state.lanes::addClosed); // last: their results are about to be asked for
+    return state;
   }
 
   long clock() {
