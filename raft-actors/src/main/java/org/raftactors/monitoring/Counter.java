@@ -40,5 +40,17 @@ public enum Counter {
   /** Failed deletions of the log. */
   COMPACTIONS_FAILED,
   /** Crashes after which a replica is started again. */
-  REPLICA_CRASHES
+  REPLICA_CRASHES,
+  /** Splits that ended while this node led the system partition. */
+  SPLITS,
+  /** Splits that were given up meanwhile. */
+  SPLITS_GIVEN_UP,
+  /** Merges that ended while this node led the system partition. */
+  MERGES,
+  /** Merges that were given up meanwhile. */
+  MERGES_GIVEN_UP,
+  /** Moves of replicas that this node has brought to their end. */
+  MOVES,
+  /** Moves that it has given up. */
+  MOVES_GIVEN_UP
 }

@@ -112,6 +112,16 @@ public final class Monitor implements Extension {
     return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::sample);
   }
 
+  /**
+   * The size of a replica's state.
+   *
+   * @param partition its partition
+   * @return empty if there is no such replica here, or it does not know
+   */
+  public Optional<StateSize> size(PartitionId partition) {
+    return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::size);
+  }
+
   /** {@return the last status of each replica that is not at rest; the others cost nothing} */
   public List<PartitionStatus> active() {
     return active.stream().map(ReplicaMonitor::status).toList();

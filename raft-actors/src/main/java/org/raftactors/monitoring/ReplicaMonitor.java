@@ -38,6 +38,7 @@ public final class ReplicaMonitor {
 
   private volatile Published published;
   private volatile long term;
+  private volatile @Nullable StateSize size;
 
   ReplicaMonitor(
       Monitor node, PartitionStatus first, LongSupplier nanos, LongSupplier wallClockMillis) {
@@ -100,6 +101,19 @@ public final class ReplicaMonitor {
    */
   public void termIs(long current) {
     term = current;
+  }
+
+  /**
+   * Shows the size of the state. Called by the host of the state machine.
+   *
+   * @param present null while it is unknown, as between a split or merge and the next snapshot
+   */
+  public void sized(@Nullable StateSize present) {
+    size = present;
+  }
+
+  @Nullable StateSize size() {
+    return size;
   }
 
   /** Counts a candidacy. */

@@ -60,6 +60,22 @@ final class ConfigReader {
     return within(name, value, value >= min && value <= max, rule);
   }
 
+  boolean is(String name, String word) {
+    return section.hasPath(name) && word.equals(section.getValue(name).unwrapped());
+  }
+
+  long size(String name, long min) {
+    String rule = "a size of at least " + min + " bytes";
+    long value = read(name, rule, () -> section.getBytes(name));
+    return within(name, value, value >= min, rule);
+  }
+
+  String label(String name, int longest) {
+    String value = text(name).strip();
+    boolean fits = value.length() <= longest && value.chars().noneMatch(Character::isISOControl);
+    return within(name, value, fits, "one line of at most " + longest + " characters");
+  }
+
   long sizeOrAuto(String name, long auto) {
     String rule = "auto, or a size of at least 1 byte";
     long value =

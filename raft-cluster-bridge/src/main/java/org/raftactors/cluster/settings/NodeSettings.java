@@ -26,6 +26,9 @@ import org.raftactors.cluster.NodeId;
  * @param splitGrace time for which two Pekko clusters may exist side by side until one gives way
  * @param client of clients on this node
  * @param sleep of idle partitions
+ * @param zone names what fails together with this node, empty if nothing does
+ * @param placement of replicas on nodes
+ * @param autoReshape of splits and merges by load and size
  */
 public record NodeSettings(
     NodeId self,
@@ -44,9 +47,37 @@ public record NodeSettings(
     boolean formCluster,
     Duration splitGrace,
     ClientSettings client,
-    SleepSettings sleep) {
+    SleepSettings sleep,
+    String zone,
+    PlacementSettings placement,
+    AutoReshapeSettings autoReshape) {
 
   private static final String PATH = "raft-actors.node";
+
+  private static final Set<String> KEYS =
+      Set.of(
+          "node-id",
+          "zone",
+          "initial-nodes",
+          "partitions",
+          "eager-partitions",
+          "background-starts-per-second",
+          "bootstrap",
+          "cluster-id",
+          "disks-restored",
+          "join",
+          "replaces",
+          "join-timeout",
+          "repair-after",
+          "hello-interval",
+          "hand-over-timeout",
+          "describe-timeout",
+          "form-cluster",
+          "split-grace",
+          "dispatcher",
+          "journal",
+          "snapshot",
+          "client");
 
   /** Configuration path of the dispatcher that partitions run on; Pekko reads what is there. */
   public static final String DISPATCHER = PATH + ".dispatcher";
@@ -59,29 +90,7 @@ public record NodeSettings(
    */
   public static NodeSettings read(Config config) {
     ConfigReader reader = new ConfigReader(config, PATH);
-    reader.allowOnly(
-        Set.of(
-            "node-id",
-            "initial-nodes",
-            "partitions",
-            "eager-partitions",
-            "background-starts-per-second",
-            "bootstrap",
-            "cluster-id",
-            "disks-restored",
-            "join",
-            "replaces",
-            "join-timeout",
-            "repair-after",
-            "hello-interval",
-            "hand-over-timeout",
-            "describe-timeout",
-            "form-cluster",
-            "split-grace",
-            "dispatcher",
-            "journal",
-            "snapshot",
-            "client"));
+    reader.allowOnly(KEYS);
     NodeId self;
     try {
       self = new NodeId(reader.text("node-id"));
@@ -114,7 +123,10 @@ public record NodeSettings(
         reader.flag("form-cluster"),
         reader.duration("split-grace", tenMillis, Duration.ofHours(1)),
         ClientSettings.read(config),
-        SleepSettings.read(config));
+        SleepSettings.read(config),
+        reader.label("zone", 255),
+        PlacementSettings.read(config),
+        AutoReshapeSettings.read(config));
   }
 
   private static void checkRoster(

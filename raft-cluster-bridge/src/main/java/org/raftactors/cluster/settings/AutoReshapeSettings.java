@@ -1,0 +1,87 @@
+package org.raftactors.cluster.settings;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Settings of splits and merges by load and size; {@code raft-actors.reshaping.automatic} explains
+ * each.
+ *
+ * @param split true if busy and large partitions are split
+ * @param merge true if quiet and small neighbours are merged
+ * @param splitRequests requests per second above which a partition is busy
+ * @param splitBytes size of a snapshot above which its partition is large
+ * @param mergeRequests requests per second below which a partition is quiet
+ * @param mergeBytes size below which it is small
+ * @param sustain time for which a partition must be busy
+ * @param coolDown time between two changes of a range, and for which a partition must be quiet
+ * @param minPartitions fewest ranges that merging leaves; empty for the initial number
+ * @param maxPartitions most ranges that splitting makes
+ */
+public record AutoReshapeSettings(
+    boolean split,
+    boolean merge,
+    int splitRequests,
+    long splitBytes,
+    int mergeRequests,
+    long mergeBytes,
+    Duration sustain,
+    Duration coolDown,
+    Optional<Integer> minPartitions,
+    int maxPartitions) {
+
+  /** Path of the section. */
+  public static final String PATH = "raft-actors.reshaping.automatic";
+
+  /** Least ratio of the thresholds, so that a merge undoes no split, nor a split a merge. */
+  private static final int GAP = 8;
+
+  private static final int MOST_PARTITIONS = 100_000;
+
+  /** Reads and checks the section. */
+  public static AutoReshapeSettings read(Config config) {
+    ConfigReader reader = new ConfigReader(config, PATH);
+    reader.allowOnly(
+        Set.of(
+            "split",
+            "merge",
+            "split-above-requests",
+            "split-above-bytes",
+            "merge-below-requests",
+            "merge-below-bytes",
+            "sustain",
+            "cool-down",
+            "min-partitions",
+            "max-partitions"));
+    Duration sustain = reader.duration("sustain", Duration.ofMillis(100), Duration.ofDays(1));
+    AutoReshapeSettings settings =
+        new AutoReshapeSettings(
+            reader.flag("split"),
+            reader.flag("merge"),
+            reader.number("split-above-requests", 1, Integer.MAX_VALUE),
+            reader.size("split-above-bytes", 1_024),
+            reader.number("merge-below-requests", 1, Integer.MAX_VALUE),
+            reader.size("merge-below-bytes", 1),
+            sustain,
+            reader.duration("cool-down", sustain, Duration.ofDays(30)),
+            reader.is("min-partitions", "initial")
+                ? Optional.empty()
+                : Optional.of(reader.number("min-partitions", 1, MOST_PARTITIONS)),
+            reader.number("max-partitions", 1, MOST_PARTITIONS));
+    if (settings.split && settings.merge) {
+      checkGap("requests", settings.mergeRequests, settings.splitRequests);
+      checkGap("bytes", settings.mergeBytes, settings.splitBytes);
+    }
+    return settings;
+  }
+
+  private static void checkGap(String unit, long merge, long split) {
+    if (merge > split / GAP) {
+      throw new IllegalArgumentException(
+          "%s.merge-below-%s = %d must be at most 1/%d of split-above-%s = %d, or splits and merges would undo each other"
+              .formatted(PATH, unit, merge, GAP, unit, split));
+    }
+  }
+}

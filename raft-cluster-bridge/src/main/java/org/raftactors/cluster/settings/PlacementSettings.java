@@ -1,0 +1,34 @@
+package org.raftactors.cluster.settings;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Settings of the placement of replicas; {@code raft-actors.placement} explains each.
+ *
+ * @param limits of moves for balance
+ * @param manualMoveHold time for which balancing leaves a partition alone after an operator's move
+ * @param reportInterval time over which load is measured, and between two reports
+ */
+public record PlacementSettings(
+    MoveLimits limits, Duration manualMoveHold, Duration reportInterval) {
+
+  static PlacementSettings read(Config config) {
+    ConfigReader reader = new ConfigReader(config, "raft-actors.placement");
+    reader.allowOnly(
+        Set.of(
+            "max-moves",
+            "max-moves-into-node",
+            "max-moves-out-of-node",
+            "manual-move-hold",
+            "report-interval"));
+    return new PlacementSettings(
+        new MoveLimits(
+            reader.number("max-moves", 1, 64),
+            reader.number("max-moves-into-node", 1, 64),
+            reader.number("max-moves-out-of-node", 1, 64)),
+        reader.duration("manual-move-hold", Duration.ZERO, Duration.ofDays(365)),
+        reader.duration("report-interval", Duration.ofMillis(100), Duration.ofMinutes(10)));
+  }
+}
