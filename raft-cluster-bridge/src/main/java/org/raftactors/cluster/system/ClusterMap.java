@@ -29,10 +29,10 @@ import org.raftactors.cluster.settings.RosterNode;
  * @param nodes by id, those that are gone among them
  * @param system the system partition, whose replicas move like those of all others
  * @param partitions all other partitions
- * @param lastPartition the highest partition id ever given: one up to there that is not in the map
- *     is gone
+ * @param lastPartition the highest partition id ever given, to the child of an open plan too
  * @param lastPlan the highest id ever given to a plan, 0 if none was
  * @param settings of the cluster, and data of the application, by key
+ * @param history the plans that were closed last; empty before the first, as older releases need it
  */
 public record ClusterMap(
     long version,
@@ -43,7 +43,8 @@ public record ClusterMap(
     PartitionTable partitions,
     long lastPartition,
     long lastPlan,
-    Map<String, String> settings) {
+    Map<String, String> settings,
+    Optional<List<Plan>> history) {
 
   /** The level from which on partitions may write down other members than their first ones. */
   public static final int MEMBERS_LEVEL = 1;
@@ -51,11 +52,19 @@ public record ClusterMap(
   /** The level from which on partitions may keep sessions, request ids, tickets and timers. */
   public static final int HOSTED_LEVEL = 2;
 
+  /** The level from which on requests are fenced, and partitions may be split and merged. */
+  public static final int RESHAPE_LEVEL = 3;
+
   /** The newest level that this release knows. */
-  public static final int NEWEST_LEVEL = HOSTED_LEVEL;
+  public static final int NEWEST_LEVEL = RESHAPE_LEVEL;
 
   /** The setting that says how many voters a partition has unless it says otherwise. */
   public static final String REPLICATION_FACTOR = SettingRules.REPLICATION_FACTOR;
+
+  /**
+   * The setting whose value {@code off} stops moves for balance. It needs {@link #RESHAPE_LEVEL}.
+   */
+  public static final String BALANCE = SettingRules.BALANCE;
 
   /** Beginning of the keys of all settings that are data of the application. */
   public static final String APPLICATION = SettingRules.APPLICATION;
@@ -63,10 +72,38 @@ public record ClusterMap(
   /** The id of the system partition. */
   public static final PartitionId SYSTEM = new PartitionId(0);
 
+  /** Number of closed plans that are kept, for those who wait for an outcome. */
+  static final int KEPT_PLANS = 128;
+
   /** Copies and sorts nodes and settings. */
   public ClusterMap {
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));
     nodes = nodes.stream().sorted(Comparator.comparing(MappedNode::id)).toList();
+    history = history.map(List::copyOf);
+  }
+
+  /** A map in which no split, merge or removal was ever closed. */
+  public ClusterMap(
+      long version,
+      int initialPartitions,
+      int level,
+      List<MappedNode> nodes,
+      MappedPartition system,
+      PartitionTable partitions,
+      long lastPartition,
+      long lastPlan,
+      Map<String, String> settings) {
+    this(
+        version,
+        initialPartitions,
+        level,
+        nodes,
+        system,
+        partitions,
+        lastPartition,
+        lastPlan,
+        settings,
+        Optional.empty());
   }
 
   /** A map of which no plan, no setting and no new format was ever made. */
@@ -138,7 +175,8 @@ public record ClusterMap(
             partitions,
             lastPartition,
             lastPlan,
-            settings);
+            settings,
+            history);
   }
 
   /** The next version, with a node added or changed. */
@@ -177,6 +215,26 @@ public record ClusterMap(
     return next(level, nodes, system, partitions.with(created), last, lastPlan, settings);
   }
 
+  /** The next version, with a plan that is new or in a new phase, and the partitions as of then. */
+  ClusterMap with(Plan plan, PartitionTable table) {
+    Optional<List<Plan>> closed = history;
+    if (plan.partitions().isEmpty()) {
+      Stream<Plan> kept = ended().stream().skip(ended().size() < KEPT_PLANS ? 0 : 1);
+      closed = Optional.of(Stream.concat(kept, Stream.of(plan)).toList());
+    }
+    return new ClusterMap(
+        version + 1,
+        initialPartitions,
+        level,
+        nodes,
+        system,
+        table.carrying(plan),
+        Math.max(lastPartition, plan.target().map(PartitionId::value).orElse(0L)),
+        Math.max(lastPlan, plan.id()),
+        settings,
+        closed);
+  }
+
   /** The next version, with one partition less. */
   ClusterMap without(PartitionId removed) {
     PartitionTable rest = partitions.without(removed);
@@ -184,7 +242,7 @@ public record ClusterMap(
   }
 
   /** The next version, with another level. */
-  ClusterMap withLevel(int raised) {
+  public ClusterMap withLevel(int raised) {
     return next(raised, nodes, system, partitions, lastPartition, lastPlan, settings);
   }
 
@@ -216,7 +274,8 @@ public record ClusterMap(
         newPartitions,
         newLastPartition,
         newLastPlan,
-        newSettings);
+        newSettings,
+        history);
   }
 
   /** The same map under another version. */
@@ -230,12 +289,42 @@ public record ClusterMap(
         partitions,
         lastPartition,
         lastPlan,
-        settings);
+        settings,
+        history);
   }
 
   /** Returns a partition, the system partition included; null if there is none of this id. */
   public @Nullable MappedPartition partition(PartitionId id) {
     return id.equals(SYSTEM) ? system : partitions.get(id);
+  }
+
+  /** Returns whether a partition is in no later map: it was removed, merged away or never made. */
+  public boolean isGone(PartitionId id) {
+    return id.value() <= lastPartition
+        && partition(id) == null
+        && plans().stream()
+            .noneMatch(
+                plan -> plan.kind() == Plan.Kind.SPLIT && plan.target().equals(Optional.of(id)));
+  }
+
+  /** Returns the open splits, merges and removals, by id. */
+  public List<Plan> plans() {
+    return partitions.plans();
+  }
+
+  /** Returns an open split, merge or removal. */
+  public Optional<Plan> plan(long id) {
+    return plans().stream().filter(plan -> plan.id() == id).findFirst();
+  }
+
+  /** Returns the splits, merges and removals that were closed last, in that order. */
+  public List<Plan> ended() {
+    return history.orElse(List.of());
+  }
+
+  /** Returns whether replicas move to even out the nodes. Repairs do not depend on it. */
+  public boolean isBalancing() {
+    return !settings.containsKey(BALANCE);
   }
 
   /** Returns the number of voters that a partition is to have unless it says otherwise. */

@@ -1,6 +1,8 @@
 package org.raftactors.cluster.system;
 
 import java.util.List;
+import java.util.Optional;
+import org.raftactors.PartitionId;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -10,13 +12,27 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * @param voters in ascending order
  * @param learners in ascending order
+ * @param origin the split that has made the partition; empty if none has
  */
-public record Genesis(List<ReplicaId> voters, List<ReplicaId> learners) {
+public record Genesis(List<ReplicaId> voters, List<ReplicaId> learners, Optional<Origin> origin) {
+
+  /**
+   * The split that has made a partition.
+   *
+   * @param parent the partition that was split, which may be gone since
+   * @param generation of parent and child just after the split
+   */
+  public record Origin(PartitionId parent, long generation) {}
 
   /** Copies the members. */
   public Genesis {
     voters = List.copyOf(voters);
     learners = List.copyOf(learners);
+  }
+
+  /** The first configuration of a partition that no split has made. */
+  public Genesis(List<ReplicaId> voters, List<ReplicaId> learners) {
+    this(voters, learners, Optional.empty());
   }
 
   /** The first configuration of a partition that begins with these replicas. */

@@ -13,9 +13,9 @@ import org.raftactors.core.membership.ReplicaId;
  * A partition in the {@link ClusterMap}.
  *
  * @param id never given again
- * @param range positions of its keys; empty if the partition goes by its name
- * @param name empty if the partition has a range
- * @param generation of the range: grows whenever that changes
+ * @param range positions of its keys; empty if the partition goes by its name, or is retired
+ * @param name empty if the partition has a range, or had one
+ * @param generation of the range: grows with each split, merge or attempt at one
  * @param genesis its first configuration
  * @param replicas by id, those that are to join or to leave among them
  * @param lastReplica the highest replica id ever given: one up to there that is not listed is gone
@@ -24,6 +24,7 @@ import org.raftactors.core.membership.ReplicaId;
  * @param move the open plan to change them
  * @param factor own replication factor, 0 for that of the cluster
  * @param eager true if its replicas start with their nodes, not when they are needed
+ * @param plan the open split, merge or removal; never beside a move
  */
 public record MappedPartition(
     PartitionId id,
@@ -36,11 +37,40 @@ public record MappedPartition(
     long settledIndex,
     Optional<Move> move,
     int factor,
-    boolean eager) {
+    boolean eager,
+    Optional<Plan> plan) {
 
   /** Copies the replicas. */
   public MappedPartition {
     replicas = List.copyOf(replicas);
+  }
+
+  /** A partition that is not being split, merged or removed. */
+  public MappedPartition(
+      PartitionId id,
+      Optional<PositionRange> range,
+      Optional<String> name,
+      long generation,
+      Genesis genesis,
+      List<MappedReplica> replicas,
+      long lastReplica,
+      long settledIndex,
+      Optional<Move> move,
+      int factor,
+      boolean eager) {
+    this(
+        id,
+        range,
+        name,
+        generation,
+        genesis,
+        replicas,
+        lastReplica,
+        settledIndex,
+        move,
+        factor,
+        eager,
+        Optional.empty());
   }
 
   /** A partition as it is created: without a plan, and without settings of its own. */
@@ -60,7 +90,18 @@ public record MappedPartition(
   MappedPartition with(
       List<MappedReplica> other, long last, long comparedAt, Optional<Move> openMove) {
     return new MappedPartition(
-        id, range, name, generation, genesis, other, last, comparedAt, openMove, factor, eager);
+        id,
+        range,
+        name,
+        generation,
+        genesis,
+        other,
+        last,
+        comparedAt,
+        openMove,
+        factor,
+        eager,
+        plan);
   }
 
   /** The same partition with other settings. */
@@ -76,7 +117,52 @@ public record MappedPartition(
         settledIndex,
         move,
         ownFactor,
-        startEagerly);
+        startEagerly,
+        plan);
+  }
+
+  /** The same partition in another generation. */
+  MappedPartition reshaped(Optional<PositionRange> held, long next) {
+    return new MappedPartition(
+        id,
+        held,
+        name,
+        next,
+        genesis,
+        replicas,
+        lastReplica,
+        settledIndex,
+        move,
+        factor,
+        eager,
+        plan);
+  }
+
+  /** The same partition with another plan, or without one. */
+  MappedPartition planning(Optional<Plan> open) {
+    return new MappedPartition(
+        id,
+        range,
+        name,
+        generation,
+        genesis,
+        replicas,
+        lastReplica,
+        settledIndex,
+        move,
+        factor,
+        eager,
+        open);
+  }
+
+  /** Returns whether a move, split, merge or removal is open. No other one can begin then. */
+  public boolean isBusy() {
+    return move.isPresent() || plan.isPresent();
+  }
+
+  /** Returns whether it was merged into another one, and only stays to lend its sealed state. */
+  public boolean isRetired() {
+    return range.isEmpty() && name.isEmpty();
   }
 
   /** Returns a replica; null if it is not listed. */

@@ -21,12 +21,8 @@ final class MoveRules {
     MappedPartition known = map.partition(command.partition());
     if (known == null) {
       return PartitionRules.unknown(map, command.partition());
-    } else if (known.move().isPresent()) {
-      return Decision.refused(
-          map,
-          Reason.BUSY,
-          "%s has an open plan, number %d: wait until it is done"
-              .formatted(known.id(), known.move().get().id()));
+    } else if (known.isBusy()) {
+      return PartitionRules.busy(map, known);
     }
     String problem = problem(map, known, command);
     if (!problem.isEmpty()) {

@@ -107,16 +107,37 @@ final class PartitionRules {
   static Decision remove(ClusterMap map, PartitionId partition) {
     MappedPartition known = map.partitions().get(partition);
     if (known == null) {
-      return partition.value() >= 1 && partition.value() <= map.lastPartition()
+      return partition.value() >= 1 && map.isGone(partition)
           ? Decision.done(map, partition.value())
           : unknown(map, partition);
     }
-    return known.range().isPresent()
-        ? Decision.refused(
-            map,
-            Reason.IN_USE,
-            partition + " holds a part of the key space, and can only be merged with a neighbour")
-        : Decision.done(map.without(partition), partition.value());
+    if (known.range().isPresent()) {
+      return holdsKeys(map, partition);
+    }
+    ClusterMap next;
+    if (known.plan().isEmpty()) {
+      next = map.without(partition);
+    } else if (known.plan().get().kind() == Plan.Kind.REMOVAL) {
+      next = map.with(known.plan().get().in(Plan.Phase.DONE), map.partitions().without(partition));
+    } else {
+      return busy(map, known);
+    }
+    return Decision.done(next, partition.value());
+  }
+
+  static Decision holdsKeys(ClusterMap map, PartitionId partition) {
+    return Decision.refused(
+        map,
+        Reason.IN_USE,
+        partition + " holds a part of the key space, and can only be merged with a neighbour");
+  }
+
+  static Decision busy(ClusterMap map, MappedPartition partition) {
+    long plan = partition.plan().map(Plan::id).orElseGet(() -> partition.move().orElseThrow().id());
+    return Decision.refused(
+        map,
+        Reason.BUSY,
+        "%s has an open plan, number %d: wait until it is done".formatted(partition.id(), plan));
   }
 
   static Decision tune(ClusterMap map, PartitionId partition, int factor, boolean eager) {

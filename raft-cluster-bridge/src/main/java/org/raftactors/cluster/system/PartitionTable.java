@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -28,6 +29,7 @@ public final class PartitionTable {
   private final int[] owners;
 
   private final List<MappedPartition> moving;
+  private final List<Plan> plans;
 
   private PartitionTable(MappedPartition[] partitions, long[] ids, long[] firsts, int[] owners) {
     this.partitions = partitions;
@@ -35,6 +37,14 @@ public final class PartitionTable {
     this.firsts = firsts;
     this.owners = owners;
     this.moving = Arrays.stream(partitions).filter(each -> each.move().isPresent()).toList();
+    this.plans =
+        Arrays.stream(partitions)
+            .map(MappedPartition::plan)
+            .filter(Optional::isPresent)
+            .map(Optional::get)
+            .distinct()
+            .sorted(Comparator.comparingLong(Plan::id))
+            .toList();
   }
 
   /**
@@ -102,6 +112,28 @@ public final class PartitionTable {
     return of(Stream.concat(all().stream(), created.stream()).toList());
   }
 
+  /** The same table with two partitions, known or new, between which a range has passed. */
+  PartitionTable reshaped(MappedPartition source, MappedPartition target) {
+    Stream<MappedPartition> others =
+        all().stream()
+            .filter(each -> !each.id().equals(source.id()) && !each.id().equals(target.id()));
+    return of(Stream.concat(others, Stream.of(source, target)).toList());
+  }
+
+  /** The same table with a plan on the partitions that carry it now, and on no others. */
+  PartitionTable carrying(Plan plan) {
+    List<PartitionId> carriers = plan.partitions();
+    MappedPartition[] others = partitions.clone();
+    for (int i = 0; i < others.length; i++) {
+      if (carriers.contains(others[i].id())) {
+        others[i] = others[i].planning(Optional.of(plan));
+      } else if (others[i].plan().filter(open -> open.id() == plan.id()).isPresent()) {
+        others[i] = others[i].planning(Optional.empty());
+      }
+    }
+    return new PartitionTable(others, ids, firsts, owners);
+  }
+
   /** The same table with one partition less. */
   PartitionTable without(PartitionId removed) {
     return of(all().stream().filter(partition -> !partition.id().equals(removed)).toList());
@@ -116,6 +148,10 @@ public final class PartitionTable {
   /** The partitions with an open move, by id. */
   public List<MappedPartition> moving() {
     return moving;
+  }
+
+  List<Plan> plans() {
+    return plans;
   }
 
   /** Returns a partition; null if there is none of this id. */

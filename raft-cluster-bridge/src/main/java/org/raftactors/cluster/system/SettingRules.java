@@ -8,6 +8,9 @@ final class SettingRules {
   /** Number of voters that a partition has unless it says otherwise. */
   static final String REPLICATION_FACTOR = "replication-factor";
 
+  /** Stops moves for balance while it is set, to its only value {@code off}. */
+  static final String BALANCE = "balance";
+
   /** Beginning of all keys of the application, whose values are any text. */
   static final String APPLICATION = "app.";
 
@@ -27,6 +30,8 @@ final class SettingRules {
     String broken = broken(key, value);
     if (!broken.isEmpty()) {
       return Decision.refused(map, Reason.INVALID, broken);
+    } else if (key.equals(BALANCE) && map.level() < ClusterMap.RESHAPE_LEVEL) {
+      return PlanRules.levelTooLow(map); // older releases refuse the key, and all must decide alike
     } else if (map.settings().size() >= MOST_SETTINGS && !map.settings().containsKey(key)) {
       return Decision.refused(
           map, Reason.TOO_MANY, "there are " + MOST_SETTINGS + " settings: remove one first");
@@ -39,9 +44,13 @@ final class SettingRules {
       return isFactor(value)
           ? ""
           : "%s = '%s': must be a whole number from 1 to %d".formatted(key, value, HIGHEST_FACTOR);
+    } else if (key.equals(BALANCE)) {
+      return value.isEmpty() || value.equals("off")
+          ? ""
+          : "%s = '%s': must be off, or be removed".formatted(key, shortened(value));
     } else if (!key.startsWith(APPLICATION)) {
-      return "there is no setting '%s': there are %s, and keys of the application, which begin with %s"
-          .formatted(shortened(key), REPLICATION_FACTOR, APPLICATION);
+      return "there is no setting '%s': there are %s, %s, and keys of the application, which begin with %s"
+          .formatted(shortened(key), REPLICATION_FACTOR, BALANCE, APPLICATION);
     } else if (key.length() > LONGEST_KEY) {
       return "key '%s' has %d characters: no more than %d are allowed"
           .formatted(shortened(key), key.length(), LONGEST_KEY);
@@ -58,10 +67,15 @@ final class SettingRules {
 
   /** The beginning of a text that may be too long for a message. */
   static String shortened(String text) {
-    if (text.length() <= 64) {
+    return shortened(text, 64);
+  }
+
+  static String shortened(String text, int most) {
+    if (text.length() <= most) {
       return text;
     }
-    int end = Character.isHighSurrogate(text.charAt(63)) ? 63 : 64; // half a pair cannot be sent
+    // Half a surrogate pair cannot be sent.
+    int end = Character.isHighSurrogate(text.charAt(most - 1)) ? most - 1 : most;
     return text.substring(0, end) + "...";
   }
 }

@@ -27,7 +27,15 @@ import org.raftactors.core.membership.ReplicaId;
   @JsonSubTypes.Type(value = SystemCommand.Tune.class, name = "partition"),
   @JsonSubTypes.Type(value = SystemCommand.Assign.class, name = "assign"),
   @JsonSubTypes.Type(value = SystemCommand.Settled.class, name = "settled"),
-  @JsonSubTypes.Type(value = SystemCommand.PutSetting.class, name = "setting")
+  @JsonSubTypes.Type(value = SystemCommand.PutSetting.class, name = "setting"),
+  @JsonSubTypes.Type(value = SystemCommand.PlanSplit.class, name = "plan-split"),
+  @JsonSubTypes.Type(value = SystemCommand.PlanMerge.class, name = "plan-merge"),
+  @JsonSubTypes.Type(value = SystemCommand.PlanRemoval.class, name = "plan-removal"),
+  @JsonSubTypes.Type(value = SystemCommand.DecideMerge.class, name = "decide-merge"),
+  @JsonSubTypes.Type(value = SystemCommand.AbandonPlan.class, name = "abandon-plan"),
+  @JsonSubTypes.Type(value = SystemCommand.SwitchPlan.class, name = "switch-plan"),
+  @JsonSubTypes.Type(value = SystemCommand.FinishPlan.class, name = "finish-plan"),
+  @JsonSubTypes.Type(value = SystemCommand.DropPlan.class, name = "drop-plan")
 })
 public sealed interface SystemCommand {
 
@@ -186,4 +194,82 @@ public sealed interface SystemCommand {
    * @param value empty to remove it
    */
   record PutSetting(long expected, String key, String value) implements SystemCommand {}
+
+  /**
+   * Begins a split. Answered with the id of the plan.
+   *
+   * @param expected version
+   * @param partition the parent, which keeps the positions below the boundary
+   * @param boundary first position of the child
+   * @param reason in words
+   */
+  record PlanSplit(long expected, PartitionId partition, long boundary, String reason)
+      implements SystemCommand {}
+
+  /**
+   * Begins a merge, which the lower id survives. Answered with the id of the plan.
+   *
+   * @param expected version
+   * @param one a partition with a range
+   * @param other its neighbour
+   * @param reason in words
+   */
+  record PlanMerge(long expected, PartitionId one, PartitionId other, String reason)
+      implements SystemCommand {}
+
+  /**
+   * Begins to remove a partition that goes by its name. Unlike {@link Remove} it seals the
+   * partition first, so that no node with an older map can still write to it. Answered with the id
+   * of the plan.
+   *
+   * @param expected version
+   * @param partition its id
+   * @param reason in words
+   */
+  record PlanRemoval(long expected, PartitionId partition, String reason)
+      implements SystemCommand {}
+
+  /**
+   * Decides that a merge happens, unless it was abandoned before.
+   *
+   * @param expected version
+   * @param plan its id
+   * @param sealed the state that a majority of the survivor has a copy of
+   */
+  record DecideMerge(long expected, long plan, SealedState sealed) implements SystemCommand {}
+
+  /**
+   * Gives up a plan that is neither decided nor switched. A split that is in the parent's log
+   * happens all the same.
+   *
+   * @param expected version
+   * @param plan its id
+   * @param why in words
+   */
+  record AbandonPlan(long expected, long plan, String why) implements SystemCommand {}
+
+  /**
+   * Tells that the parent has committed its split, or the survivor its merge. The range passes to
+   * its new owner.
+   *
+   * @param expected version
+   * @param plan its id
+   */
+  record SwitchPlan(long expected, long plan) implements SystemCommand {}
+
+  /**
+   * Closes a plan that was carried out. The source of a merge or removal goes, with its data.
+   *
+   * @param expected version
+   * @param plan its id
+   */
+  record FinishPlan(long expected, long plan) implements SystemCommand {}
+
+  /**
+   * Closes an abandoned plan whose source has committed {@link Plan#reopenedGeneration}.
+   *
+   * @param expected version
+   * @param plan its id
+   */
+  record DropPlan(long expected, long plan) implements SystemCommand {}
 }

@@ -92,6 +92,11 @@ public final class SystemMachine implements StateMachine<SystemCommand, SystemQu
     return new SystemAnswer.Done(founded.version(), 0);
   }
 
+  /** Tells the answer that a command would get from the map that it was made for. */
+  public static SystemAnswer answer(ClusterMap map, SystemCommand command) {
+    return decide(map, command).answer();
+  }
+
   /** Decides on a command that was made for this very map. */
   static Decision decide(ClusterMap map, SystemCommand command) {
     if (command instanceof SystemCommand.PutNode put) {
@@ -112,6 +117,22 @@ public final class SystemMachine implements StateMachine<SystemCommand, SystemQu
       return MoveRules.settled(map, settled);
     } else if (command instanceof SystemCommand.PutSetting put) {
       return SettingRules.put(map, put.key(), put.value());
+    } else if (command instanceof SystemCommand.PlanSplit split) {
+      return PlanRules.split(map, split);
+    } else if (command instanceof SystemCommand.PlanMerge merge) {
+      return PlanRules.merge(map, merge);
+    } else if (command instanceof SystemCommand.PlanRemoval removal) {
+      return PlanRules.remove(map, removal);
+    } else if (command instanceof SystemCommand.DecideMerge decide) {
+      return PhaseRules.decide(map, decide.plan(), decide.sealed());
+    } else if (command instanceof SystemCommand.AbandonPlan abandon) {
+      return PhaseRules.abandon(map, abandon.plan(), abandon.why());
+    } else if (command instanceof SystemCommand.SwitchPlan switched) {
+      return PhaseRules.switchOver(map, switched.plan());
+    } else if (command instanceof SystemCommand.FinishPlan finish) {
+      return PhaseRules.finish(map, finish.plan());
+    } else if (command instanceof SystemCommand.DropPlan drop) {
+      return PhaseRules.drop(map, drop.plan());
     }
     throw new IllegalArgumentException("no rule for " + command);
   }
