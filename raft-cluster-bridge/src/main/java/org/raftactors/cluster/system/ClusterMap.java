@@ -66,6 +66,12 @@ public record ClusterMap(
    */
   public static final String BALANCE = SettingRules.BALANCE;
 
+  /**
+   * The setting that names partitions which an operator has placed. It needs {@link
+   * #RESHAPE_LEVEL}.
+   */
+  public static final String HELD = SettingRules.HELD;
+
   /** Beginning of the keys of all settings that are data of the application. */
   public static final String APPLICATION = SettingRules.APPLICATION;
 
@@ -300,11 +306,17 @@ public record ClusterMap(
 
   /** Returns whether a partition is in no later map: it was removed, merged away or never made. */
   public boolean isGone(PartitionId id) {
-    return id.value() <= lastPartition
-        && partition(id) == null
-        && plans().stream()
-            .noneMatch(
-                plan -> plan.kind() == Plan.Kind.SPLIT && plan.target().equals(Optional.of(id)));
+    return partition(id) == null && isSettled(id);
+  }
+
+  /** Returns whether the split that makes a child is closed: its parent need not make it again. */
+  public boolean isSettled(PartitionId child) {
+    return child.value() <= lastPartition && !isBeingSplitOff(child);
+  }
+
+  private boolean isBeingSplitOff(PartitionId id) {
+    return plans().stream()
+        .anyMatch(plan -> plan.kind() == Plan.Kind.SPLIT && plan.target().equals(Optional.of(id)));
   }
 
   /** Returns the open splits, merges and removals, by id. */

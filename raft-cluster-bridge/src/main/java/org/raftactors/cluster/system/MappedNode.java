@@ -65,4 +65,9 @@ public record MappedNode(
     return new MappedNode(
         id, store, otherHost, otherPort, zone, otherLevel, mayLead, standing, replaces);
   }
+
+  /** The same node in another zone. */
+  public MappedNode in(String otherZone) {
+    return new MappedNode(id, store, host, port, otherZone, level, mayLead, standing, replaces);
+  }
 }

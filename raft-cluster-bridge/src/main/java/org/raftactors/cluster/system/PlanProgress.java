@@ -87,17 +87,20 @@ final class PlanProgress {
 
   /** Decides a merge once the survivor can go through with it even if the source is lost. */
   private PlanStep awaitStaging() {
-    return reportsOf(target())
-        .flatMap(report -> report.held().stream())
-        .filter(state -> state.plan() == plan.id())
-        .filter(state -> isTrueOfMajority(report -> report.held().equals(Optional.of(state))))
-        .findFirst()
-        .<PlanStep>map(state -> new Tell(plan.decided(state)))
-        .orElseGet(
-            () ->
-                new Wait(
-                    "no majority of %s has a copy of the state of %s yet"
-                        .formatted(target(), plan.source())));
+    if (!isTrueOfMajority(report -> staged(report).isPresent())) {
+      return new Wait(
+          "no majority of %s has a copy of the state of %s yet".formatted(target(), plan.source()));
+    }
+    return new Tell(
+        plan.decided(
+            reportsOf(target())
+                .flatMap(report -> staged(report).stream())
+                .findFirst()
+                .orElseThrow()));
+  }
+
+  private Optional<SealedState> staged(ReplicaReport report) {
+    return report.held().filter(state -> state.plan() == plan.id());
   }
 
   private PlanStep absorb() {

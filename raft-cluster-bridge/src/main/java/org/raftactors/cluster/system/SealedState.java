@@ -1,12 +1,10 @@
 package org.raftactors.cluster.system;
 
 /**
- * Identity of the snapshot that the source of a merge has taken at its seal.
+ * A copy of the sealed source of a merge. All copies of one plan hold the same state, since nothing
+ * changes behind a seal.
  *
  * @param plan id of the merge
- * @param index of the seal in the source's log
- * @param term of that entry
- * @param time of that entry, as the log has it
- * @param digest of the state, in hexadecimal
+ * @param time of the copy's last entry, in milliseconds since 1970; not before that of the seal
  */
-public record SealedState(long plan, long index, long term, long time, String digest) {}
+public record SealedState(long plan, long time) {}

@@ -11,6 +11,9 @@ final class SettingRules {
   /** Stops moves for balance while it is set, to its only value {@code off}. */
   static final String BALANCE = "balance";
 
+  /** Partitions that balancing leaves where they are. The planner writes and reads the value. */
+  static final String HELD = "held-partitions";
+
   /** Beginning of all keys of the application, whose values are any text. */
   static final String APPLICATION = "app.";
 
@@ -30,7 +33,8 @@ final class SettingRules {
     String broken = broken(key, value);
     if (!broken.isEmpty()) {
       return Decision.refused(map, Reason.INVALID, broken);
-    } else if (key.equals(BALANCE) && map.level() < ClusterMap.RESHAPE_LEVEL) {
+    } else if ((key.equals(BALANCE) || key.equals(HELD))
+        && map.level() < ClusterMap.RESHAPE_LEVEL) {
       return PlanRules.levelTooLow(map); // older releases refuse the key, and all must decide alike
     } else if (map.settings().size() >= MOST_SETTINGS && !map.settings().containsKey(key)) {
       return Decision.refused(
@@ -48,7 +52,7 @@ final class SettingRules {
       return value.isEmpty() || value.equals("off")
           ? ""
           : "%s = '%s': must be off, or be removed".formatted(key, shortened(value));
-    } else if (!key.startsWith(APPLICATION)) {
+    } else if (!key.startsWith(APPLICATION) && !key.equals(HELD)) {
       return "there is no setting '%s': there are %s, %s, and keys of the application, which begin with %s"
           .formatted(shortened(key), REPLICATION_FACTOR, BALANCE, APPLICATION);
     } else if (key.length() > LONGEST_KEY) {
