@@ -1,6 +1,7 @@
 package org.raftactors.backup;
 
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.core.log.LogPosition;
 
@@ -9,14 +10,27 @@ import org.raftactors.core.log.LogPosition;
  *
  * @param label of the backup
  * @param parts one for each partition, ascending
+ * @param layout their ranges and names; empty if the partitions are those that the cluster was
+ *     created with
  */
-public record BackupContents(BackupLabel label, List<Part> parts) {
+public record BackupContents(BackupLabel label, List<Part> parts, Optional<BackupLayout> layout) {
+
+  /**
+   * Contents of a backup of a cluster that was never reshaped.
+   *
+   * @param label of the backup
+   * @param parts one for each partition
+   */
+  public BackupContents(BackupLabel label, List<Part> parts) {
+    this(label, parts, Optional.empty());
+  }
 
   /**
    * Copies the list.
    *
    * @param label of the backup
    * @param parts one for each partition
+   * @param layout their ranges and names
    */
   public BackupContents {
     parts = List.copyOf(parts);

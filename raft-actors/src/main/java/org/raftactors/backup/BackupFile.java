@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.snapshot.ForeignSnapshot;
@@ -82,7 +83,8 @@ public final class BackupFile {
    * throws: the hash of everything is known at the end.
    *
    * @param file the backup
-   * @param visitor takes the snapshots in the order of partitions; what it throws ends the reading
+   * @param visitor takes one snapshot of each partition, in the order of their ranges; what it
+   *     throws ends the reading
    * @return contents of the backup
    * @throws UnusableBackupException as {@link #verify}
    * @throws IOException if it cannot be read, or from the visitor
@@ -101,9 +103,14 @@ public final class BackupFile {
       throws IOException {
     List<BackupContents.Part> parts = new ArrayList<>();
     while (walk.next()) {
-      parts.add(readPart(walk, visitor));
+      if (walk.counts()) {
+        parts.add(readPart(walk, visitor));
+      } else {
+        readPart(walk, superseded -> {});
+      }
     }
-    return new BackupContents(walk.label(), parts);
+    parts.sort(Comparator.comparing(BackupContents.Part::partition));
+    return new BackupContents(walk.label(), parts, walk.layout());
   }
 
   private static BackupContents.Part readPart(BackupWalk walk, BackupSnapshots.Visitor visitor)

@@ -25,10 +25,17 @@ import java.util.zip.CRC32C;
  *
  * <p>Partitions ascend. The checks of frames and trailer cover the header's check and the frame's
  * number too: one in another place, or in another file, does not pass.
+ *
+ * <p>Version 2 is for a cluster that was reshaped. Its header has the number of partitions that the
+ * cluster was created with. Snapshots are of kind 2, which is as kind 1 but in any order, and a
+ * {@link LayoutFrame} tells which of them count. The trailer is of kind 125, and has the number of
+ * snapshots. A backup during which its cluster is reshaped for the first time goes on in this way
+ * behind a header of version 1; a reader of that version refuses the new kinds.
  */
 final class BackupFormat {
 
   static final int VERSION = 1;
+  static final int RESHAPED_VERSION = 2;
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;
   static final int CHECK_BYTES = 4;
@@ -37,6 +44,9 @@ final class BackupFormat {
 
   static final byte NOTHING = 0;
   static final byte SECTION = 1;
+  static final byte RESHAPED_SECTION = 2;
+  static final byte LAYOUT = 3;
+  static final byte RESHAPED_TRAILER = 125;
   static final byte GIVEN_UP = 126;
   static final byte TRAILER = 127;
 
@@ -52,11 +62,11 @@ final class BackupFormat {
   }
 
   /** Preamble, header and check. */
-  static ByteBuffer header(String clusterId, long createdAtMillis, int partitions) {
+  static ByteBuffer header(int version, String clusterId, long createdAtMillis, int partitions) {
     byte[] cluster = clusterId.getBytes(StandardCharsets.UTF_8);
     int length = 4 + cluster.length + 8 + 4;
     ByteBuffer out = allocate(PREAMBLE_BYTES + length + CHECK_BYTES);
-    out.put(MAGIC).putInt(VERSION).putInt(length);
+    out.put(MAGIC).putInt(version).putInt(length);
     out.putInt(cluster.length).put(cluster).putLong(createdAtMillis).putInt(partitions);
     CRC32C crc = new CRC32C();
     crc.update(out.duplicate().flip());
@@ -64,10 +74,10 @@ final class BackupFormat {
     return out.flip();
   }
 
-  /** The beginning of a frame of kind 1, up to its snapshot. */
-  static ByteBuffer section(int headerCheck, long number, long partition, long size) {
+  /** The beginning of a frame of kind 1 or 2, up to its snapshot. */
+  static ByteBuffer section(byte kind, int headerCheck, long number, long partition, long size) {
     ByteBuffer out = allocate(SECTION_BYTES);
-    out.put(SECTION).putLong(partition).putLong(size);
+    out.put(kind).putLong(partition).putLong(size);
     out.putInt(checkOf(headerCheck, number, out.duplicate().flip()));
     return out.flip();
   }
@@ -79,8 +89,8 @@ final class BackupFormat {
   }
 
   /** The first part of the trailer, which the hash covers. */
-  static ByteBuffer counts(long sections, long bytesOfTheWhole) {
-    return allocate(1 + 8 + 8).put(TRAILER).putLong(sections).putLong(bytesOfTheWhole).flip();
+  static ByteBuffer counts(byte kind, long sections, long bytesOfTheWhole) {
+    return allocate(1 + 8 + 8).put(kind).putLong(sections).putLong(bytesOfTheWhole).flip();
   }
 
   /** The rest of the trailer. */

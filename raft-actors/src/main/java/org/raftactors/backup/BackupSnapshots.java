@@ -2,6 +2,7 @@ package org.raftactors.backup;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.raftactors.snapshot.ForeignSnapshot;
 
 /** Reads the whole snapshots of a backup, with their hosted state. Internal. */
@@ -22,10 +23,24 @@ public final class BackupSnapshots {
   private BackupSnapshots() {}
 
   /**
+   * Looks at the end of a backup that was verified before.
+   *
+   * @param file the backup
+   * @return its partitions; empty if they are those that its cluster was created with
+   * @throws IOException if it is damaged or cannot be read
+   */
+  public static Optional<BackupLayout> layout(Path file) throws IOException {
+    try (BackupWalk walk = BackupWalk.open(file)) {
+      walk.skipToTrailer();
+      return walk.layout();
+    }
+  }
+
+  /**
    * Reads a backup by the rules of {@link BackupFile#read(Path, BackupFile.Visitor)}.
    *
    * @param file the backup
-   * @param visitor takes the snapshots in the order of partitions
+   * @param visitor takes one snapshot of each partition
    * @return contents of the backup
    * @throws IOException if it is damaged or cannot be read, or from the visitor
    */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.util.Iterator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,13 +33,13 @@ public final class BackupStream extends InputStream {
   /** Longest silence on the stream while a snapshot is being taken. */
   private static final long SILENCE_MILLIS = 2_000;
 
-  private final BackupSource source;
+  private final BackupSelection source;
   private final long silenceMillis;
-  private final Iterator<PartitionId> partitions;
+  private final Map<PartitionId, Long> lastSections = new HashMap<>();
   private final MessageDigest hash = BackupFormat.newHash();
   private final int headerCheck;
   private ByteBuffer frame;
-  private @Nullable CompletableFuture<SnapshotStore.Content> awaited;
+  private @Nullable CompletableFuture<Optional<BackupSelection.Taken>> awaited;
   private @Nullable PartitionId partition;
   private SnapshotStore.@Nullable Content content;
   private long contentSize;
@@ -57,13 +59,29 @@ public final class BackupStream extends InputStream {
   }
 
   BackupStream(BackupSource source, long createdAtMillis, long silenceMillis) {
+    this(new FixedSelection(source), createdAtMillis, silenceMillis);
+  }
+
+  private BackupStream(BackupSelection source, long createdAtMillis, long silenceMillis) {
     this.source = source;
     this.silenceMillis = silenceMillis;
-    this.partitions = source.partitions().iterator();
+    int version = source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
     this.frame =
-        BackupFormat.header(source.clusterId(), createdAtMillis, source.partitions().size());
+        BackupFormat.header(
+            version, source.clusterId(), createdAtMillis, source.initialPartitions());
     this.headerCheck = frame.getInt(frame.limit() - BackupFormat.CHECK_BYTES);
     account(frame);
+  }
+
+  /**
+   * Begins a backup of a cluster whose partitions may change meanwhile. Internal.
+   *
+   * @param selection chooses the snapshots
+   * @param createdAtMillis the time
+   * @return the backup
+   */
+  public static BackupStream of(BackupSelection selection, long createdAtMillis) {
+    return new BackupStream(selection, createdAtMillis, SILENCE_MILLIS);
   }
 
   @Override
@@ -124,35 +142,35 @@ public final class BackupStream extends InputStream {
   private void next() throws IOException {
     if (awaited != null) {
       await(awaited);
-    } else if (partitions.hasNext()) {
-      partition = partitions.next();
-      try {
-        awaited = source.snapshot(partition).toCompletableFuture();
-      } catch (RuntimeException e) {
-        giveUp(partition + ": " + e);
-      }
     } else {
-      finish();
+      awaited = source.next().toCompletableFuture();
     }
   }
 
-  private void await(CompletableFuture<SnapshotStore.Content> future) throws IOException {
+  private void await(CompletableFuture<Optional<BackupSelection.Taken>> future) throws IOException {
     try {
-      begin(future.get(silenceMillis, TimeUnit.MILLISECONDS));
+      Optional<BackupSelection.Taken> taken = future.get(silenceMillis, TimeUnit.MILLISECONDS);
+      awaited = null;
+      taken.ifPresentOrElse(this::begin, this::finish);
     } catch (TimeoutException e) {
       show(BackupFormat.allocate(1).put(BackupFormat.NOTHING).flip());
     } catch (ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-      giveUp(partition + ": " + reason);
+      giveUp(reason(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     }
   }
 
-  private void begin(SnapshotStore.Content snapshot) {
-    awaited = null;
+  /** Puts the failure of a stage into words, without what the stage has put around it. */
+  static String reason(Throwable wrapped) {
+    Throwable cause = wrapped.getCause() == null ? wrapped : wrapped.getCause();
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  private void begin(BackupSelection.Taken taken) {
+    SnapshotStore.Content snapshot = taken.content();
+    partition = taken.partition();
     content = snapshot;
     contentAt = 0;
     try {
@@ -161,17 +179,29 @@ public final class BackupStream extends InputStream {
       giveUp(partition + ": " + e);
       return;
     }
-    long id = Objects.requireNonNull(partition).value();
-    show(BackupFormat.section(headerCheck, sections, id, contentSize));
-    sections++;
+    byte kind = source.isReshaped() ? BackupFormat.RESHAPED_SECTION : BackupFormat.SECTION;
+    show(BackupFormat.section(kind, headerCheck, sections, taken.partition().value(), contentSize));
+    lastSections.put(taken.partition(), sections++);
   }
 
   private void finish() {
-    ByteBuffer counts = BackupFormat.counts(sections, written + BackupFormat.TRAILER_BYTES);
+    ByteBuffer layout =
+        source
+            .layout()
+            .map(each -> new LayoutFrame(each, lastSections).encode(headerCheck, sections))
+            .orElse(BackupFormat.allocate(0));
+    account(layout);
+    byte kind = layout.hasRemaining() ? BackupFormat.RESHAPED_TRAILER : BackupFormat.TRAILER;
+    ByteBuffer counts = BackupFormat.counts(kind, sections, written + BackupFormat.TRAILER_BYTES);
     hash.update(counts.duplicate());
     ByteBuffer seal = BackupFormat.seal(headerCheck, sections, counts, hash.digest());
-    frame = BackupFormat.allocate(BackupFormat.TRAILER_BYTES).put(counts).put(seal).flip();
-    written += frame.remaining();
+    frame =
+        BackupFormat.allocate(layout.remaining() + BackupFormat.TRAILER_BYTES)
+            .put(layout)
+            .put(counts)
+            .put(seal)
+            .flip();
+
     atEnd = true;
   }
 
@@ -212,12 +242,12 @@ public final class BackupStream extends InputStream {
   @Override
   public void close() {
     closeContent();
-    CompletableFuture<SnapshotStore.Content> coming = awaited;
+    CompletableFuture<Optional<BackupSelection.Taken>> coming = awaited;
     awaited = null;
     atEnd = true;
     frame = BackupFormat.allocate(0);
     if (coming != null) {
-      var unused = coming.thenAccept(BackupStream::close);
+      var unused = coming.thenAccept(taken -> taken.ifPresent(each -> close(each.content())));
     }
   }
 }

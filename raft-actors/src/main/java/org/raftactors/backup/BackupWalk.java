@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -41,6 +41,12 @@ final class BackupWalk implements Closeable {
   private long sectionEnd;
   private String id = "";
 
+  private @Nullable LayoutFrame layout;
+  private long layoutAt = -1;
+
+  /** Number of snapshots so far that no later one supersedes. */
+  private long counted;
+
   private BackupWalk(Path file, FileChannel channel) throws IOException {
     this.file = file;
     this.channel = channel;
@@ -62,6 +68,7 @@ final class BackupWalk implements Closeable {
   static BackupWalk over(Path file, FileChannel channel) throws IOException {
     BackupWalk walk = new BackupWalk(file, channel);
     walk.readHeader();
+    walk.findLayout();
     return walk;
   }
 
@@ -73,12 +80,10 @@ final class BackupWalk implements Closeable {
       throw unusable("it does not begin as a backup does");
     }
     int version = preamble.getInt();
-    if (version != BackupFormat.VERSION) {
+    if (version < BackupFormat.VERSION || version > BackupFormat.RESHAPED_VERSION) {
       throw unusable(
-          "it has format version "
-              + version
-              + ", this release reads version "
-              + BackupFormat.VERSION);
+          "it has format version %d, this release reads version %d to %d"
+              .formatted(version, BackupFormat.VERSION, BackupFormat.RESHAPED_VERSION));
     }
     int length = preamble.getInt();
     if (length < 0 || length > BackupFormat.MAX_HEADER_BYTES) {
@@ -104,17 +109,53 @@ final class BackupWalk implements Closeable {
     partitions = rest.getInt();
   }
 
+  /** Reads the layout, if a good trailer says that there is one. A bad one is met at the end. */
+  private void findLayout() throws IOException {
+    long trailerAt = size - BackupFormat.TRAILER_BYTES;
+    if (trailerAt - position < LayoutFrame.MIN_BYTES) {
+      return;
+    }
+    ByteBuffer trailer = readAt(trailerAt, BackupFormat.TRAILER_BYTES);
+    if (trailer.get(0) != BackupFormat.RESHAPED_TRAILER || !isIntact(trailer)) {
+      return;
+    }
+    int length = readAt(trailerAt - 4, 4).getInt();
+    if (length < LayoutFrame.MIN_BYTES
+        || length > Math.min(LayoutFrame.MAX_BYTES, trailerAt - position)) {
+      throw new UnusableBackupException(
+          file, "layout", trailerAt - 4, "it cannot have " + length + " bytes");
+    }
+    layoutAt = trailerAt - length;
+    try {
+      layout =
+          LayoutFrame.decode(readAt(layoutAt, length), headerCheck, trailer.getLong(1), partitions);
+    } catch (IllegalArgumentException e) {
+      throw new UnusableBackupException(
+          file, "layout", layoutAt, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  Optional<BackupLayout> layout() {
+    return Optional.ofNullable(layout).map(LayoutFrame::layout);
+  }
+
+  /** Tells whether the snapshot that comes now counts: a later one may hold its keys. */
+  boolean counts() {
+    return layout == null || layout.sections().getOrDefault(partition, -1L) == sections - 1;
+  }
+
   String clusterId() {
     return clusterId;
   }
 
   int partitions() {
-    return partitions;
+    return layout == null ? partitions : layout.sections().size();
   }
 
   /** The label of the backup. Its id is empty before the trailer was read. */
   BackupLabel label() {
-    return new BackupLabel(id, clusterId, Instant.ofEpochMilli(createdAtMillis), partitions, size);
+    return new BackupLabel(
+        id, clusterId, Instant.ofEpochMilli(createdAtMillis), partitions(), size);
   }
 
   /** Goes to the trailer and believes that the rest is as it should be. */
@@ -138,17 +179,18 @@ final class BackupWalk implements Closeable {
    */
   boolean next() throws IOException {
     while (true) {
-      part = sections < partitions ? "after " + sections + " of " + partitions : "trailer";
+      part = counted < partitions() ? "after " + counted + " of " + partitions() : "trailer";
       frameAt = position;
       byte kind = read(1).get();
       switch (kind) {
         case BackupFormat.NOTHING -> {}
-        case BackupFormat.SECTION -> {
-          readSection();
+        case BackupFormat.SECTION, BackupFormat.RESHAPED_SECTION -> {
+          readSection(kind);
           return true;
         }
         case BackupFormat.GIVEN_UP -> throw unusable("it was given up: " + reason());
-        case BackupFormat.TRAILER -> {
+        case BackupFormat.LAYOUT -> passLayout();
+        case BackupFormat.TRAILER, BackupFormat.RESHAPED_TRAILER -> {
           readTrailer();
           return false;
         }
@@ -157,17 +199,25 @@ final class BackupWalk implements Closeable {
     }
   }
 
-  private void readSection() throws IOException {
+  private void passLayout() throws IOException {
+    if (frameAt != layoutAt) {
+      throw unusable("it does not end as a backup does: cut off or damaged");
+    }
+    read((int) (size - BackupFormat.TRAILER_BYTES - position));
+  }
+
+  private void readSection(byte kind) throws IOException {
     ByteBuffer rest = read(BackupFormat.SECTION_BYTES - 1);
     int body = BackupFormat.SECTION_BYTES - 1 - BackupFormat.CHECK_BYTES;
     ByteBuffer all = BackupFormat.allocate(BackupFormat.SECTION_BYTES);
-    all.put(BackupFormat.SECTION).put(rest.duplicate().limit(body)).flip();
+    all.put(kind).put(rest.duplicate().limit(body)).flip();
     if (rest.getInt(body) != BackupFormat.checkOf(headerCheck, sections, all)) {
       throw unusable("the checksum of the beginning of a snapshot does not fit");
     }
     long next = rest.getLong(0);
     long length = rest.getLong(8);
-    if (next < 0 || (sections > 0 && next <= partition.value()) || sections == partitions) {
+    boolean follows = (sections == 0 || next > partition.value()) && sections != partitions;
+    if (next < 0 || (kind == BackupFormat.SECTION && !follows)) {
       throw unusable("partition " + next + " does not follow " + partition);
     }
     if (length < 0 || length > size - position) {
@@ -176,6 +226,7 @@ final class BackupWalk implements Closeable {
     partition = new PartitionId(next);
     part = "partition " + next;
     sections++;
+    counted += counts() ? 1 : 0;
     sectionEnd = position + length;
   }
 
@@ -193,8 +244,8 @@ final class BackupWalk implements Closeable {
     if (!Arrays.equals(before, expected)) {
       throw unusable("the hash of everything in it does not fit");
     }
-    if (trailer.getLong(1) != partitions) {
-      throw unusable("it has " + trailer.getLong(1) + " of " + partitions + " partitions");
+    if (counted != partitions()) {
+      throw unusable("it has " + counted + " of " + partitions() + " partitions");
     }
     id = HexFormat.of().formatHex(expected);
   }
@@ -207,11 +258,15 @@ final class BackupWalk implements Closeable {
     return hash.digest();
   }
 
-  private byte[] checkedTrailer(ByteBuffer trailer) throws IOException {
+  private boolean isIntact(ByteBuffer trailer) {
     int end = BackupFormat.TRAILER_BYTES - BackupFormat.CHECK_BYTES;
-    int check = BackupFormat.checkOf(headerCheck, sections, trailer.duplicate().limit(end));
-    if (trailer.get(0) != BackupFormat.TRAILER
-        || trailer.getInt(end) != check
+    return trailer.getInt(end)
+        == BackupFormat.checkOf(headerCheck, trailer.getLong(1), trailer.duplicate().limit(end));
+  }
+
+  private byte[] checkedTrailer(ByteBuffer trailer) throws IOException {
+    if (trailer.get(0) != (layout == null ? BackupFormat.TRAILER : BackupFormat.RESHAPED_TRAILER)
+        || !isIntact(trailer)
         || trailer.getLong(1) != sections) {
       throw unusable("it does not end as a backup does: cut off or damaged");
     }
@@ -292,16 +347,20 @@ final class BackupWalk implements Closeable {
     if (size - position < length) {
       throw unusable("it ends here, after " + size + " bytes");
     }
-    ByteBuffer into = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer bytes = readAt(position, length);
+    position += length;
+    hash.update(bytes.duplicate());
+    return bytes;
+  }
+
+  private ByteBuffer readAt(long at, int length) throws IOException {
+    ByteBuffer into = BackupFormat.allocate(length);
     while (into.hasRemaining()) {
-      int read = channel.read(into, position);
-      if (read < 0) {
+      if (channel.read(into, at + into.position()) < 0) {
         throw shorter();
       }
-      position += read;
     }
-    hash.update(into.flip().duplicate());
-    return into;
+    return into.flip();
   }
 
   @Override

@@ -3,6 +3,8 @@ package org.raftactors.cluster;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -16,20 +18,26 @@ import org.raftactors.cluster.backup.NodeBackup;
 import org.raftactors.cluster.backup.OwnSnapshots;
 import org.raftactors.cluster.backup.SnapshotLender;
 import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 
 /** Backups that a node makes, and snapshots that it lends to others for theirs. */
 final class Backups {
 
+  /** Longest wait for a leader of the system partition. */
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
   private final ActorSystem<?> system;
   private final NodeSettings settings;
   private final Supplier<PartitionSettings> partitionSettings;
   private final Addresses addresses;
   private final NodeState state;
+  private final Supplier<Optional<MapChanges>> changes;
   private final OwnSnapshots own;
 
   Backups(
@@ -37,12 +45,14 @@ final class Backups {
       NodeSettings settings,
       Supplier<PartitionSettings> partitionSettings,
       Addresses addresses,
-      NodeState state) {
+      NodeState state,
+      Supplier<Optional<MapChanges>> changes) {
     this.system = system;
     this.settings = settings;
     this.partitionSettings = partitionSettings;
     this.addresses = addresses;
     this.state = state;
+    this.changes = changes;
     this.own = new OwnSnapshots(system, partitionSettings, this::replica);
   }
 
@@ -66,8 +76,19 @@ final class Backups {
             state::map,
             state.presence()::isPresent,
             this::lender);
-    return new NodeBackup(system, partitionSettings.get().snapshots(), cluster, own, within)
+    return new NodeBackup(
+            system, partitionSettings.get().snapshots(), cluster, confirmedMap(within), own, within)
         .stream();
+  }
+
+  /**
+   * An old map would lack partitions that were created by name. Beside nodes of the first release
+   * there are none, and perhaps no system partition to ask.
+   */
+  private CompletionStage<ClusterMap> confirmedMap(Duration within) {
+    return state.releases().toUpgrade(state.map()).isEmpty()
+        ? changes.get().orElseThrow().latest(within.compareTo(PATIENCE) < 0 ? within : PATIENCE)
+        : CompletableFuture.completedStage(state.map());
   }
 
   private boolean hasStarted() {

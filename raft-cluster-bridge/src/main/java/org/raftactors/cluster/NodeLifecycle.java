@@ -97,7 +97,8 @@ final class NodeLifecycle {
     this.partitionSettings = partitionSettings;
     this.addresses = addresses;
     this.state = state;
-    this.backups = new Backups(system, settings, this::partitionSettings, addresses, state);
+    this.backups =
+        new Backups(system, settings, this::partitionSettings, addresses, state, this::changes);
     this.balancing = new LeaderBalancing(BalanceSettings.read(system.settings().config()));
     this.missedEnd =
         new MissedEnd(

@@ -6,7 +6,11 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -15,7 +19,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotSettings;
-import org.raftactors.backup.BackupSource;
+import org.raftactors.backup.BackupLayout;
+import org.raftactors.backup.BackupSelection;
 import org.raftactors.backup.BackupStream;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
@@ -23,14 +28,22 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
  * The cluster as it is backed up from one node: by snapshots that its own replicas take, and by
- * copies of those that other nodes take where it has none. Nothing of it is durable.
+ * copies of those that other nodes take where it has none. Splits and merges go on meanwhile: see
+ * {@link Coverage}. Nothing of it is durable, and each step follows the one before.
  */
-public final class NodeBackup implements BackupSource {
+public final class NodeBackup implements BackupSelection {
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Attempts that splits and merges may make useless, beyond one for each partition. */
+  private static final int MOST_IN_VAIN = 100;
 
   /**
    * The cluster around the node.
@@ -80,7 +93,10 @@ public final class NodeBackup implements BackupSource {
   private final Cluster cluster;
   private final SnapshotLender.Snapshots own;
   private final Duration within;
-  private final List<PartitionId> partitions;
+  private final CompletionStage<Coverage> covered;
+  private final Executor blocking;
+  private boolean reshaped;
+  private int attempts;
   private volatile boolean closed;
 
   /**
@@ -88,6 +104,7 @@ public final class NodeBackup implements BackupSource {
    *
    * @param settings of the snapshots on this node
    * @param cluster that is backed up
+   * @param confirmed a map with all changes that were decided before this call
    * @param own snapshots of the replicas on this node
    * @param within longest time for writing the snapshot of a partition
    */
@@ -95,6 +112,7 @@ public final class NodeBackup implements BackupSource {
       ActorSystem<?> system,
       SnapshotSettings settings,
       Cluster cluster,
+      CompletionStage<ClusterMap> confirmed,
       SnapshotLender.Snapshots own,
       Duration within) {
     this.system = system;
@@ -102,13 +120,19 @@ public final class NodeBackup implements BackupSource {
     this.cluster = cluster;
     this.own = own;
     this.within = within;
-    this.partitions =
-        cluster.map().get().partitions().all().stream().map(MappedPartition::id).toList();
+    this.covered = confirmed.thenApply(Coverage::new);
+    this.blocking = SnapshotLimits.get(system).blocking();
+    this.reshaped =
+        !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
+  }
+
+  private static boolean isInitial(MappedPartition partition) {
+    return partition.generation() == Fence.INITIAL.generation() && partition.range().isPresent();
   }
 
   /** The backup, made while it is read. To be closed, which also ends what is being copied. */
   public InputStream stream() {
-    return new FilterInputStream(new BackupStream(this, System.currentTimeMillis())) {
+    return new FilterInputStream(BackupStream.of(this, System.currentTimeMillis())) {
       @Override
       public void close() throws IOException {
         closed = true;
@@ -123,20 +147,111 @@ public final class NodeBackup implements BackupSource {
   }
 
   @Override
-  public List<PartitionId> partitions() {
-    return partitions;
+  public int initialPartitions() {
+    return cluster.map().get().initialPartitions();
   }
 
   @Override
-  public CompletionStage<SnapshotStore.Content> snapshot(PartitionId partition) {
-    BooleanSupplier cancelled = () -> closed;
+  public boolean isReshaped() {
+    return reshaped;
+  }
+
+  @Override
+  public Optional<BackupLayout> layout() {
+    return reshaped
+        ? Optional.of(covered.toCompletableFuture().join().layout(cluster.map().get()))
+        : Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Optional<Taken>> next() {
+    return covered.thenCompose(this::attempt);
+  }
+
+  private CompletionStage<Optional<Taken>> attempt(Coverage coverage) {
+    MappedPartition partition = coverage.next(cluster.map().get()).orElse(null);
+    if (partition == null) {
+      return CompletableFuture.completedStage(Optional.empty());
+    } else if (attempts++ > 2 * coverage.size() + MOST_IN_VAIN) {
+      return failed(partition, "partitions are split and merged faster than they are copied");
+    }
+    return search(partition)
+        .handleAsync(
+            (content, failure) -> {
+              if (content != null) {
+                return check(coverage, partition, content);
+              }
+              return hasChanged(partition) && !closed
+                  ? next()
+                  : failed(partition, Restoration.reason(failure));
+            },
+            blocking)
+        .thenCompose(stage -> stage);
+  }
+
+  private CompletionStage<Optional<Taken>> check(
+      Coverage coverage, MappedPartition partition, SnapshotStore.Content content) {
+    try {
+      if (coverage.accept(partition, fenceOf(content))) {
+        reshaped |= !isInitial(partition);
+        return CompletableFuture.completedStage(Optional.of(new Taken(partition.id(), content)));
+      }
+      content.close();
+    } catch (IOException e) {
+      return failed(partition, e.toString());
+    }
+    return awaitChange(partition, System.nanoTime());
+  }
+
+  /** Closes the snapshot if its header cannot be read. */
+  private static Fence fenceOf(SnapshotStore.Content content) throws IOException {
+    try {
+      return ForeignSnapshot.open("for the backup", content)
+          .header()
+          .base()
+          .configuration()
+          .fence();
+    } catch (IOException e) {
+      content.close();
+      throw e;
+    }
+  }
+
+  /** Goes on once the map tells what has become of a partition. */
+  private CompletionStage<Optional<Taken>> awaitChange(MappedPartition partition, long since) {
+    if (hasChanged(partition) && !closed) {
+      return next();
+    } else if (closed || Duration.ofNanos(System.nanoTime() - since).compareTo(within) > 0) {
+      return failed(
+          partition,
+          "its split, merge or removal has not come to an end within %d s: 'explain' tells why"
+              .formatted(within.toSeconds()));
+    }
+    return CompletableFuture.completedFuture(partition)
+        .thenComposeAsync(
+            again -> awaitChange(again, since),
+            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, blocking));
+  }
+
+  private boolean hasChanged(MappedPartition partition) {
+    MappedPartition now = cluster.map().get().partition(partition.id());
+    return now == null
+        || now.generation() != partition.generation()
+        || !now.range().equals(partition.range());
+  }
+
+  private static CompletionStage<Optional<Taken>> failed(MappedPartition partition, String reason) {
+    return CompletableFuture.failedStage(new IOException(partition.id() + ": " + reason));
+  }
+
+  private CompletionStage<SnapshotStore.Content> search(MappedPartition partition) {
     return new SnapshotSearch(
-            partition,
+            partition.id(),
             within,
-            () -> cluster.holders(partition),
-            node -> take(partition, node, cancelled),
-            cancelled,
-            SnapshotLimits.get(system).blocking())
+            () -> cluster.holders(partition.id()),
+            node -> take(partition.id(), node, () -> closed),
+            () -> closed || hasChanged(partition),
+            blocking)
         .next();
   }
 

@@ -10,6 +10,9 @@ import java.net.http.HttpConnectTimeoutException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.HashMap;
+import java.util.Map;
+import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupLabel;
 
@@ -45,13 +48,18 @@ final class TextOutput {
         contents.label().clusterId(),
         contents.label().createdAt(),
         contents.label().sizeBytes());
+    Map<PartitionId, String> holds = new HashMap<>();
+    contents.layout().stream()
+        .flatMap(layout -> layout.members().stream())
+        .forEach(each -> holds.put(each.partition(), ", " + each.describe()));
     for (BackupContents.Part part : contents.parts()) {
       out.printf(
-          "  partition %d up to index %d of term %d, %d bytes%n",
+          "  partition %d up to index %d of term %d, %d bytes%s%n",
           part.partition().value(),
           part.position().index(),
           part.position().term(),
-          part.sizeBytes());
+          part.sizeBytes(),
+          holds.getOrDefault(part.partition(), ""));
     }
   }
 

@@ -1,0 +1,40 @@
+package org.raftactors.backup;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.raftactors.PartitionId;
+import org.raftactors.snapshot.SnapshotStore;
+
+/** Chooses the snapshots of a backup while it is made. One call follows the other. Internal. */
+public interface BackupSelection {
+
+  /**
+   * The snapshot of a partition.
+   *
+   * @param partition which
+   * @param content its bytes, which the receiver closes
+   */
+  record Taken(PartitionId partition, SnapshotStore.Content content) {}
+
+  /** {@return the cluster} */
+  String clusterId();
+
+  /** {@return the number of partitions that it was created with} */
+  int initialPartitions();
+
+  /** {@return true from the moment on at which other partitions than those have been met} */
+  boolean isReshaped();
+
+  /**
+   * Has the next snapshot taken.
+   *
+   * @return empty once the backup is whole; or a failure that names partition and reason
+   */
+  CompletionStage<Optional<Taken>> next();
+
+  /**
+   * {@return at the end of a reshaped backup, the partitions whose last snapshots count; else
+   * empty}
+   */
+  Optional<BackupLayout> layout();
+}
