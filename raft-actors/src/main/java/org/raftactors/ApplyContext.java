@@ -23,6 +23,16 @@ public interface ApplyContext {
   long term();
 
   /**
+   * The generation of the partition's key range. A split or merge moves keys to another log, where
+   * index and term may be lower. The pair of generation and index grows for each key all the same.
+   *
+   * @return 1 for a partition whose range has never changed
+   */
+  default long generation() {
+    return 1;
+  }
+
+  /**
    * The time at which the leader appended the command; never decreases along the log. It is that of
    * the wall clocks, as far as a majority of replicas agrees; one wrong clock does not move it.
    * After a wrong time got into the log all the same, it goes on a tenth slower until the clocks

@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places of keys in a cluster. Each key has a position from 0 to 2<sup>64</sup>-1, an unsigned
@@ -104,6 +105,16 @@ public final class KeySpace {
           partition + " is none of the " + partitions + " initial partitions");
     }
     return first(partition.value() - 1);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof KeySpace space && partitions == space.partitions;
+  }
+
+  @Override
+  public int hashCode() {
+    return partitions;
   }
 
   private long first(long before) {

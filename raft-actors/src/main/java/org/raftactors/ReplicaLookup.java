@@ -4,6 +4,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.reshape.Birth;
+import org.raftactors.reshape.ReshapeWatch;
 
 /**
  * Tells a replica where the others of its partition are, also those that become members later. A
@@ -75,6 +77,24 @@ public interface ReplicaLookup {
    * @return empty if there is none: then the replica never sleeps
    */
   default Optional<SleepWatch> sleepWatch() {
+    return Optional.empty();
+  }
+
+  /**
+   * Names the node that takes part in splits and merges. Never changes.
+   *
+   * @return {@link ReshapeWatch#NONE} if there is none
+   */
+  default ReshapeWatch reshapeWatch() {
+    return ReshapeWatch.NONE;
+  }
+
+  /**
+   * Tells whether the replica founds a partition that was just split off here. Never changes.
+   *
+   * @return empty if it goes by its journal, or waits for a snapshot of its leader
+   */
+  default Optional<Birth> birth() {
     return Optional.empty();
   }
 }

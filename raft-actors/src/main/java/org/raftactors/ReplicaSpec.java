@@ -97,6 +97,20 @@ public record ReplicaSpec(
   }
 
   /**
+   * Names a replica of a partition that a split has made, at each of its starts. It knows no
+   * voters, so it cannot campaign before it has the state: from {@link ReplicaLookup#birth()}, or
+   * from a leader.
+   *
+   * @param clusterId not empty and without a bar
+   * @param partition the new partition
+   * @param self this replica
+   * @return identity of a replica that begins with nothing
+   */
+  public static ReplicaSpec ofChild(String clusterId, PartitionId partition, ReplicaId self) {
+    return new ReplicaSpec(clusterId, partition, self, List.of()).joining();
+  }
+
+  /**
    * The persistence id of the replica: its place in the journal.
    *
    * @return cluster id, partition and replica, joined by bars

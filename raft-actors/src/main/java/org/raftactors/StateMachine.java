@@ -124,19 +124,71 @@ public interface StateMachine<C, Q, R> {
    *     unless {@link #durableIndex()} is overridden
    */
   default boolean supportsAtomicBatches() {
+    return !hasOwnStorage();
+  }
+
+  /**
+   * Tells whether the state outlives this instance. A wrapper passes on the answer of what it
+   * wraps.
+   *
+   * @return by default true if {@link #durableIndex()} is overridden
+   */
+  default boolean hasOwnStorage() {
     try {
-      return getClass().getMethod("durableIndex").getDeclaringClass() == StateMachine.class;
+      return getClass().getMethod("durableIndex").getDeclaringClass() != StateMachine.class;
     } catch (NoSuchMethodException e) {
-      return false; // renamed by an obfuscator
+      return true; // renamed by an obfuscator
     }
   }
 
   /**
+   * Tells whether the partition may be split and merged. That needs snapshots, {@link #split} and
+   * {@link #merge}, and a state of which each part belongs to the key that its commands name.
+   *
+   * @return false by default; the same for all instances
+   */
+  default boolean isDivisible() {
+    return false;
+  }
+
+  /**
+   * Removes the keys of a range, and returns them as the state of a new partition. Called at the
+   * same place of the log on every replica, while no view is open, and again when the log is
+   * replayed. {@link #endBatch} follows. Commands and queries wait for it.
+   *
+   * <p>The result shares nothing mutable with this instance. It is written as a snapshot, and then
+   * serves the new partition or is closed.
+   *
+   * <p>With storage of its own, the removal must become durable together with the index, not before
+   * {@link #endBatch}. The result is temporary then, and must not touch the storage of the new
+   * partition, which restores the snapshot. It is closed before this instance is called again, so
+   * it may read the storage of this one.
+   *
+   * @param moving the keys to give away
+   * @return another instance with these keys only
+   */
+  default StateMachine<C, Q, R> split(KeyRange moving) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement split");
+  }
+
+  /**
+   * Takes over all keys of another partition, none of which is here. Called as {@link #split} is.
+   * With storage of its own, they must become durable together with the index, not before {@link
+   * #endBatch}.
+   *
+   * @param other has restored a snapshot of that partition, see {@link
+   *     StateMachineFactory#createTemporary}; closed after the call
+   */
+  default void merge(StateMachine<C, Q, R> other) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement merge");
+  }
+
+  /**
    * Lets go what this instance holds: a database, files, memory outside the heap. Called once for
-   * each instance that the {@link StateMachineFactory} made, after everything else: the last call
-   * has returned, and the last view is closed. The factory is asked for the next instance of the
-   * replica only after this has returned, also if the replica has crashed, or its node is stopped
-   * and started again within one process. Not called if the process is killed.
+   * each instance that the {@link StateMachineFactory} or {@link #split} made, after everything
+   * else: the last call has returned, and the last view is closed. The factory is asked for the
+   * next instance of the replica only after this has returned, also if the replica has crashed, or
+   * its node is stopped and started again within one process. Not called if the process is killed.
    *
    * <p>Runs on the thread of whatever was last: that of the state machine, or one that may block.
    * Until it returns, the actor system may wait with its termination.

@@ -1,5 +1,7 @@
 package org.raftactors;
 
+import java.util.Optional;
+
 /**
  * Makes the state machine of a replica. Called each time a replica starts, takes over a snapshot of
  * its leader, or finds a snapshot damaged while it restores it: then the instance before is
@@ -31,4 +33,17 @@ public interface StateMachineFactory<C, Q, R> {
    * @param partition partition that the state machine belongs to
    */
   default void discard(PartitionId partition) {}
+
+  /**
+   * Makes an empty state machine that restores the snapshot of a partition, is passed to {@link
+   * StateMachine#merge} of another one, and is closed. It must not touch the storage of either:
+   * both may be running on this node.
+   *
+   * @param source partition that is merged into another
+   * @return by default empty: then {@link #create} makes it, and partitions whose state machines
+   *     have storage of their own are not merged
+   */
+  default Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
+    return Optional.empty();
+  }
 }
