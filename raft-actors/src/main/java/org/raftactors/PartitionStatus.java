@@ -35,6 +35,11 @@ import org.raftactors.core.membership.ReplicaId;
  * @param lastReplica the highest replica id that its members have ever had: one up to there that is
  *     no member will never be one again; 0 if it does not run, or an earlier release does not tell
  * @param asleep true while it is idle, has no timer and sends nothing; any request wakes it
+ * @param generation the committed generation of its key range; 0 if it does not run, or an earlier
+ *     release does not tell
+ * @param sealed true while it serves nobody, since it is being merged or removed
+ * @param divisible true if its state machine can split and merge; empty until that has started
+ * @param snapshotGeneration the generation in its newest snapshot, 0 if there is none
  */
 public record PartitionStatus(
     PartitionId partition,
@@ -58,11 +63,93 @@ public record PartitionStatus(
     Optional<List<ReplicaId>> outgoing,
     boolean removed,
     long lastReplica,
-    boolean asleep)
+    boolean asleep,
+    long generation,
+    boolean sealed,
+    Optional<Boolean> divisible,
+    long snapshotGeneration)
     implements CborMessage {
 
   /** The {@link #detail} of a replica that is {@link #deferred}. Other nodes compare it. */
   public static final String DEFERRED = "not started until it is needed";
+
+  /**
+   * Of a replica that tells nothing about its key range.
+   *
+   * @param partition as above
+   * @param replica as above
+   * @param state as above
+   * @param detail as above
+   * @param role as above
+   * @param term as above
+   * @param leader as above
+   * @param leaderPublished as above
+   * @param commitIndex as above
+   * @param appliedIndex as above
+   * @param durableIndex as above
+   * @param lastIndex as above
+   * @param snapshots as above
+   * @param voters as above
+   * @param learners as above
+   * @param caughtUp as above
+   * @param peers as above
+   * @param membersIndex as above
+   * @param outgoing as above
+   * @param removed as above
+   * @param lastReplica as above
+   * @param asleep as above
+   */
+  public PartitionStatus(
+      PartitionId partition,
+      ReplicaId replica,
+      State state,
+      String detail,
+      Role role,
+      long term,
+      Optional<ReplicaId> leader,
+      boolean leaderPublished,
+      long commitIndex,
+      long appliedIndex,
+      long durableIndex,
+      long lastIndex,
+      Snapshots snapshots,
+      List<ReplicaId> voters,
+      List<ReplicaId> learners,
+      boolean caughtUp,
+      List<Peer> peers,
+      long membersIndex,
+      Optional<List<ReplicaId>> outgoing,
+      boolean removed,
+      long lastReplica,
+      boolean asleep) {
+    this(
+        partition,
+        replica,
+        state,
+        detail,
+        role,
+        term,
+        leader,
+        leaderPublished,
+        commitIndex,
+        appliedIndex,
+        durableIndex,
+        lastIndex,
+        snapshots,
+        voters,
+        learners,
+        caughtUp,
+        peers,
+        membersIndex,
+        outgoing,
+        removed,
+        lastReplica,
+        asleep,
+        0,
+        false,
+        Optional.empty(),
+        0);
+  }
 
   /**
    * Of a replica whose partition has always had the same members.

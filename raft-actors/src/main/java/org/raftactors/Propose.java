@@ -2,6 +2,7 @@ package org.raftactors;
 
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 
 /**
  * Asks a partition to replicate and apply a command. Send it to the leader's {@link RaftPartition};
@@ -15,9 +16,34 @@ import org.raftactors.core.log.Payload;
  *     instead of as an object
  * @param replyTo gets exactly one answer; an {@code ActorRef<ProposalResult<R>>}, or {@code
  *     <byte[]>} if the result is encoded
+ * @param generation of the key range that the sender goes by, see {@link #fenced}; 0 for none,
+ *     which a partition takes only in its first generation
  */
-public record Propose(Payload command, boolean resultEncoded, ActorRef<?> replyTo)
+public record Propose(Payload command, boolean resultEncoded, ActorRef<?> replyTo, long generation)
     implements RaftPartition.Command {
+
+  /**
+   * Refuses a negative generation.
+   *
+   * @param command the encoded command
+   * @param resultEncoded true for the result as bytes
+   * @param replyTo gets the answer
+   * @param generation at least 0
+   */
+  public Propose {
+    Fence.checkRequested(generation);
+  }
+
+  /**
+   * A request that names no generation.
+   *
+   * @param command the encoded command
+   * @param resultEncoded true for the result as bytes
+   * @param replyTo gets the answer
+   */
+  public Propose(Payload command, boolean resultEncoded, ActorRef<?> replyTo) {
+    this(command, resultEncoded, replyTo, Fence.UNFENCED);
+  }
 
   /**
    * Encodes the command on the caller's thread, and reads it back.
@@ -45,5 +71,17 @@ public record Propose(Payload command, boolean resultEncoded, ActorRef<?> replyT
    */
   public static Propose encoded(byte[] command, ActorRef<? super ProposalResult<byte[]>> replyTo) {
     return new Propose(Payload.of(command), true, replyTo);
+  }
+
+  /**
+   * Binds the request to one key range of the partition. Replicas of the first release cannot read
+   * such a request.
+   *
+   * @param routedBy the generation of that range
+   * @param answerTo gets the usual answer, or one {@link WrongGeneration} instead
+   * @return the fenced request
+   */
+  public Propose fenced(long routedBy, ActorRef<Object> answerTo) {
+    return new Propose(command, resultEncoded, answerTo, routedBy);
   }
 }

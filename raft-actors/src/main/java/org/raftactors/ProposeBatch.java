@@ -3,6 +3,7 @@ package org.raftactors;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 
 /**
  * Asks a partition to replicate and apply commands that come in one message, which costs less than
@@ -19,9 +20,23 @@ import org.raftactors.core.log.Payload;
  * @param commands the encoded commands, at least one; to fit a frame of remoting they should take,
  *     with 32 bytes for each, no more than {@code raft-actors.partition.max-append-bytes}
  * @param replyTo gets the results as encoded by the partition's result codec
+ * @param generation of the key range that the sender goes by, see {@link #fenced}; 0 for none,
+ *     which a partition takes only in its first generation
  */
-public record ProposeBatch(long id, List<Payload> commands, ActorRef<BatchResults> replyTo)
+public record ProposeBatch(
+    long id, List<Payload> commands, ActorRef<BatchResults> replyTo, long generation)
     implements RaftPartition.Command {
+
+  /**
+   * A request that names no generation.
+   *
+   * @param id chosen by the proposer
+   * @param commands the encoded commands
+   * @param replyTo gets the results
+   */
+  public ProposeBatch(long id, List<Payload> commands, ActorRef<BatchResults> replyTo) {
+    this(id, commands, replyTo, Fence.UNFENCED);
+  }
 
   /**
    * A copy of the list.
@@ -29,12 +44,26 @@ public record ProposeBatch(long id, List<Payload> commands, ActorRef<BatchResult
    * @param id chosen by the proposer
    * @param commands the encoded commands
    * @param replyTo gets the results
+   * @param generation at least 0
    * @throws IllegalArgumentException if there is no command
    */
   public ProposeBatch {
+    Fence.checkRequested(generation);
     commands = List.copyOf(commands);
     if (commands.isEmpty()) {
       throw new IllegalArgumentException("a batch must have at least one command");
     }
+  }
+
+  /**
+   * Binds the request to one key range of the partition. Replicas of the first release cannot read
+   * such a request.
+   *
+   * @param routedBy the generation of that range
+   * @param answerTo gets the usual answers, or one {@link WrongGeneration} instead
+   * @return the fenced request
+   */
+  public ProposeBatch fenced(long routedBy, ActorRef<Object> answerTo) {
+    return new ProposeBatch(id, commands, answerTo.narrow(), routedBy);
   }
 }

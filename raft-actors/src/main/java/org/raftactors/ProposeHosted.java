@@ -3,6 +3,7 @@ package org.raftactors;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 
 /**
  * Asks a partition to replicate and apply hosted entries: the requests of sessions, request ids,
@@ -15,9 +16,23 @@ import org.raftactors.core.log.Payload;
  * @param id chosen by the proposer, and told in the answers
  * @param requests the encoded entries, at least one; bounded as those of a {@link ProposeBatch}
  * @param replyTo gets the outcomes
+ * @param generation of the key range that the sender goes by, see {@link #fenced}; 0 for none,
+ *     which a partition takes only in its first generation
  */
-public record ProposeHosted(long id, List<Payload> requests, ActorRef<HostedResult> replyTo)
+public record ProposeHosted(
+    long id, List<Payload> requests, ActorRef<HostedResult> replyTo, long generation)
     implements RaftPartition.Command {
+
+  /**
+   * A request that names no generation.
+   *
+   * @param id chosen by the proposer
+   * @param requests the encoded entries
+   * @param replyTo gets the outcomes
+   */
+  public ProposeHosted(long id, List<Payload> requests, ActorRef<HostedResult> replyTo) {
+    this(id, requests, replyTo, Fence.UNFENCED);
+  }
 
   /**
    * Copies the list.
@@ -25,12 +40,26 @@ public record ProposeHosted(long id, List<Payload> requests, ActorRef<HostedResu
    * @param id chosen by the proposer
    * @param requests the encoded entries
    * @param replyTo gets the outcomes
+   * @param generation at least 0
    * @throws IllegalArgumentException if there is no request
    */
   public ProposeHosted {
+    Fence.checkRequested(generation);
     requests = List.copyOf(requests);
     if (requests.isEmpty()) {
       throw new IllegalArgumentException("a batch must have at least one request");
     }
+  }
+
+  /**
+   * Binds the request to one key range of the partition. Replicas of the first release cannot read
+   * such a request.
+   *
+   * @param routedBy the generation of that range
+   * @param answerTo gets the usual answers, or one {@link WrongGeneration} instead
+   * @return the fenced request
+   */
+  public ProposeHosted fenced(long routedBy, ActorRef<Object> answerTo) {
+    return new ProposeHosted(id, requests, answerTo.narrow(), routedBy);
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors;
 
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 
 /**
  * Asks a partition's state machine. A linearizable read is served by the leader; a follower obtains
@@ -13,9 +14,37 @@ import org.raftactors.core.log.Payload;
  *     of as an object
  * @param replyTo gets exactly one answer; an {@code ActorRef<ReadResult<R>>}, or {@code <byte[]>}
  *     if the result is encoded
+ * @param generation of the key range that the sender goes by, see {@link #fenced}; 0 for none,
+ *     which a partition takes only in its first generation
  */
-public record Read(Payload query, ReadLevel level, boolean resultEncoded, ActorRef<?> replyTo)
+public record Read(
+    Payload query, ReadLevel level, boolean resultEncoded, ActorRef<?> replyTo, long generation)
     implements RaftPartition.Command {
+
+  /**
+   * Refuses a negative generation.
+   *
+   * @param query the encoded query
+   * @param level required freshness of the answer
+   * @param resultEncoded true for the answer as bytes
+   * @param replyTo gets the answer
+   * @param generation at least 0
+   */
+  public Read {
+    Fence.checkRequested(generation);
+  }
+
+  /**
+   * A request that names no generation.
+   *
+   * @param query the encoded query
+   * @param level required freshness of the answer
+   * @param resultEncoded true for the answer as bytes
+   * @param replyTo gets the answer
+   */
+  public Read(Payload query, ReadLevel level, boolean resultEncoded, ActorRef<?> replyTo) {
+    this(query, level, resultEncoded, replyTo, Fence.UNFENCED);
+  }
 
   /**
    * Encodes the query on the caller's thread.
@@ -45,5 +74,17 @@ public record Read(Payload query, ReadLevel level, boolean resultEncoded, ActorR
   public static Read encoded(
       byte[] query, ReadLevel level, ActorRef<? super ReadResult<byte[]>> replyTo) {
     return new Read(Payload.of(query), level, true, replyTo);
+  }
+
+  /**
+   * Binds the request to one key range of the partition. Replicas of the first release cannot read
+   * such a request.
+   *
+   * @param routedBy the generation of that range
+   * @param answerTo gets the usual answer, or one {@link WrongGeneration} instead
+   * @return the fenced request
+   */
+  public Read fenced(long routedBy, ActorRef<Object> answerTo) {
+    return new Read(query, level, resultEncoded, answerTo, routedBy);
   }
 }

@@ -21,6 +21,8 @@ import org.raftactors.Read;
 import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.Reshape;
+import org.raftactors.ReshapeResult;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
@@ -92,6 +94,8 @@ final class Answers {
       transferEnded(transfer, TransferOutcome.NOT_LEADER);
     } else if (message instanceof ChangeMembers change) {
       change.replyTo().tell(new MembersResult.NotLeader(Optional.empty()));
+    } else if (message instanceof Reshape reshape) {
+      reshape.replyTo().tell(new ReshapeResult.NotLeader(Optional.empty()));
     } else if (message instanceof TakeSnapshot request) {
       SnapshotResult.Reason why =
           reason == RejectReason.RESTORING
@@ -163,7 +167,7 @@ final class Answers {
         switch (refusal) {
           case NOT_LEADER -> SnapshotResult.Reason.NO_LEADER;
           case OVERLOADED, TOO_LARGE -> SnapshotResult.Reason.OVERLOADED;
-          case TRANSFERRING, STORAGE_STALLED, STOPPED -> SnapshotResult.Reason.UNAVAILABLE;
+          case TRANSFERRING, STORAGE_STALLED, FENCED, STOPPED -> SnapshotResult.Reason.UNAVAILABLE;
         };
     notTaken(request, reason, "what it must include was not confirmed: " + refusal);
   }
@@ -191,6 +195,7 @@ final class Answers {
       case NOT_LEADER -> leader != null ? Duration.ZERO : soon;
       case OVERLOADED -> Duration.ofNanos(untilRoom);
       case TRANSFERRING -> soon;
+      case FENCED -> Fencing.RETRY_AFTER;
       case TOO_LARGE -> Duration.ZERO;
       case STORAGE_STALLED, STOPPED -> afterElection;
     };
@@ -211,7 +216,7 @@ final class Answers {
       case NOT_LEADER -> RejectReason.NOT_LEADER;
       case OVERLOADED -> RejectReason.OVERLOADED;
       case TOO_LARGE -> RejectReason.TOO_LARGE;
-      case TRANSFERRING, STORAGE_STALLED, STOPPED -> RejectReason.UNAVAILABLE;
+      case TRANSFERRING, STORAGE_STALLED, FENCED, STOPPED -> RejectReason.UNAVAILABLE;
     };
   }
 

@@ -18,6 +18,7 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.remoting.LargeMessages;
@@ -39,9 +40,6 @@ final class HostAnswers<Q, R> {
   /** No attempt within the longest deadline of a client gives another answer. */
   private static final Duration NEVER_AGAIN = Duration.ofDays(1);
 
-  /** The generation of a partition whose key range never changed. */
-  private static final long GENERATION = 1;
-
   private final ThrottledLog repeated = new ThrottledLog(logger);
   private final PartitionId partition;
   private final String label;
@@ -50,6 +48,7 @@ final class HostAnswers<Q, R> {
   private final UnansweredRequests.Progress progress;
   private final ProposalAnswers proposals;
   private final ReadAnswers reads;
+  private Fence fence = Fence.INITIAL;
 
   HostAnswers(
       ReplicaBlueprint<?, Q, R> blueprint,
@@ -63,6 +62,11 @@ final class HostAnswers<Q, R> {
     LargeMessages large = LargeMessages.get(system);
     this.reads = new ReadAnswers(large);
     this.proposals = new ProposalAnswers(large);
+  }
+
+  /** Sets the fence of the applied state. Proposers of earlier entries are answered before. */
+  void applied(Fence newFence) {
+    fence = newFence;
   }
 
   /**
@@ -124,11 +128,11 @@ final class HostAnswers<Q, R> {
   }
 
   private Token tokenOf(LogPosition position) {
-    return new Token(partition, GENERATION, position.term(), position.index());
+    return new Token(partition, fence.generation(), position.term(), position.index());
   }
 
   /** Answers a read. */
-  void tellReader(Read read, ReadResult<Object> result) {
+  void tellReader(Read read, Object result) {
     if (progress.mayAnswerRead()) {
       reads.tell(read, result);
     }
@@ -142,9 +146,13 @@ final class HostAnswers<Q, R> {
    * @param read the query
    * @param machine answers it
    * @param position of the last entry that the state machine has applied
+   * @return a {@link ReadResult}, or a {@link org.raftactors.WrongGeneration}
    * @throws StateMachineFailure if the state machine is broken
    */
-  ReadResult<Object> query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
+  Object query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
+    if (!fence.admits(read.generation())) {
+      return Fencing.refusal(read, partition, fence);
+    }
     if (reads.lacksRoom(read)) {
       return ReadAnswers.NO_ROOM;
     }

@@ -53,6 +53,9 @@ final class HostedIntake {
   }
 
   void propose(ProposeHosted batch, long now) {
+    if (plain.isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
+      return;
+    }
     if (core.role() == Role.LEADER && !isAdmitted()) {
       monitor
           .failures()
@@ -121,7 +124,7 @@ final class HostedIntake {
     }
 
     void run() {
-      boolean refusesAll = false;
+      boolean refusesAll = !core.latestFence().admits(batch.generation());
       for (int place = 0; place < batch.requests().size(); place++) {
         Payload request = batch.requests().get(place);
         if (check.isTooLarge(request)) {
@@ -170,7 +173,11 @@ final class HostedIntake {
     private void add(int place, @Nullable List<Object> commands) {
       Payload request = batch.requests().get(place);
       proposals.add(
-          new Proposal(request, new HostedRequest(batch, place, commands), EntryKind.HOSTED));
+          new Proposal(
+              request,
+              new HostedRequest(batch, place, commands),
+              EntryKind.HOSTED,
+              batch.generation()));
       bytes += request.length();
     }
 

@@ -3,14 +3,19 @@ package org.raftactors.actor;
 import java.util.Optional;
 import org.raftactors.ChangeMembers;
 import org.raftactors.MembersResult;
+import org.raftactors.Reshape;
+import org.raftactors.ReshapeResult;
 import org.raftactors.core.MembersAnswer;
 import org.raftactors.core.RaftCore;
+import org.raftactors.core.ReshapeAnswer;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.FenceChange;
 
 /**
- * Takes requests for other members in, at a leader. Keeps nothing: a change stands in the log.
+ * Takes requests for other members or another fence in, at a leader. Keeps nothing: a change stands
+ * in the log.
  *
  * <p>Releases that cannot read members in the log may run on some nodes. A change is refused as
  * long as a member answers from such a node. So the change can be committed: a majority has voted
@@ -28,6 +33,23 @@ final class MemberChanges {
 
   void change(RaftCore core, ChangeMembers request, long now) {
     request.replyTo().tell(result(core, request, now));
+  }
+
+  void reshape(RaftCore core, Reshape request, long now) {
+    request.replyTo().tell(reshaped(core, request.change(), now));
+  }
+
+  /** Needs no look at releases: the cluster makes no plan before all its nodes can execute it. */
+  private static ReshapeResult reshaped(RaftCore core, FenceChange change, long now) {
+    ReshapeAnswer answer = core.reshape(change, now);
+    if (answer instanceof ReshapeAnswer.Decided decided) {
+      return new ReshapeResult.Decided(decided.fence().generation(), decided.fence().sealed());
+    } else if (answer instanceof ReshapeAnswer.InProgress) {
+      return new ReshapeResult.InProgress();
+    } else if (answer instanceof ReshapeAnswer.Refused refused) {
+      return new ReshapeResult.Refused(refused.reason());
+    }
+    return new ReshapeResult.NotLeader(Optional.ofNullable(core.leader()));
   }
 
   private MembersResult result(RaftCore core, ChangeMembers request, long now) {

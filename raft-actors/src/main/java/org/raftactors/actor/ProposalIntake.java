@@ -3,16 +3,20 @@ package org.raftactors.actor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
+import org.raftactors.WrongGeneration;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
+import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ReplicaMonitor;
@@ -56,10 +60,15 @@ final class ProposalIntake {
 
   /** Rather refused here than when the journal refuses the write, which would be a crash. */
   void propose(RaftCore core, Propose propose, long now) {
+    long generation = propose.generation();
+    if (isFencedOff(core, propose, 0, generation, propose.replyTo())) {
+      return;
+    }
     if (admits(core)) {
       Payload command = propose.command();
       if (core.refuses(command.length(), 0, 0, now)) {
-        core.propose(new Proposal(command, propose), now); // which tells why
+        // The core tells why.
+        core.propose(new Proposal(command, propose, EntryKind.COMMAND, generation), now);
         return;
       }
       Object decoded = decode(core, command, propose.replyTo());
@@ -67,7 +76,8 @@ final class ProposalIntake {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
         Answers.tell(propose.replyTo(), Answers.unreadable());
       } else {
-        core.propose(new Proposal(command, new SingleCommand(propose, decoded)), now);
+        SingleCommand waiter = new SingleCommand(propose, decoded);
+        core.propose(new Proposal(command, waiter, EntryKind.COMMAND, generation), now);
       }
     } else {
       monitor.rejected(RejectReason.NO_SPACE, 1);
@@ -77,6 +87,9 @@ final class ProposalIntake {
   }
 
   void propose(RaftCore core, ProposeBatch batch, long now) {
+    if (isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
+      return;
+    }
     if (admits(core)) {
       core.proposeAll(readable(core, batch, now), now);
     } else {
@@ -107,13 +120,28 @@ final class ProposalIntake {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
         refusals.tell(waiter, Answers.unreadable());
       } else {
-        proposals.add(new Proposal(command, waiter));
+        proposals.add(new Proposal(command, waiter, EntryKind.COMMAND, batch.generation()));
         ahead += looksAtIt ? 1 : 0;
         bytesAhead += looksAtIt ? command.length() : 0;
       }
     }
     refusals.flush();
     return proposals;
+  }
+
+  /** Answers a whole message that the committed fence rules out, and returns true then. */
+  boolean isFencedOff(
+      RaftCore core,
+      RaftPartition.Command message,
+      long batch,
+      long generation,
+      ActorRef<?> replyTo) {
+    WrongGeneration wrong = Fencing.refusal(core, blueprint.spec().partition(), batch, generation);
+    if (wrong != null) {
+      monitor.rejected(RejectReason.UNAVAILABLE, Answers.requestsIn(message));
+      Answers.tell(replyTo, wrong);
+    }
+    return wrong != null;
   }
 
   /** Refuses hosted requests while the disk is full, and returns true then. */

@@ -36,9 +36,9 @@ final class ReadAnswers {
     return size != null && large.needsParts(read.replyTo(), size) && !large.hasRoomForRead(size);
   }
 
-  void tell(Read read, ReadResult<Object> result) {
+  void tell(Read read, Object result) {
     int size = 0;
-    if (result instanceof ReadResult.Answered<Object> answered
+    if (result instanceof ReadResult.Answered<?> answered
         && answered.result() instanceof byte[] encoded) {
       size = encoded.length;
       remember(read, size);

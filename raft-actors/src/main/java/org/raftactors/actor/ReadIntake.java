@@ -76,18 +76,24 @@ final class ReadIntake {
   }
 
   /**
-   * A token of other keys names no entry here. A linearizable read sees all that came before it.
+   * A token of another partition names no entry here. A linearizable read sees all that came before
+   * it, also what a parent or a merged source has applied.
    */
   private void readAtLeast(RaftCore core, Read read, Token token, long now) {
     boolean isOwn =
         token.partition().equals(blueprint.spec().partition())
-            && token.generation() == core.members().fence().generation();
+            && token.generation() <= core.members().fence().generation();
     core.read(strict(read), isOwn ? new LogPosition(token.index(), token.term()) : null, now);
   }
 
   /** A state machine that is blocked before it is far enough would still answer a stale read. */
   private static Read strict(Read read) {
-    return new Read(read.query(), ReadLevel.LINEARIZABLE, read.resultEncoded(), read.replyTo());
+    return new Read(
+        read.query(),
+        ReadLevel.LINEARIZABLE,
+        read.resultEncoded(),
+        read.replyTo(),
+        read.generation());
   }
 
   /** A blocked state machine answers from what it has applied; the only voter's reads may wait. */

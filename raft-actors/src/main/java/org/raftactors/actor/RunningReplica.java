@@ -14,6 +14,7 @@ import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLog;
+import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
@@ -227,6 +228,8 @@ final class RunningReplica<C, Q, R> {
       core.transferLeadership(transfer, transfer.target().orElse(null), now);
     } else if (message instanceof ChangeMembers change) {
       memberChanges.change(core, change, now);
+    } else if (message instanceof Reshape reshape) {
+      memberChanges.reshape(core, reshape, now);
     } else if (message instanceof TakeSnapshot request) {
       snapshots.asked(request, now);
     } else if (message instanceof ReadLog readLog) {

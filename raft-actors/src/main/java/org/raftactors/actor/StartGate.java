@@ -9,6 +9,7 @@ import org.raftactors.DeferredStart;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLog;
 import org.raftactors.ReplicaLookup;
+import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.codec.PeerMessage;
@@ -107,6 +108,7 @@ final class StartGate {
         || message instanceof ReadLog
         || message instanceof FollowLog
         || message instanceof TakeSnapshot
+        || message instanceof Reshape
         || message instanceof ChangeMembers;
   }
 

@@ -22,6 +22,17 @@ final class Statuses {
       PartitionStatus.State state,
       String detail,
       SnapshotEvent.@Nullable Receiving receiving) {
+    return running(spec, core, state, detail, receiving, Optional.empty(), 0);
+  }
+
+  static PartitionStatus running(
+      ReplicaSpec spec,
+      CoreStatus core,
+      PartitionStatus.State state,
+      String detail,
+      SnapshotEvent.@Nullable Receiving receiving,
+      Optional<Boolean> divisible,
+      long snapshotGeneration) {
     return new PartitionStatus(
         spec.partition(),
         spec.self(),
@@ -49,7 +60,11 @@ final class Statuses {
         Optional.of(core.configuration().outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,
         core.configuration().lastReplica(),
-        core.asleep());
+        core.asleep(),
+        core.configuration().fence().generation(),
+        core.configuration().fence().sealed(),
+        divisible,
+        snapshotGeneration);
   }
 
   /** Of a replica that has no core now: whatever it knows stands in the journal only. */

@@ -41,8 +41,9 @@ final class TicketCommits {
   void completed(ShellMessage.Completed completed, long now) {
     HostedRequest request = waiting.remove(completed.number());
     if (request != null) {
-      core.propose(
-          new Proposal(Payload.of(completed.decision().encode()), request, EntryKind.HOSTED), now);
+      Payload entry = Payload.of(completed.decision().encode());
+      long generation = request.batch().generation(); // the ticket may have moved meanwhile
+      core.propose(new Proposal(entry, request, EntryKind.HOSTED, generation), now);
     }
   }
 

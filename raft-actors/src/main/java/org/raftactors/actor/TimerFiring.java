@@ -52,7 +52,7 @@ final class TimerFiring {
 
   /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
   void advance(long nextDueMillis, long now) {
-    if (nextDueMillis == NEVER || core.role() != Role.LEADER) {
+    if (nextDueMillis == NEVER || core.role() != Role.LEADER || core.latestFence().sealed()) {
       stop();
     } else if (!due.isEmpty()) {
       propose(now);
@@ -105,12 +105,16 @@ final class TimerFiring {
         && incarnation.blueprint().logStore().hasRoom(context.getSystem())) {
       Payload entry = due.removeFirst();
       ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
-      core.propose(new Proposal(entry, new HostedRequest(own, 0, null), EntryKind.HOSTED), now);
+      HostedRequest nobody = new HostedRequest(own, 0, null);
+      // The entry of a timer that has moved to a child meanwhile finds none here, and has no
+      // effect.
+      long generation = core.latestFence().generation();
+      core.propose(new Proposal(entry, nobody, EntryKind.HOSTED, generation), now);
       proposedIndex = core.lastProposedIndex();
     }
   }
 
-  /** Drops the round: there is no timer, or this replica does not lead. */
+  /** Drops the round: there is no timer, this replica does not lead, or it is sealed. */
   void stop() {
     if (timerFor != NEVER) {
       ticked();

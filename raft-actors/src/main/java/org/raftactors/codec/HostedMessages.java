@@ -13,7 +13,8 @@ final class HostedMessages {
   private HostedMessages() {}
 
   static ProposeBatch layoutOf(ProposeHosted hosted) {
-    return new ProposeBatch(hosted.id(), hosted.requests(), hosted.replyTo().unsafeUpcast());
+    return new ProposeBatch(
+        hosted.id(), hosted.requests(), hosted.replyTo().unsafeUpcast(), hosted.generation());
   }
 
   static BatchResults layoutOf(HostedResult hosted) {
@@ -22,7 +23,8 @@ final class HostedMessages {
 
   static ProposeHosted readRequests(byte[] bytes, Refs refs) {
     ProposeBatch read = RequestFormat.readProposeBatch(bytes, refs);
-    return new ProposeHosted(read.id(), read.commands(), read.replyTo().unsafeUpcast());
+    return new ProposeHosted(
+        read.id(), read.commands(), read.replyTo().unsafeUpcast(), read.generation());
   }
 
   static HostedResult readResults(byte[] bytes) {

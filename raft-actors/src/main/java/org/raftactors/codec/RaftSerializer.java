@@ -19,7 +19,9 @@ import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
+import org.raftactors.Reshape;
 import org.raftactors.Token;
+import org.raftactors.WrongGeneration;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 
@@ -51,6 +53,8 @@ public final class RaftSerializer extends SerializerWithStringManifest
   private static final String MESSAGE_PART = "part";
   private static final String PROPOSE_HOSTED = "h";
   private static final String HOSTED_RESULT = "i";
+  private static final String RESHAPE = "f";
+  private static final String WRONG_GENERATION = "g";
 
   private static final int SMALL = 64;
 
@@ -83,6 +87,8 @@ public final class RaftSerializer extends SerializerWithStringManifest
         Map.entry(BATCH_RESULTS, ResultFormat::readBatch),
         Map.entry(PROPOSE_HOSTED, bytes -> HostedMessages.readRequests(bytes, refs)),
         Map.entry(HOSTED_RESULT, HostedMessages::readResults),
+        Map.entry(RESHAPE, bytes -> FenceFormat.readReshape(bytes, refs)),
+        Map.entry(WRONG_GENERATION, FenceFormat::readWrongGeneration),
         Map.entry(READ, bytes -> RequestFormat.readRead(bytes, refs)),
         Map.entry(COMMITTED, bytes -> ResultFormat.readCommitted(bytes, this::fromNested)),
         Map.entry(PROPOSAL_REJECTED, ResultFormat::readProposalRejected),
@@ -130,6 +136,10 @@ public final class RaftSerializer extends SerializerWithStringManifest
       return PROPOSE_HOSTED;
     } else if (message instanceof HostedResult) {
       return HOSTED_RESULT;
+    } else if (message instanceof Reshape) {
+      return RESHAPE;
+    } else if (message instanceof WrongGeneration) {
+      return WRONG_GENERATION;
     }
     throw unsupported(message);
   }
@@ -197,6 +207,12 @@ public final class RaftSerializer extends SerializerWithStringManifest
       out = write(HostedMessages.layoutOf(hosted), buffer);
     } else if (message instanceof HostedResult hosted) {
       out = write(HostedMessages.layoutOf(hosted), buffer);
+    } else if (message instanceof Reshape reshape) {
+      out = output(buffer, SMALL);
+      FenceFormat.write(reshape, out, refs);
+    } else if (message instanceof WrongGeneration wrong) {
+      out = output(buffer, SMALL);
+      FenceFormat.write(wrong, out);
     } else {
       throw unsupported(message);
     }

@@ -11,6 +11,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.Token;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 
 /**
  * {@link Propose} and {@link Read}: version, what kind of answer, the reference to answer to, the
@@ -22,10 +23,13 @@ import org.raftactors.core.log.Payload;
  * <p>A read with a lease or a token is written as a linearizable one, which satisfies both. Its own
  * level follows the payload, with CRC32C of all before: a release that does not know it never looks
  * there.
+ *
+ * <p>Only a fenced request has version 2, in which its generation follows the version.
  */
 final class RequestFormat {
 
   static final int VERSION = 1;
+  private static final int FENCED_VERSION = 2;
 
   private static final String PROPOSE = "proposal";
   private static final String PROPOSE_BATCH = "batch of proposals";
@@ -44,18 +48,19 @@ final class RequestFormat {
   }
 
   static void write(Propose propose, ByteWriter out, Refs refs) {
-    out.putByte(VERSION);
+    putVersion(propose.generation(), out);
     out.putByte(propose.resultEncoded() ? 1 : 0);
     out.putText(refs.toText(propose.replyTo()));
     putPayload(propose.command(), out);
   }
 
   static Propose readPropose(byte[] bytes, Refs refs) {
-    ByteReader in = new ByteReader(PROPOSE, bytes, VERSION, VERSION);
+    ByteReader in = new ByteReader(PROPOSE, bytes, VERSION, FENCED_VERSION);
+    long generation = getGeneration(in);
     boolean resultEncoded = in.getBoolean();
     String replyTo = in.getText("reference");
     Payload command = getPayload(in);
-    return new Propose(command, resultEncoded, refs.resolve(replyTo));
+    return new Propose(command, resultEncoded, refs.resolve(replyTo), generation);
   }
 
   static int sizeHint(ProposeBatch batch) {
@@ -67,7 +72,7 @@ final class RequestFormat {
   }
 
   static void write(ProposeBatch batch, ByteWriter out, Refs refs) {
-    out.putByte(VERSION);
+    putVersion(batch.generation(), out);
     out.putLong(batch.id());
     out.putText(refs.toText(batch.replyTo()));
     out.putInt(batch.commands().size());
@@ -83,7 +88,8 @@ final class RequestFormat {
 
   /** The commands are slices of the input's array. */
   static ProposeBatch readProposeBatch(byte[] bytes, Refs refs) {
-    ByteReader in = new ByteReader(PROPOSE_BATCH, bytes, VERSION, VERSION);
+    ByteReader in = new ByteReader(PROPOSE_BATCH, bytes, VERSION, FENCED_VERSION);
+    long generation = getGeneration(in);
     long id = in.getLong();
     String replyTo = in.getText("reference");
     int count = in.getCount("commands", PAYLOAD_HEADER);
@@ -96,11 +102,11 @@ final class RequestFormat {
       int crc32c = header.getInt();
       commands[i] = payload(in, crc32c, header.getInt());
     }
-    return new ProposeBatch(id, Arrays.asList(commands), refs.resolve(replyTo));
+    return new ProposeBatch(id, Arrays.asList(commands), refs.resolve(replyTo), generation);
   }
 
   static void write(Read read, ByteWriter out, Refs refs) {
-    out.putByte(VERSION);
+    putVersion(read.generation(), out);
     out.putByte(read.resultEncoded() ? 1 : 0);
     out.putText(refs.toText(read.replyTo()));
     if (read.level() instanceof ReadLevel.Stale stale && stale.token().isEmpty()) {
@@ -148,12 +154,14 @@ final class RequestFormat {
   }
 
   static Read readRead(byte[] bytes, Refs refs) {
-    ByteReader in = new ByteReader(READ, bytes, VERSION, VERSION);
+    ByteReader in = new ByteReader(READ, bytes, VERSION, FENCED_VERSION);
+    long generation = getGeneration(in);
     boolean resultEncoded = in.getBoolean();
     String replyTo = in.getText("reference");
     ReadLevel level = getLevel(in);
     Payload query = getPayload(in);
-    return new Read(query, getCheaperLevel(in, level), resultEncoded, refs.resolve(replyTo));
+    return new Read(
+        query, getCheaperLevel(in, level), resultEncoded, refs.resolve(replyTo), generation);
   }
 
   private static ReadLevel getLevel(ByteReader in) {
@@ -171,6 +179,19 @@ final class RequestFormat {
     return duration.toSeconds() > Long.MAX_VALUE / 1_000_000_000L - 1
         ? Long.MAX_VALUE
         : duration.toNanos();
+  }
+
+  private static void putVersion(long generation, ByteWriter out) {
+    if (generation == Fence.UNFENCED) {
+      out.putByte(VERSION);
+    } else {
+      out.putByte(FENCED_VERSION);
+      out.putLong(generation);
+    }
+  }
+
+  private static long getGeneration(ByteReader in) {
+    return in.version() == VERSION ? Fence.UNFENCED : in.getLongAtLeast(1, "generation");
   }
 
   private static void putPayload(Payload payload, ByteWriter out) {

@@ -10,6 +10,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.log.TermRanges;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.replication.Progress;
 import org.raftactors.core.sleep.Asleep;
@@ -63,6 +64,11 @@ public abstract class CoreQueries {
   /** {@return the members as of the commit index: what is not committed may be undone} */
   public Configuration members() {
     return state.log.configurations().at(state.commitIndex());
+  }
+
+  /** {@return the fence that proposals are held against, committed or not} */
+  public Fence latestFence() {
+    return state.configuration().fence();
   }
 
   /** {@return the index at which the log ends once all that was taken is appended} */

@@ -15,6 +15,9 @@ final class OwnMachine {
   private boolean installing;
   private boolean blocked;
 
+  /** Index of an absorption that it lacks the source for, 0 if there is none. */
+  private long lackedIndex;
+
   /** Since when it has had something to do and returned from no call. */
   private long busySince = ReplicaState.NEVER;
 
@@ -53,6 +56,7 @@ final class OwnMachine {
     installing = false;
     missing = false;
     blocked = false;
+    lackedIndex = 0;
   }
 
   boolean isBlocked() {
@@ -61,6 +65,22 @@ final class OwnMachine {
 
   void blocked() {
     blocked = true;
+  }
+
+  void lacks(long index) {
+    missing = true;
+    lackedIndex = index;
+  }
+
+  long lackedIndex() {
+    return lackedIndex;
+  }
+
+  /** The source has come. A log that stands on a snapshot by now has no entries to go on with. */
+  void resume() {
+    if (lackedIndex > 0 && !installing) {
+      installed();
+    }
   }
 
   /** It was given entries. */

@@ -2,6 +2,7 @@ package org.raftactors.core;
 
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 
 /**
  * A command that wants to become a log entry, and who waits for its outcome.
@@ -10,8 +11,20 @@ import org.raftactors.core.log.Payload;
  * @param waiter opaque to the core; handed back exactly once, with the outcome or with the entry to
  *     apply
  * @param kind of the entry
+ * @param generation of the key range that it was routed by, or {@link Fence#UNFENCED}
  */
-public record Proposal(Payload payload, Object waiter, EntryKind kind) {
+public record Proposal(Payload payload, Object waiter, EntryKind kind, long generation) {
+
+  /**
+   * A proposal that names no generation.
+   *
+   * @param payload the encoded command
+   * @param waiter gets the outcome
+   * @param kind of the entry
+   */
+  public Proposal(Payload payload, Object waiter, EntryKind kind) {
+    this(payload, waiter, kind, Fence.UNFENCED);
+  }
 
   /**
    * A plain command.

@@ -9,6 +9,8 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ConfigurationFormat;
+import org.raftactors.core.reshape.AttachmentFormat;
+import org.raftactors.core.reshape.FenceChange;
 
 /**
  * The leader's intake: admits or refuses, gathers, and turns what gathered into one batch of
@@ -89,7 +91,8 @@ final class Proposals {
    * The same for a command that nobody has looked at, behind some that are about to be proposed.
    */
   boolean refuses(int length, int ahead, long bytesAhead, boolean transferring) {
-    return refusal(length, ahead, bytesAhead, transferring) != null;
+    return state.configuration().fence().sealed()
+        || refusal(length, ahead, bytesAhead, transferring) != null;
   }
 
   private void take(Proposal proposal, @Nullable Refusal refusal) {
@@ -105,6 +108,9 @@ final class Proposals {
   }
 
   private @Nullable Refusal refusal(Proposal proposal, boolean transferring) {
+    if (state.isLeader() && !state.configuration().fence().admits(proposal.generation())) {
+      return Refusal.FENCED;
+    }
     int length = proposal.payload().length();
     if (proposal.kind() == EntryKind.HOSTED) {
       // The shell checks what clients send. A timer or ticket was admitted by the limit of its day.
@@ -168,6 +174,14 @@ final class Proposals {
   /** Members from the new entry on. */
   void appendConfiguration(Configuration configuration) {
     append(EntryKind.CONFIGURATION, Payload.of(ConfigurationFormat.writeEntry(configuration)));
+  }
+
+  /** Appends a fence. Commands that gathered were admitted by the one before, so they go first. */
+  void appendFence(FenceChange change) {
+    formBatch(); // under the old fence
+    Configuration fenced = state.configuration().withFence(change.fence());
+    byte[] attachment = AttachmentFormat.write(change.attachment().orElse(null));
+    append(EntryKind.CONFIGURATION, Payload.of(ConfigurationFormat.writeEntry(fenced, attachment)));
   }
 
   private LogEntry append(EntryKind kind, Payload payload) {

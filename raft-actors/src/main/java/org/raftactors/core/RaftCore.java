@@ -11,7 +11,7 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.core.reshape.FenceChange;
 import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
@@ -26,7 +26,7 @@ import org.raftactors.core.write.PendingWrite;
  * <p>Durable when: term, vote and entries with the write that contains them; nothing that promises
  * them leaves before. A crash at any point leaves what the completed writes add up to.
  */
-public final class RaftCore extends CoreQueries {
+public final class RaftCore extends CoreOptions {
 
   private final RaftStateChecker checker;
 
@@ -88,24 +88,6 @@ public final class RaftCore extends CoreQueries {
       state.timeIsKnown();
     }
     checker.check();
-  }
-
-  /**
-   * The journal may lack its last event. To be called before any input, see {@link Caution}.
-   *
-   * @param first the members that the partition began with
-   */
-  public void distrustEnd(Configuration first) {
-    state.caution.begin(first);
-  }
-
-  /**
-   * Sets the observer.
-   *
-   * @param observer hears of the steps from now on
-   */
-  public void observe(CoreObserver observer) {
-    state.observe(observer);
   }
 
   /**
@@ -207,6 +189,19 @@ public final class RaftCore extends CoreQueries {
   public MembersAnswer changeMembers(long expectedIndex, Configuration wanted, long now) {
     MembersAnswer[] answer = {new MembersAnswer.NotLeader()};
     step(now, () -> answer[0] = replica.changeMembers(expectedIndex, wanted));
+    return answer[0];
+  }
+
+  /**
+   * Splits, seals, absorbs, or gives that up. To be repeated until it is decided.
+   *
+   * @param change the generation that it expects, and what follows
+   * @param now monotonic nanoseconds
+   * @return progress, or the reason why there is none
+   */
+  public ReshapeAnswer reshape(FenceChange change, long now) {
+    ReshapeAnswer[] answer = {new ReshapeAnswer.NotLeader()};
+    step(now, () -> answer[0] = Reshaping.change(replica, change));
     return answer[0];
   }
 
@@ -379,6 +374,28 @@ public final class RaftCore extends CoreQueries {
   }
 
   /**
+   * The state machine cannot apply an absorption, since the state of the source is not here. It is
+   * blocked as by {@link #machineBlocked}, and the leader is asked for a snapshot that includes the
+   * entry.
+   *
+   * @param index of that entry
+   * @param now monotonic nanoseconds
+   */
+  public void machineLacks(long index, long now) {
+    step(now, () -> replica.machineLacks(index));
+  }
+
+  /**
+   * The state that was lacking has come: entries are handed over again from the absorption on.
+   * Nothing happens if a snapshot is being installed by now.
+   *
+   * @param now monotonic nanoseconds
+   */
+  public void machineResumes(long now) {
+    step(now, replica::machineResumes);
+  }
+
+  /**
    * The state machine has returned from a call, perhaps in the middle of a batch, or begun one that
    * is for no entry. A long batch is no stall.
    *
@@ -406,36 +423,6 @@ public final class RaftCore extends CoreQueries {
     replica.applying.abandonProposals();
     replica.reads.abandonAll(Refusal.STOPPED);
     replica.transfers.finish(TransferOutcome.TIMED_OUT);
-  }
-
-  /**
-   * Limits what the tail of the log takes in memory from now on, as many replicas share a process.
-   * The excess leaves at once: a replica that waits for its state machine may write nothing.
-   *
-   * @param bytes counts if it is less than the settings allow
-   */
-  public void limitTail(long bytes) {
-    if (state.limitTail(bytes)) {
-      replica.evict();
-    }
-  }
-
-  /**
-   * Lets other voters campaign first. This replica still leads if none of them can.
-   *
-   * @param avoid false to end that
-   */
-  public void avoidLeading(boolean avoid) {
-    state.avoidLeading(avoid);
-  }
-
-  /**
-   * Lets this replica sleep. The caller tells the watch each change of {@link #asleep}.
-   *
-   * @param watch the node that wakes it
-   */
-  public void allowSleep(SleepWatch watch) {
-    replica.sleep.allow(watch);
   }
 
   /**

@@ -15,6 +15,8 @@ public enum Refusal {
   TOO_LARGE,
   /** The replica's disk does not answer. */
   STORAGE_STALLED,
+  /** The request names another generation than the log, or the partition is sealed. */
+  FENCED,
   /** The replica stops. */
   STOPPED
 }

@@ -385,6 +385,16 @@ final class Replica {
     applying.machineBlocked();
   }
 
+  void machineLacks(long index) {
+    state.machine.lacks(index);
+    machineBlocked();
+  }
+
+  void machineResumes() {
+    state.machine.resume();
+    applying.advance();
+  }
+
   void snapshotSaved(SavedSnapshot snapshot) {
     compaction.saved(snapshot, replication);
   }

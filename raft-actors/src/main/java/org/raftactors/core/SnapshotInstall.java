@@ -37,8 +37,7 @@ final class SnapshotInstall {
   /** The state is lost: the leader is asked for one until it comes. */
   void askFor(ReplicaId leader) {
     if (state.isStateMissing() && installing == null) {
-      state.outbox.sendAfterTerm(
-          leader, new SnapshotRequest(state.term(), state.log.terms().baseIndex()));
+      state.outbox.sendAfterTerm(leader, new SnapshotRequest(state.term(), lowestUseful()));
     }
   }
 
@@ -66,11 +65,16 @@ final class SnapshotInstall {
     }
   }
 
+  /** The lowest index of a snapshot from which the state machine can go on. */
+  private long lowestUseful() {
+    return Math.max(state.log.terms().baseIndex(), state.machine.lackedIndex());
+  }
+
   private void replaceMissing(SnapshotBase base) {
     long index = base.position().index();
     if (!state.log.contains(base.position()) && index > state.commitIndex()) {
       replaceLog(base);
-    } else if (index >= state.log.terms().baseIndex() && index <= state.pipeline.durableIndex()) {
+    } else if (index >= lowestUseful() && index <= state.pipeline.durableIndex()) {
       begin(base);
       state.log.compactTo(base);
       committedUpTo(index);

@@ -130,11 +130,24 @@ public record Configuration(
    * configuration only: so any quorum of the one shares a voter with any quorum of the other.
    *
    * @param previous the configuration before it
-   * @return false if there could be two majorities
+   * @return false if there could be two majorities, or two fences of one generation
    */
   public boolean mayFollow(Configuration previous) {
+    if (!fence.equals(previous.fence) && fence.generation() <= previous.fence.generation()) {
+      return false;
+    }
     return isJoint()
         ? !previous.isJoint() && outgoing.equals(previous.voters)
         : voters.equals(previous.voters);
+  }
+
+  /**
+   * Replaces the fence.
+   *
+   * @param other the new fence
+   * @return the same members with it
+   */
+  public Configuration withFence(Fence other) {
+    return new Configuration(voters, learners, outgoing, lastReplica, other);
   }
 }

@@ -9,13 +9,12 @@ import java.util.List;
  * The bytes of a configuration, little-endian, the same in log entries, journals and snapshots:
  * form 1 (byte); voters, learners and outgoing voters (int count and longs each); last replica id,
  * generation (longs); flags (byte, 1 = sealed). In a log entry an attachment follows (int length,
- * bytes), which is empty so far.
+ * bytes), which is empty unless keys change their owner.
  */
 public final class ConfigurationFormat {
 
   private static final byte FORM = 1;
   private static final byte SEALED = 1;
-  private static final int NO_ATTACHMENT = 0;
 
   private ConfigurationFormat() {}
 
@@ -36,7 +35,21 @@ public final class ConfigurationFormat {
    * @return the bytes of the entry
    */
   public static byte[] writeEntry(Configuration configuration) {
-    return put(configuration, Integer.BYTES).putInt(NO_ATTACHMENT).array();
+    return writeEntry(configuration, new byte[0]);
+  }
+
+  /**
+   * Writes the payload of a log entry with an attachment.
+   *
+   * @param configuration members and fence that the entry states
+   * @param attachment its bytes
+   * @return the bytes of the entry
+   */
+  public static byte[] writeEntry(Configuration configuration, byte[] attachment) {
+    return put(configuration, Integer.BYTES + attachment.length)
+        .putInt(attachment.length)
+        .put(attachment)
+        .array();
   }
 
   private static ByteBuffer put(Configuration configuration, int more) {
@@ -87,16 +100,29 @@ public final class ConfigurationFormat {
    *
    * @param in the bytes of the entry
    * @return members that the entry states
-   * @throws IllegalArgumentException if it cannot be read, or asks for more than this release does
+   * @throws IllegalArgumentException if it cannot be read
    */
   public static Configuration readEntry(ByteBuffer in) {
     Configuration configuration = read(in);
-    int attached = need(in, Integer.BYTES).getInt();
-    if (attached != NO_ATTACHMENT) {
-      throw new IllegalArgumentException(
-          "configuration with an attachment, which only a later release can execute");
-    }
+    getAttachment(in);
     return configuration;
+  }
+
+  /**
+   * Finds the attachment in the payload of a log entry.
+   *
+   * @param in the bytes of the entry
+   * @return the bytes of the attachment, perhaps none
+   * @throws IllegalArgumentException if the entry cannot be read
+   */
+  public static ByteBuffer readAttachment(ByteBuffer in) {
+    read(in);
+    return getAttachment(in);
+  }
+
+  private static ByteBuffer getAttachment(ByteBuffer in) {
+    int length = need(in, Integer.BYTES).getInt();
+    return need(in, length).slice(in.position(), length);
   }
 
   private static void putReplicas(ByteBuffer out, List<ReplicaId> replicas) {
@@ -119,7 +145,7 @@ public final class ConfigurationFormat {
   }
 
   private static ByteBuffer need(ByteBuffer in, int bytes) {
-    if (in.remaining() < bytes) {
+    if (bytes < 0 || in.remaining() < bytes) {
       throw new IllegalArgumentException("configuration that is cut off");
     }
     return in;

@@ -5,9 +5,12 @@ package org.raftactors.core.membership;
  * moment on.
  *
  * @param generation the number of the key range in force: 1 at first, higher with each change
- * @param sealed true if the partition takes no proposals any more
+ * @param sealed true if the partition takes neither proposals nor reads
  */
 public record Fence(long generation, boolean sealed) {
+
+  /** The generation of a request that names none. It counts as the first. */
+  public static final long UNFENCED = 0;
 
   /** Of a partition whose key range has never changed. */
   public static final Fence INITIAL = new Fence(1, false);
@@ -22,5 +25,27 @@ public record Fence(long generation, boolean sealed) {
     if (generation < 1) {
       throw new IllegalArgumentException("generation " + generation + " must be at least 1");
     }
+  }
+
+  /**
+   * Checks the generation of a request.
+   *
+   * @param requested a generation, or {@link #UNFENCED}
+   * @throws IllegalArgumentException if it is negative
+   */
+  public static void checkRequested(long requested) {
+    if (requested < UNFENCED) {
+      throw new IllegalArgumentException("generation = " + requested + ": must not be negative");
+    }
+  }
+
+  /**
+   * Tells whether a request was routed by the key range in force.
+   *
+   * @param requested the generation that it names, or {@link #UNFENCED}
+   * @return false for any request while sealed
+   */
+  public boolean admits(long requested) {
+    return !sealed && generation == Math.max(requested, INITIAL.generation);
   }
 }

@@ -50,7 +50,6 @@ class ConfigurationFormatTest {
 
   @Test
   void readEntry_refusesWhatOnlyALaterReleaseCanExecute() {
-    assertRefused(bytes(BYTES + "0100000000"), "attachment, which only a later release");
     assertRefused(bytes("02" + BYTES.substring(2) + "00000000"), "form 2, this release reads");
     assertRefused(bytes(BYTES.substring(0, BYTES.length() - 2) + "0200000000"), "unknown flags 2");
   }

@@ -1,0 +1,48 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.Read;
+import org.raftactors.RejectReason;
+import org.raftactors.WrongGeneration;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.Fence;
+
+/**
+ * Answers to requests that were routed by another key range. Proposals are held against the end of
+ * the leader's log, by the core; queries against what the host has applied.
+ */
+final class Fencing {
+
+  /** About the time in which a change of the fence is committed and reaches the map. */
+  static final Duration RETRY_AFTER = Duration.ofMillis(20);
+
+  private Fencing() {}
+
+  /** The answer to a message of proposals; null if the core is to take or refuse them. */
+  static @Nullable WrongGeneration refusal(
+      RaftCore core, PartitionId partition, long batch, long requested) {
+    if (requested == Fence.UNFENCED) {
+      return null;
+    }
+    Fence committed = core.members().fence();
+    boolean isFinal = core.role() == Role.LEADER && committed.equals(core.latestFence());
+    return committed.generation() > requested || (isFinal && !committed.admits(requested))
+        ? wrong(partition, batch, requested, committed)
+        : null;
+  }
+
+  /** The answer to a read that the applied fence does not admit. */
+  static Object refusal(Read read, PartitionId partition, Fence applied) {
+    return read.generation() == Fence.UNFENCED
+        ? Answers.refused(RejectReason.UNAVAILABLE, RETRY_AFTER)
+        : wrong(partition, 0, read.generation(), applied);
+  }
+
+  private static WrongGeneration wrong(
+      PartitionId partition, long batch, long requested, Fence fence) {
+    return new WrongGeneration(partition, batch, requested, fence.generation(), fence.sealed());
+  }
+}

@@ -1,0 +1,61 @@
+package org.raftactors.core;
+
+import java.util.random.RandomGenerator;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.sleep.SleepWatch;
+
+/** Options of a core that its owner sets. None of them is a step, and none is durable. */
+public abstract class CoreOptions extends CoreQueries {
+
+  CoreOptions(ReplicaState state, RandomGenerator random) {
+    super(state, random);
+  }
+
+  /**
+   * The journal may lack its last event. To be called before any input, see {@link Caution}.
+   *
+   * @param first the members that the partition began with
+   */
+  public void distrustEnd(Configuration first) {
+    state.caution.begin(first);
+  }
+
+  /**
+   * Sets the observer.
+   *
+   * @param observer hears of the steps from now on
+   */
+  public void observe(CoreObserver observer) {
+    state.observe(observer);
+  }
+
+  /**
+   * Limits what the tail of the log takes in memory from now on, as many replicas share a process.
+   * The excess leaves at once: a replica that waits for its state machine may write nothing.
+   *
+   * @param bytes counts if it is less than the settings allow
+   */
+  public void limitTail(long bytes) {
+    if (state.limitTail(bytes)) {
+      replica.evict();
+    }
+  }
+
+  /**
+   * Lets other voters campaign first. This replica still leads if none of them can.
+   *
+   * @param avoid false to end that
+   */
+  public void avoidLeading(boolean avoid) {
+    state.avoidLeading(avoid);
+  }
+
+  /**
+   * Lets this replica sleep. The caller tells the watch each change of {@link #asleep}.
+   *
+   * @param watch the node that wakes it
+   */
+  public void allowSleep(SleepWatch watch) {
+    replica.sleep.allow(watch);
+  }
+}
