@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -41,7 +43,7 @@ public final class EntrySpool implements Closeable {
 
   /**
    * Takes the entries of some logs. Configurations become empty entries, since they name replicas
-   * of the old cluster.
+   * of the old cluster; those that change the fence stay.
    *
    * @param directory with room for the entries
    * @param logs of a store that is still open
@@ -63,19 +65,25 @@ public final class EntrySpool implements Closeable {
 
   private void add(UsableLog log) throws IOException {
     if (log.last().index() > log.start().index()) {
+      Set<Long> fencing =
+          log.fenceChanges().stream().map(LogEntry::index).collect(Collectors.toSet());
       try {
-        log.replica().entries(log.start().index() + 1, log.last().index(), this::add);
+        log.replica()
+            .entries(
+                log.start().index() + 1,
+                log.last().index(),
+                entry -> add(entry, fencing.contains(entry.index())));
       } catch (UncheckedIOException e) {
         throw e.getCause();
       }
     }
   }
 
-  private void add(LogEntry entry) {
+  private void add(LogEntry entry, boolean changesFence) {
     EntryKind kind =
         switch (entry.kind()) {
           case COMMAND, HOSTED -> entry.kind();
-          case NO_OP, CONFIGURATION -> EntryKind.NO_OP;
+          case NO_OP, CONFIGURATION -> changesFence ? entry.kind() : EntryKind.NO_OP;
         };
     Payload payload = kind == EntryKind.NO_OP ? Payload.EMPTY : entry.payload();
     try {

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
@@ -14,6 +16,10 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.ConfigurationFormat;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.AttachmentFormat;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
 import org.raftactors.snapshot.AppliedDigest;
@@ -60,10 +66,18 @@ public final class ReplicaWriter {
    * @param source the other replica, which stays as it is
    * @param log its usable part
    * @param entries stands at the first entry of that
+   * @param generation that it goes on in, unsealed; above that of the log if that is sealed
+   * @param isUndone tells the splits whose keys stay in this partition
    * @throws IOException if something cannot be read or written
    */
-  public void copy(ReplicaSpec source, UsableLog log, EntrySpool entries) throws IOException {
-    SnapshotBase base = baseAt(log.start());
+  public void copy(
+      ReplicaSpec source,
+      UsableLog log,
+      EntrySpool entries,
+      long generation,
+      Predicate<Attachment.Split> isUndone)
+      throws IOException {
+    SnapshotBase base = new SnapshotBase(log.start(), members().withFence(log.firstFence()));
     try (JournalAppender journal = newJournal()) {
       LogPosition previous = log.start();
       while (previous.index() < log.last().index()) {
@@ -72,14 +86,17 @@ public final class ReplicaWriter {
         for (long index = previous.index() + 1;
             index <= log.last().index() && bytes < EVENT_BYTES;
             index++) {
-          LogEntry entry = entries.next(index);
+          LogEntry entry = withOwnMembers(entries.next(index), isUndone);
           batch.add(entry);
           bytes += entry.sizeBytes();
         }
         journal.append(event(base, previous, batch));
         previous = batch.get(batch.size() - 1).position();
       }
-      Written end = end(base, previous, log.lastMillis());
+      Written end =
+          log.lastFence().admits(generation)
+              ? end(base, previous, log.lastMillis())
+              : opening(base, previous, log.lastMillis(), generation);
       journal.append(
           log.snapshot().filter(SnapshotInfo::hosted).isPresent() ? end.onHostedBase() : end);
     }
@@ -92,14 +109,64 @@ public final class ReplicaWriter {
     }
   }
 
+  private LogEntry withOwnMembers(LogEntry entry, Predicate<Attachment.Split> isUndone) {
+    if (entry.kind() != EntryKind.CONFIGURATION) {
+      return entry;
+    }
+    Attachment attachment = Attachment.of(entry);
+    if (attachment instanceof Attachment.Split split) {
+      attachment =
+          isUndone.test(split)
+              ? null
+              : new Attachment.Split(
+                  split.plan(),
+                  split.child(),
+                  split.kept(),
+                  split.moved(),
+                  spec.initialVoters(),
+                  spec.initialLearners());
+    }
+    return fencing(
+        entry.position(), entry.timestampMillis(), entry.configuration().fence(), attachment);
+  }
+
+  private LogEntry fencing(
+      LogPosition at, long millis, Fence fence, @Nullable Attachment attachment) {
+    byte[] bytes =
+        ConfigurationFormat.writeEntry(
+            members().withFence(fence), AttachmentFormat.write(attachment));
+    return new LogEntry(at.index(), at.term(), millis, EntryKind.CONFIGURATION, Payload.of(bytes));
+  }
+
+  /**
+   * Writes the journal of a replica that has its snapshot already. May be repeated after a crash.
+   *
+   * @param snapshot durable in the replica's store
+   * @throws IOException if the journal cannot be written
+   */
+  public void standOn(SnapshotInfo snapshot) throws IOException {
+    try (JournalAppender journal = new JournalAppender(system, settings, spec.persistenceId())) {
+      if (journal.foundEvents() == 0) {
+        Written end =
+            end(snapshot.header().base(), snapshot.position(), snapshot.header().timestampMillis());
+        journal.append(snapshot.hosted() ? end.onHostedBase() : end);
+      }
+    }
+  }
+
   /**
    * Writes a replica without a state.
    *
+   * @param generation that it begins in
    * @throws IOException if it cannot be written
    */
-  public void empty() throws IOException {
+  public void empty(long generation) throws IOException {
     try (JournalAppender journal = newJournal()) {
-      journal.append(end(baseAt(LogPosition.ZERO), LogPosition.ZERO, 0));
+      SnapshotBase base = baseAt(LogPosition.ZERO);
+      journal.append(
+          Fence.INITIAL.admits(generation)
+              ? end(base, LogPosition.ZERO, 0)
+              : opening(base, LogPosition.ZERO, 0, generation));
     }
   }
 
@@ -127,8 +194,17 @@ public final class ReplicaWriter {
   }
 
   private SnapshotBase baseAt(LogPosition position) {
-    return new SnapshotBase(
-        position, new Configuration(spec.initialVoters(), spec.initialLearners()));
+    return new SnapshotBase(position, members());
+  }
+
+  private Configuration members() {
+    return new Configuration(spec.initialVoters(), spec.initialLearners());
+  }
+
+  /** Ends a log with the entry that opens a later generation. */
+  private Written opening(SnapshotBase base, LogPosition last, long millis, long generation) {
+    LogPosition at = new LogPosition(last.index() + 1, term);
+    return event(base, last, List.of(fencing(at, millis, new Fence(generation, false), null)));
   }
 
   private Written end(SnapshotBase base, LogPosition last, long millis) {

@@ -6,11 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.TermRanges;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Configurations;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.UnreadableDataException;
@@ -18,12 +22,15 @@ import org.raftactors.snapshot.SnapshotInfo;
 
 /**
  * The part of a stopped replica from which its state can be built: the newest good snapshot, and
- * all readable entries behind it, committed or not. Each byte of it has been checked.
+ * all readable entries behind it, committed or not. Each byte of it has been checked. It ends
+ * before the entry of a merge, since the absorbed state is not in the log.
  */
 public final class UsableLog {
 
   private final ReplicaData replica;
   private final Optional<SnapshotInfo> snapshot;
+  private final List<LogEntry> fenceChanges = new ArrayList<>();
+  private boolean endsBeforeMerge;
   private LogPosition last;
   private long lastMillis;
   private String damage;
@@ -68,16 +75,43 @@ public final class UsableLog {
 
   private void readToEnd() throws IOException {
     try {
-      replica.entries(
-          start().index() + 1,
-          replica.last().index(),
-          entry -> {
-            last = entry.position();
-            lastMillis = Math.max(lastMillis, entry.timestampMillis());
-          });
+      replica.entries(start().index() + 1, replica.last().index(), this::take);
     } catch (UnreadableDataException e) {
       damage = e.damageOrThrow().toString();
     }
+  }
+
+  private void take(LogEntry entry) {
+    if (endsBeforeMerge) {
+      return;
+    } else if (Attachment.of(entry) instanceof Attachment.Absorb absorb) {
+      endsBeforeMerge = true;
+      damage =
+          "it has no snapshot behind the merge of p%d at index %d"
+              .formatted(absorb.source(), entry.index());
+      return;
+    } else if (entry.kind() == EntryKind.CONFIGURATION
+        && !entry.configuration().fence().equals(lastFence())) {
+      fenceChanges.add(entry);
+    }
+    last = entry.position();
+    lastMillis = Math.max(lastMillis, entry.timestampMillis());
+  }
+
+  /** {@return the fence before the first entry} */
+  public Fence firstFence() {
+    return snapshot.map(each -> each.header().base().configuration().fence()).orElse(Fence.INITIAL);
+  }
+
+  /** {@return the entries that split, seal or reopen the partition, in order} */
+  public List<LogEntry> fenceChanges() {
+    return List.copyOf(fenceChanges);
+  }
+
+  Fence lastFence() {
+    return fenceChanges.isEmpty()
+        ? firstFence()
+        : fenceChanges.get(fenceChanges.size() - 1).configuration().fence();
   }
 
   /** {@return the whole replica} */

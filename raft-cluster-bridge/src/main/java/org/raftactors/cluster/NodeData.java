@@ -16,6 +16,7 @@ import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
@@ -117,15 +118,21 @@ public final class NodeData implements AutoCloseable {
   }
 
   /**
-   * Finds the partition of a key.
+   * Finds the partition of a key, by the last map of the cluster that is known here to be
+   * committed.
    *
    * @param key as it is given to {@link RaftClient}
    * @return its partition
-   * @throws IOException if the node's record is damaged, or it has none yet
+   * @throws IOException if the node has no record, or that or the map of a reshaped cluster is
+   *     damaged
    */
   public PartitionId partitionOf(String key) throws IOException {
     KeySpace keys = new KeySpace(files.record().partitions());
-    return keys.initialPartition(keys.position(key));
+    long position = keys.position(key);
+    int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
+    Optional<ClusterMap> map = level < ClusterMap.RESHAPE_LEVEL ? Optional.empty() : files.map();
+    return map.map(known -> known.partitions().at(position).id())
+        .orElseGet(() -> keys.initialPartition(position));
   }
 
   /**

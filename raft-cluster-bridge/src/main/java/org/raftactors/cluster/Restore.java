@@ -22,8 +22,7 @@ import org.raftactors.cluster.storage.RestoreArea;
  * the same backup, and each node gives its replicas the snapshots out of it before they first vote;
  * so there is never a majority that knows less than the backup. Each replica then begins in a term
  * after that of its snapshot, with a log that stands on it. The new cluster may have other nodes
- * and another number of them; the number of partitions stays, since it decides about where a key
- * is.
+ * and another number of them; partitions keep their ids, ranges and names.
  *
  * <p>States of a node's directory: empty; a file that is not whole yet, with which a node refuses
  * to start, and over which the next attempt writes; the whole backup, durable under its name; a

@@ -3,7 +3,10 @@ package org.raftactors.cluster.backup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -19,6 +22,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupLabel;
+import org.raftactors.backup.BackupLayout;
 import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.Restore;
@@ -28,8 +32,15 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.RestoredMap;
+import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.recovery.ReplicaWriter;
+import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotLimits;
@@ -43,10 +54,15 @@ import org.slf4j.LoggerFactory;
  * labelled with the new cluster and its members. Each is written whole and durable, or not at all;
  * all are, before the node writes down that it has taken the backup over. A crash before that
  * begins again.
+ *
+ * <p>The backup of a reshaped cluster does not fit the initial map. So the system partition begins
+ * with a state, too, and each replica with a journal that has its generation.
  */
 public final class NodeRestoration implements Restoration {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeRestoration.class);
+
+  private static final LogPosition FIRST_MAP = new LogPosition(1, 1);
 
   private final ActorSystem<?> system;
   private final NodeSettings settings;
@@ -103,7 +119,11 @@ public final class NodeRestoration implements Restoration {
     try {
       if (area.isFilled()) {
         BackupLabel label = BackupFile.look(area.file());
-        partitions = OptionalInt.of(label.partitions());
+        partitions =
+            OptionalInt.of(
+                BackupSnapshots.layout(area.file())
+                    .map(BackupLayout::initialPartitions)
+                    .orElse(label.partitions()));
         origin = label.id();
       } else if (area.isUnfinished()) {
         throw new NodeStartException(
@@ -193,14 +213,20 @@ public final class NodeRestoration implements Restoration {
   }
 
   private Map<Long, RestoredAt> write(NodeRecord cluster) throws IOException {
-    ClusterMap map = ClusterMap.initial(cluster, settings.roster());
+    Optional<BackupLayout> layout = BackupSnapshots.layout(area.file());
+    ClusterMap map =
+        layout
+            .map(each -> RestoredMap.of(cluster, each))
+            .orElseGet(() -> ClusterMap.initial(cluster, settings.roster()));
     Map<Long, RestoredAt> positions = new TreeMap<>();
+    List<SnapshotInfo> all = new ArrayList<>();
     BackupContents contents =
         BackupSnapshots.read(
             area.file(),
             snapshot -> {
               SnapshotHeader header = snapshot.header();
               SnapshotInfo written = write(cluster, map, header, snapshot.copyWithoutSessions());
+              all.add(written);
               positions.put(
                   header.partition().value(),
                   new RestoredAt(
@@ -210,24 +236,54 @@ public final class NodeRestoration implements Restoration {
       throw new IOException(
           "it is backup " + contents.label().id() + " instead of " + cluster.origin());
     }
-    for (long partition = 1; partition <= cluster.partitions(); partition++) {
-      if (!positions.containsKey(partition)) {
-        throw new IOException("it has nothing of partition " + partition);
+    for (MappedPartition partition : map.partitions().all()) {
+      if (!positions.containsKey(partition.id().value())) {
+        throw new IOException("it has nothing of partition " + partition.id().value());
+      }
+    }
+    if (layout.isPresent()) {
+      SnapshotHeader first =
+          new SnapshotHeader(
+              cluster.clusterId(),
+              ClusterMap.SYSTEM,
+              new SnapshotBase(FIRST_MAP, Configuration.ofVoters(List.of())),
+              0,
+              AppliedDigest.empty().value());
+      all.add(write(cluster, map, first, SnapshotView.of(SystemMachine.STATE.encode(map))));
+      positions.put(ClusterMap.SYSTEM.value(), new RestoredAt(FIRST_MAP.index(), FIRST_MAP.term()));
+      for (SnapshotInfo each : all) {
+        new ReplicaWriter(
+                system,
+                partitionSettings.get(),
+                spec(cluster, map, each.header()),
+                each.position().term() + 1)
+            .standOn(each);
       }
     }
     return positions;
   }
 
+  private ReplicaSpec spec(NodeRecord cluster, ClusterMap map, SnapshotHeader of)
+      throws IOException {
+    return Optional.ofNullable(map.partition(of.partition()))
+        .flatMap(found -> found.specOn(settings.self(), cluster.clusterId(), of.base().position()))
+        .orElseThrow(() -> new IOException("the cluster has no partition " + of.partition()));
+  }
+
   private SnapshotInfo write(
       NodeRecord cluster, ClusterMap map, SnapshotHeader of, SnapshotView state)
       throws IOException {
-    ReplicaSpec spec =
-        Optional.ofNullable(map.partitions().get(of.partition()))
-            .flatMap(
-                found -> found.specOn(settings.self(), cluster.clusterId(), of.base().position()))
-            .orElseThrow(() -> new IOException("the cluster has no partition " + of.partition()));
+    ReplicaSpec spec = spec(cluster, map, of);
+    Fence fence = of.base().configuration().fence();
+    if (!fence.admits(Objects.requireNonNull(map.partition(of.partition())).generation())) {
+      throw new IOException(
+          "it does not tell the range of %s in generation %d"
+              .formatted(of.partition(), fence.generation()));
+    }
     SnapshotBase base =
-        new SnapshotBase(spec.beginning(), Configuration.ofVoters(spec.initialVoters()));
+        new SnapshotBase(
+            spec.beginning(),
+            new Configuration(spec.initialVoters(), spec.initialLearners()).withFence(fence));
     SnapshotHeader header =
         new SnapshotHeader(
             cluster.clusterId(), of.partition(), base, of.timestampMillis(), of.digest());

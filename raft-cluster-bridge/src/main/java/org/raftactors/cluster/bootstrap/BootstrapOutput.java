@@ -40,6 +40,14 @@ public sealed interface BootstrapOutput {
     public Start(NodeRecord record, Map<Long, RestoredAt> positions) {
       this(record, positions, List.of());
     }
+
+    /**
+     * Tells whether a backup or a recovery has brought other partitions than the initial map has.
+     */
+    public boolean awaitsMap(String node) {
+      return positions.containsKey(0L)
+          || (record.wasRecovered() && record.stores().containsKey(node) && founders.isEmpty());
+    }
   }
 
   /**

@@ -180,7 +180,8 @@ public final class BootstrapProtocol implements ClusterEntry {
   @Override
   public List<BootstrapOutput> tookOver(Map<Long, RestoredAt> positions) {
     if (state == State.ACTIVE && record != null) {
-      persist(new RecordEvent.Restored(RecordEvent.WITH_ORIGIN, record.clusterId(), positions));
+      int version = positions.containsKey(0L) ? RecordEvent.WITH_MAP : RecordEvent.WITH_ORIGIN;
+      persist(new RecordEvent.Restored(version, record.clusterId(), positions));
     }
     return taken();
   }

@@ -40,8 +40,11 @@ public sealed interface RecordEvent extends NodeMessage {
   /** The version for recoveries: a program that knows none would go on in the old cluster. */
   int WITH_RECOVERY = 4;
 
+  /** The version for a cluster that begins reshaped: other programs would go by the initial map. */
+  int WITH_MAP = 5;
+
   /** The latest version that this program reads. */
-  int NEWEST = WITH_RECOVERY;
+  int NEWEST = WITH_MAP;
 
   /** Returns the cluster that a node with these events belongs to; empty if it has none. */
   static Optional<NodeRecord> latestRecord(List<RecordEvent> events) {
@@ -137,7 +140,8 @@ public sealed interface RecordEvent extends NodeMessage {
    * @param version of the format
    * @param node this node's id
    * @param record the recovered cluster
-   * @param founders the node with the first replica of each initial partition, in their order
+   * @param founders the node with the first replica of each initial partition, in their order;
+   *     empty if ranges have changed
    */
   record Recovered(int version, String node, NodeRecord record, List<String> founders)
       implements RecordEvent {

@@ -70,6 +70,7 @@ final class Hosting {
   private final Set<StoredReplica> left = new TreeSet<>();
 
   private @Nullable ClusterMap followed;
+  private boolean awaitsMap;
 
   Hosting(
       ActorContext<NodeCommand> context,
@@ -101,6 +102,14 @@ final class Hosting {
   /** The replica of partition 1, if it runs. */
   Optional<ActorRef<RaftPartition.Command>> first() {
     return state.replica(new PartitionId(1));
+  }
+
+  /**
+   * Lets only the system partition run by the initial map. That names partitions which this cluster
+   * never had: they would begin empty, and take writes.
+   */
+  void awaitMap() {
+    awaitsMap = true;
   }
 
   /**
@@ -140,7 +149,8 @@ final class Hosting {
             !hosted.stopping() && HostingRules.isOver(map, self, id, hosted.id())
                 ? stop(id, hosted)
                 : hosted);
-    List<MappedPartition> all = new ArrayList<>(map.partitions().all());
+    List<MappedPartition> all =
+        new ArrayList<>(awaitsMap && map.version() == 0 ? List.of() : map.partitions().all());
     all.add(map.system());
     all.forEach(this::note);
     all.forEach(partition -> startMissing(of, partition));

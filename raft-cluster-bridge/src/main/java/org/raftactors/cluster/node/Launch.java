@@ -28,6 +28,7 @@ final class Launch {
   private final Hosting hosting;
   private BootstrapOutput.@Nullable Start wanted;
   private Set<StoredReplica> journals = Set.of();
+  private boolean awaitsMap;
 
   Launch(NodeSetup setup, RollbackGuard rollbackGuard, Hosting hosting) {
     this.setup = setup;
@@ -48,6 +49,7 @@ final class Launch {
    */
   Optional<String> prepare(BootstrapOutput.Start start) {
     wanted = start;
+    awaitsMap = start.awaitsMap(settings.self().value());
     return isLost() ? Optional.empty() : look(start);
   }
 
@@ -91,7 +93,7 @@ final class Launch {
     setup.state().belongsTo(cluster.clusterId());
     setup.state().follow(initial);
     MappedReplica first = initial.partitions().at(0).replicaOn(settings.self());
-    if (isInitial(cluster) && first != null && !cluster.wasRecovered()) {
+    if (isInitial(cluster) && first != null && !cluster.wasRecovered() && !awaitsMap) {
       rollbackGuard.holdings().founded(cluster.partitions(), first.id().value());
     }
     rollbackGuard.lookForJournals(cluster);
@@ -132,6 +134,9 @@ final class Launch {
       return false;
     }
     wanted = null;
+    if (awaitsMap) {
+      hosting.awaitMap();
+    }
     hosting.start(start.record(), start.positions(), journals);
     setup.restoration().remove();
     complete(start.record());
@@ -140,10 +145,11 @@ final class Launch {
 
   /**
    * Tells that the node has started, if it has. An initial node knows where keys belong; one that
-   * has joined must have the map for that.
+   * has joined must have the map for that, and so must one whose cluster began reshaped.
    */
   void complete(NodeRecord cluster) {
-    if (hosting.isRunning() && (isInitial(cluster) || setup.state().map().version() > 0)) {
+    if (hosting.isRunning()
+        && ((isInitial(cluster) && !awaitsMap) || setup.state().map().version() > 0)) {
       setup.state().started().complete(cluster.clusterId());
     }
   }

@@ -18,6 +18,7 @@ import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.NotesActor;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.Whereabouts;
@@ -143,16 +144,22 @@ final class PlanApplication {
       done.accept("notes");
       store.append(
           RecordActor.PERSISTENCE_ID,
-          new RecordEvent.Recovered(RecordEvent.WITH_RECOVERY, node, record, founders()));
+          new RecordEvent.Recovered(
+              founders().isEmpty() ? RecordEvent.WITH_MAP : RecordEvent.WITH_RECOVERY,
+              node,
+              record,
+              founders()));
       done.accept("record");
     }
   }
 
   private void copy(OfflineStore store, PlannedPartition planned, EntrySpool spool)
       throws IOException {
-    ReplicaWriter writer = store.writer(spec(new PartitionId(planned.partition())), planned.term());
+    MappedPartition partition =
+        Objects.requireNonNull(map.partition(new PartitionId(planned.partition())));
+    ReplicaWriter writer = store.writer(spec(partition.id()), planned.term());
     if (planned.replica() == 0) {
-      writer.empty();
+      writer.empty(partition.generation());
       return;
     }
     ReplicaSpec source =
@@ -161,7 +168,13 @@ final class PlanApplication {
     if (log.damage().isEmpty()) {
       store.requireUnchanged(source.persistenceId(), log.replica().log().sequenceNumber());
     }
-    writer.copy(source, log, spool);
+    writer.copy(
+        source,
+        log,
+        spool,
+        partition.generation(),
+        split ->
+            partition.range().filter(range -> range.contains(split.moved().first())).isPresent());
   }
 
   private ReplicaSpec spec(PartitionId partition) {
@@ -188,7 +201,11 @@ final class PlanApplication {
         Optional.of(Whereabouts.of(map)));
   }
 
+  /** None where ranges have changed: the node then starts its replicas by the recovered map. */
   private List<String> founders() {
+    if (map.partitions().all().stream().anyMatch(each -> each.generation() > 1)) {
+      return List.of();
+    }
     return plan.partitions().stream()
         .filter(each -> each.partition() >= 1 && each.partition() <= map.initialPartitions())
         .map(PlannedPartition::node)

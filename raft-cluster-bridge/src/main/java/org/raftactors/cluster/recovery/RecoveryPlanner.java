@@ -16,6 +16,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.recovery.LogChoice.Candidate;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.RecoveredMap;
 
@@ -71,15 +72,22 @@ final class RecoveryPlanner {
     List<PlannedPartition> partitions = new ArrayList<>();
     boolean hadMap = survivors.stream().anyMatch(Survivor::hadMap);
     if (hadMap) {
-      partitions.add(system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM)));
+      partitions.add(
+          system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM), List.of()));
     }
     boolean isNeeded = hadMap && !system.hasMajority();
-    SortedMap<PartitionId, NodeId> founders = new TreeMap<>();
-    for (PartitionId partition : partitionIds(old)) {
+    RangeChoice ranges = new RangeChoice(old, bestLogs(old, system));
+    SortedMap<PartitionId, RecoveredMap.Founding> founders = new TreeMap<>();
+    for (PartitionId partition : partitionIds(old, ranges)) {
       LogChoice choice = choice(partition);
-      PlannedPartition planned = choice.planned(newest.node(), accepted.contains(partition));
+      boolean isAccepted = accepted.contains(partition);
+      PlannedPartition planned =
+          ranges.fits(partition)
+                  && choice.log().stream().allMatch(log -> isComparable(log, old, system))
+              ? choice.planned(newest.node(), isAccepted, ranges.undone(partition))
+              : choice.misfit(newest.node(), isAccepted);
       partitions.add(planned);
-      founders.put(partition, new NodeId(planned.node()));
+      founders.put(partition, ranges.founding(partition, new NodeId(planned.node())));
       isNeeded |= !choice.hasMajority();
     }
     List<MappedNode> before = nodes(old);
@@ -107,13 +115,37 @@ final class RecoveryPlanner {
         partition.value(), newest.lineage(), logs.getOrDefault(partition.value(), List.of()));
   }
 
-  /** Lists the partitions of a map, and those that were created after it. */
-  private Set<PartitionId> partitionIds(ClusterMap map) {
-    Set<PartitionId> ids = new TreeSet<>();
-    map.partitions().all().forEach(each -> ids.add(each.id()));
+  private Map<PartitionId, SurvivingLog> bestLogs(ClusterMap map, LogChoice system) {
+    Map<PartitionId, SurvivingLog> best = new HashMap<>();
     logs.keySet().stream()
-        .filter(id -> id > map.lastPartition())
         .map(PartitionId::new)
+        .forEach(
+            id ->
+                choice(id)
+                    .log()
+                    .filter(log -> isComparable(log, map, system))
+                    .ifPresent(log -> best.put(id, log)));
+    return best;
+  }
+
+  /** Beyond the map's own, the generations of a log from another recovery may mean other ranges. */
+  private boolean isComparable(SurvivingLog log, ClusterMap map, LogChoice system) {
+    MappedPartition mapped = map.partition(new PartitionId(log.partition()));
+    return log.cluster().equals(system.log().map(SurvivingLog::cluster).orElse(newest.cluster()))
+        || log.lastStage().generation() == (mapped == null ? 1 : mapped.generation());
+  }
+
+  /** Lists the partitions that go on, with those that were created after the map. */
+  private Set<PartitionId> partitionIds(ClusterMap map, RangeChoice ranges) {
+    Set<PartitionId> ids = new TreeSet<>(ranges.partitions());
+    logs.keySet().stream()
+        .map(PartitionId::new)
+        .filter(
+            id ->
+                id.value() > map.lastPartition()
+                    || (map.partition(id) == null
+                        && !map.isGone(id)
+                        && choice(id).log().isPresent()))
         .forEach(ids::add);
     return ids;
   }

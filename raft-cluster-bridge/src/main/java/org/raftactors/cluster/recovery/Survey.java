@@ -9,18 +9,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.rollback.LostJournals;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.recovery.UsableLog;
@@ -60,6 +67,7 @@ final class Survey {
       addRestoredWithoutJournal(files, cluster);
     }
     ClusterMap map = map();
+    addSeeds(files, map);
     survivor =
         new Survivor(
             node,
@@ -97,6 +105,35 @@ final class Survey {
     }
   }
 
+  /** Until its first start, the child of a split has only the snapshot that its parent wrote. */
+  private void addSeeds(NodeFiles files, ClusterMap map) throws IOException {
+    String cluster = history.cluster().clusterId();
+    Set<StoredReplica> children = new TreeSet<>();
+    for (SurvivingLog log : logs.keySet()) {
+      log.stages().stream()
+          .filter(stage -> stage.child() != 0)
+          .forEach(stage -> children.add(new StoredReplica(stage.child(), log.replica())));
+    }
+    for (MappedPartition partition : map.partitions().all()) {
+      MappedReplica here = partition.replicaOn(new NodeId(node));
+      if (here != null && partition.genesis().origin().isPresent()) {
+        children.add(new StoredReplica(partition.id().value(), here.id().value()));
+      }
+    }
+    for (ReplicaData each : files.replicas(cluster)) {
+      children.remove(new StoredReplica(each.partition().value(), each.id().value()));
+    }
+    for (StoredReplica child : children) {
+      UsableLog log =
+          UsableLog.of(
+              files.read(OfflineStore.spec(cluster, child.partition(), child.replica())), false);
+      boolean hadJournal = notes.laterBegun().orElse(List.of()).contains(child);
+      if (log.last().index() > 0) {
+        logs.put(describe(history.cluster(), log, hadJournal ? log.damage() : ""), log);
+      }
+    }
+  }
+
   Survivor survivor() {
     return survivor;
   }
@@ -129,7 +166,22 @@ final class Survey {
         log.lastMillis(),
         Math.max(log.commitIndex(), replica.commitIndex()),
         log.voters().stream().map(set -> set.stream().map(ReplicaId::value).toList()).toList(),
-        damage);
+        damage,
+        stages(log));
+  }
+
+  private static List<SurvivingLog.Stage> stages(UsableLog log) {
+    List<SurvivingLog.Stage> stages = new ArrayList<>();
+    stages.add(stage(log.firstFence(), null));
+    log.fenceChanges()
+        .forEach(entry -> stages.add(stage(entry.configuration().fence(), Attachment.of(entry))));
+    return stages;
+  }
+
+  private static SurvivingLog.Stage stage(Fence fence, @Nullable Attachment attachment) {
+    return attachment instanceof Attachment.Split split
+        ? new SurvivingLog.Stage(fence.generation(), false, split.child(), split.moved().first())
+        : new SurvivingLog.Stage(fence.generation(), fence.sealed(), 0, 0);
   }
 
   /** Applies all that the best log of the system partition holds. The first release had none. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -21,6 +22,15 @@ public final class RecoveredMap {
 
   private static final Genesis GENESIS = new Genesis(List.of(FOUNDER), List.of());
 
+  /**
+   * The beginning of a partition.
+   *
+   * @param node that has its first replica
+   * @param range empty if it goes by a name
+   * @param generation of that range
+   */
+  public record Founding(NodeId node, Optional<PositionRange> range, long generation) {}
+
   private RecoveredMap() {}
 
   /**
@@ -28,21 +38,17 @@ public final class RecoveredMap {
    *
    * @param old the newest map that has survived
    * @param nodes all that are known; those that are up have survived
-   * @param founders the node with the first replica of each partition, also of such as the old map
-   *     does not know yet
+   * @param founders the beginning of each partition, also of such as the old map does not know yet
    */
   public static ClusterMap of(
-      ClusterMap old, List<MappedNode> nodes, SortedMap<PartitionId, NodeId> founders) {
+      ClusterMap old, List<MappedNode> nodes, SortedMap<PartitionId, Founding> founders) {
     List<MappedPartition> partitions = new ArrayList<>();
-    founders.forEach(
-        (id, node) -> {
-          MappedPartition known = old.partitions().get(id);
-          partitions.add(known == null ? unnamed(id, node) : foundedBy(known, node));
-        });
+    founders.forEach((id, founding) -> partitions.add(founded(id, founding, old.partition(id))));
+    boolean isReshaped = partitions.stream().anyMatch(each -> each.generation() > 1);
     return new ClusterMap(
         1,
         old.initialPartitions(),
-        old.level(),
+        Math.max(old.level(), isReshaped ? ClusterMap.RESHAPE_LEVEL : 0),
         nodes,
         InitialMap.system(
             nodes.stream().filter(node -> node.standing() == NodeStanding.UP).toList()),
@@ -57,14 +63,17 @@ public final class RecoveredMap {
    *
    * @param ordinary the initial map that the cluster would have without a recovery
    * @param founders the node with the first replica of each partition. Empty at a node that has
-   *     joined later, for which it only matters that it is none of them
+   *     joined later, for which it only matters that it is none of them; and where ranges have
+   *     changed, so that the node waits for its system partition
    */
   public static ClusterMap initial(ClusterMap ordinary, NodeRecord record, List<String> founders) {
     String anySurvivor = record.stores().keySet().iterator().next();
     List<MappedPartition> partitions = new ArrayList<>();
     for (MappedPartition partition : ordinary.partitions().all()) {
       String founder = founders.isEmpty() ? anySurvivor : founders.get(partitions.size());
-      partitions.add(foundedBy(partition, new NodeId(founder)));
+      partitions.add(
+          founded(
+              partition.id(), new Founding(new NodeId(founder), partition.range(), 1), partition));
     }
     return new ClusterMap(
         ordinary.version(),
@@ -97,27 +106,24 @@ public final class RecoveredMap {
     return node.besideOthers().leading(true).as(survives ? NodeStanding.UP : NodeStanding.GONE);
   }
 
-  private static MappedPartition foundedBy(MappedPartition old, NodeId node) {
-    return new MappedPartition(
-            old.id(),
-            old.range(),
-            old.name(),
-            old.generation(),
-            GENESIS,
-            replicas(node),
-            FOUNDER.value())
-        .tuned(old.factor(), old.eager());
+  /** Tells whether a map still has each plan that was closed in its cluster. */
+  public static boolean hasAllPlans(ClusterMap map) {
+    return map.ended().size() < ClusterMap.KEPT_PLANS;
   }
 
-  private static MappedPartition unnamed(PartitionId id, NodeId node) {
-    return new MappedPartition(
-        id,
-        Optional.empty(),
-        Optional.of("recovered-" + id),
-        1,
-        GENESIS,
-        replicas(node),
-        FOUNDER.value());
+  private static MappedPartition founded(
+      PartitionId id, Founding founding, @Nullable MappedPartition old) {
+    String name = Optional.ofNullable(old).flatMap(MappedPartition::name).orElse("recovered-" + id);
+    MappedPartition partition =
+        new MappedPartition(
+            id,
+            founding.range(),
+            founding.range().isPresent() ? Optional.empty() : Optional.of(name),
+            founding.generation(),
+            GENESIS,
+            replicas(founding.node()),
+            FOUNDER.value());
+    return old == null ? partition : partition.tuned(old.factor(), old.eager());
   }
 
   private static List<MappedReplica> replicas(NodeId node) {
