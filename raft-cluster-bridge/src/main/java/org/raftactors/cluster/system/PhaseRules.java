@@ -103,9 +103,7 @@ final class PhaseRules {
   /** The child has a replica beside each one of the parent, with the same id and role. */
   private static PartitionTable split(ClusterMap map, Plan plan) {
     MappedPartition parent = PlanRules.known(map, plan.source());
-    PositionRange kept =
-        new PositionRange(
-            parent.range().orElseThrow().first(), plan.range().orElseThrow().first() - 1);
+    PositionRange kept = parent.range().orElseThrow().below(plan.range().orElseThrow());
     Genesis members = Genesis.of(parent.replicas());
     Genesis.Origin origin = new Genesis.Origin(parent.id(), plan.fencedGeneration());
     MappedPartition child =

@@ -1,7 +1,6 @@
 package org.raftactors.cluster.system;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -9,10 +8,10 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.system.Plan.Kind;
 import org.raftactors.cluster.system.Plan.Phase;
 import org.raftactors.cluster.system.PlanStep.Append;
-import org.raftactors.cluster.system.PlanStep.Entry;
 import org.raftactors.cluster.system.PlanStep.Tell;
 import org.raftactors.cluster.system.PlanStep.Wait;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.FenceChange;
 
 /** Compares an open plan with the reports of its replicas, and finds the next {@link PlanStep}. */
 final class PlanProgress {
@@ -47,8 +46,10 @@ final class PlanProgress {
         case REMOVAL -> enter(Phase.DONE);
       };
     }
-    Entry entry = plan.kind() == Kind.SPLIT ? Entry.SPLIT : Entry.SEAL;
-    PlanStep fence = append(plan.source(), plan.sourceGeneration(), plan.fencedGeneration(), entry);
+    PlanStep fence =
+        append(
+            plan.source(),
+            plan.kind() == Kind.SPLIT ? PlanEntries.split(map, plan) : PlanEntries.seal(plan));
     return plan.kind() == Kind.REMOVAL ? fence : obstacle().orElse(fence);
   }
 
@@ -106,7 +107,7 @@ final class PlanProgress {
   private PlanStep absorb() {
     return generation(target()) == plan.targetGeneration()
         ? enter(Phase.SWITCHED)
-        : append(target(), partition(target()).generation(), plan.targetGeneration(), Entry.ABSORB);
+        : append(target(), PlanEntries.absorb(map, plan));
   }
 
   /** Closes a split once the child has committed an entry: a majority has its state then. */
@@ -131,13 +132,12 @@ final class PlanProgress {
     if (isFenced && plan.kind() == Kind.SPLIT) {
       return enter(Phase.SWITCHED);
     }
-    long expected = isFenced ? plan.fencedGeneration() : plan.sourceGeneration();
-    return append(plan.source(), expected, plan.reopenedGeneration(), Entry.REOPEN);
+    return append(plan.source(), PlanEntries.reopen(plan, isFenced));
   }
 
-  private PlanStep append(PartitionId id, long expected, long generation, Entry entry) {
+  private PlanStep append(PartitionId id, FenceChange change) {
     return leader(id)
-        .<PlanStep>map(leader -> new Append(id, leader.replica(), expected, generation, entry))
+        .<PlanStep>map(leader -> new Append(id, leader.replica(), change))
         .orElseGet(() -> noLeader(id));
   }
 
@@ -183,6 +183,6 @@ final class PlanProgress {
   }
 
   private MappedPartition partition(PartitionId id) {
-    return Objects.requireNonNull(map.partition(id));
+    return PlanRules.known(map, id);
   }
 }

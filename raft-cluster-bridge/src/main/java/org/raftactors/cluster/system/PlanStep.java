@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.FenceChange;
 
 /**
  * The next step of an open {@link Plan}. It follows from the map and from reports of replicas, so a
@@ -24,29 +25,9 @@ public sealed interface PlanStep {
    *
    * @param partition source or target of the plan
    * @param leader the replica to ask
-   * @param expectedGeneration the only generation that the entry may follow
-   * @param generation from the entry on
-   * @param entry its meaning
+   * @param change the entry, and the only generation that it may follow
    */
-  record Append(
-      PartitionId partition,
-      ReplicaId leader,
-      long expectedGeneration,
-      long generation,
-      Entry entry)
-      implements PlanStep {}
-
-  /** Entries that change the generation of a partition. */
-  enum Entry {
-    /** The plan's range passes to the child. */
-    SPLIT,
-    /** The source takes no more requests. */
-    SEAL,
-    /** The survivor takes over the plan's range and sealed state. */
-    ABSORB,
-    /** The source goes on with its range, and is not sealed. */
-    REOPEN
-  }
+  record Append(PartitionId partition, ReplicaId leader, FenceChange change) implements PlanStep {}
 
   /**
    * The plan is to enter another phase in the map.

@@ -28,6 +28,11 @@ public record PositionRange(long first, long last) {
     return first == last ? first : first + ((last - first) >>> 1) + 1;
   }
 
+  /** Returns the positions of this range that lie below an upper part of it. */
+  PositionRange below(PositionRange upper) {
+    return new PositionRange(first, upper.first - 1);
+  }
+
   /** Returns whether one range begins just behind the other. The key space does not wrap around. */
   public boolean adjoins(PositionRange other) {
     return precedes(other) || other.precedes(this);
