@@ -24,7 +24,11 @@ public final class Images {
   }
 
   static HostedTable restore(byte[] bytes, long keptResultBytes) {
-    HostedRestore restore = new HostedRestore(PARTITION, keptResultBytes);
+    return restore(PARTITION, bytes, keptResultBytes);
+  }
+
+  public static HostedTable restore(long partition, byte[] bytes, long keptResultBytes) {
+    HostedRestore restore = new HostedRestore(partition, keptResultBytes);
     ByteBuffer in = ByteBuffer.wrap(bytes);
     while (in.remaining() >= 5) {
       restore.section(in.get(), Buffers.take(in, in.getInt()));

@@ -28,7 +28,7 @@ final class HostedBugs {
           bug(
               "expired-sent-again-in-doubt",
               TWICE + "|" + ORDER,
-              edit(LANE, "case NEVER ->", "case NEVER, EXPIRED ->"),
+              edit(LANE, "case NEVER -> take", "case NEVER, EXPIRED -> take"),
               edit(LANE, "case EXPIRED ->", "case ABSENT ->")),
           bug(
               "lane-id-chosen-by-the-client",
@@ -124,7 +124,59 @@ final class HostedBugs {
           bug(
               "timers-not-in-the-snapshot",
               DIFFER + "|never fired",
-              edit("ImageWriter", "deferred(RowKind.TIMER, rows.timers());", "")));
+              edit("ImageWriter", "deferred(RowKind.TIMER, rows.timers());", "")),
+          bug(
+              "lanes-stay-open-over-a-split",
+              TWICE + "|" + ORDER,
+              edit("LaneState", "closed || number", "number"),
+              edit(
+                  "LaneState",
+                  "head = Math.max(head, number);",
+                  "if (closed && number > head) lost = lost.plus(number, number); head ="
+                      + " Math.max(head, number);")),
+          bug(
+              "records-not-moved",
+              TWICE + "|" + DIFFER + "|refused but",
+              edit("HostedTable", "part(rows, moves)", "part(rows, moves).withoutRecords()"),
+              edit(
+                  "HostedImage",
+                  "Rows withoutLanes() {",
+                  "Rows withoutRecords() { return new Rows(lastEntryMillis, lanes.stream().map(l ->"
+                      + " new LaneRow(l.id(), true, l.ttlMillis(), l.leftMillis(), l.head(),"
+                      + " l.floor(), Ranges.EMPTY, List.of())).toList(), ids, openTickets,"
+                      + " settledTickets, timers); } Rows withoutLanes() {")),
+          bug(
+              "new-owner-not-asked",
+              TWICE + "|" + ORDER,
+              edit(LANE, "if (request.isInDoubt())", "if (false)")),
+          bug(
+              "expired-question-sent-again",
+              TWICE + "|" + ORDER + "|refused but",
+              edit(LANE, "case NEVER -> {", "case NEVER, EXPIRED -> {")),
+          bug(
+              "later-command-overtakes-a-question",
+              ORDER,
+              edit(
+                  LANE,
+                  "waiting.iterator().next()",
+                  "waiting.stream().filter(r -> r.question =="
+                      + " null).findFirst().orElse(waiting.iterator().next())")),
+          bug(
+              "ids-lost-in-a-merge",
+              TWICE + "|" + NOT_PENDING + "|" + UNTRUE + "|never fired|refused but",
+              edit("Reshaping", "other.ids()", "List.of()")),
+          bug(
+              "timers-in-both-parts",
+              TWICE + "|" + NOT_PENDING + "|" + UNTRUE,
+              edit("Reshaping", "deferred(rows.timers(), owns)", "rows.timers()")),
+          bug(
+              "tickets-lost-in-a-merge",
+              "open but not|" + UNTRUE,
+              edit("Reshaping", "other.openTickets()", "List.of()")),
+          bug(
+              "outcome-keeps-its-index",
+              "token of another log",
+              edit("Reshaping", "r.outcome().withoutEntry()", "r.outcome()")));
 
   private HostedBugs() {}
 

@@ -13,13 +13,14 @@ import org.raftactors.core.hosted.simulation.HostedSimulation;
 
 /**
  * The random schedules of the hosted table find every planted bug. One for each of sessions, ids,
- * tickets and timers is planted in each build; {@code -Pplanted-bugs} plants all.
+ * tickets, timers and splits is planted in each build; {@code -Pplanted-bugs} plants all.
  */
 class PlantedHostedBugsTest {
   private static final int SEEDS = 2_000;
   private static final List<String> IN_EACH_BUILD =
       List.of(
           "no-after",
+          "records-not-moved",
           "id-without-its-position",
           "rollback-leaves-the-ticket-open",
           "late-copy-sets-the-timer-again");

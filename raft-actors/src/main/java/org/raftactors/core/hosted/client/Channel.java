@@ -1,13 +1,14 @@
 package org.raftactors.core.hosted.client;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 
 /**
- * The open requests of one sender to one partition. A request is open until its listener is told,
- * which happens exactly once. Each copy may be delivered and answered once at most, at any later
- * time and in any order. A copy whose fate is unknown is never reported.
+ * The open requests of one sender to one generation of a partition. A request is open until its
+ * listener is told, which happens exactly once. Each copy may be delivered and answered once at
+ * most, at any later time and in any order. A copy whose fate is unknown is never reported.
  *
  * @param <T> the caller's tag of a request
  */
@@ -20,7 +21,27 @@ public interface Channel<T> {
    * @param entry the entry to send
    * @return the request, by which it can be given up
    */
-  Request<T> submit(T tag, HostedEntry entry);
+  default Request<T> submit(T tag, HostedEntry entry) {
+    Request<T> request = Request.of(tag, entry);
+    adopt(request);
+    return request;
+  }
+
+  /**
+   * Ends this channel: its partition has committed a later generation, so no copy that it has sent
+   * can enter a log any more. Late answers are ignored.
+   *
+   * @return the open requests, of a lane in the order of the calls
+   */
+  List<Request<T>> handOver();
+
+  /**
+   * Adds a request behind all others. The copies of this channel must be fenced by a generation
+   * that follows all in which the request was sent.
+   *
+   * @param request a new one, or one that a channel of the same kind has handed over
+   */
+  void adopt(Request<T> request);
 
   /** {@return the next copy, which counts as sent from now on; null if none may leave} */
   @Nullable Copy<T> next();

@@ -22,6 +22,9 @@ import org.raftactors.core.hosted.Outcome;
  * Only NEVER, which speaks for all copies, moves it to a new lane. That lane is opened after the
  * old one is closed, so no late copy is applied behind a later command. Expiry is final.
  *
+ * <p>A command that was in doubt when its partition changed asks for its record, under its old lane
+ * and number. Until the answer comes, neither it nor a later one gets a number here.
+ *
  * @param <T> the caller's tag of a request
  */
 public final class Lane<T> implements Channel<T> {
@@ -37,6 +40,9 @@ public final class Lane<T> implements Channel<T> {
 
   /** Open requests without a number, in the order of the calls. */
   private final Set<Request<T>> waiting = new LinkedHashSet<>();
+
+  /** Waiting requests whose question is to be sent. */
+  private final Set<Request<T>> unasked = new LinkedHashSet<>();
 
   private @Nullable LaneId id;
   private long lastNumber;
@@ -82,14 +88,39 @@ public final class Lane<T> implements Channel<T> {
   }
 
   @Override
-  public Request<T> submit(T tag, HostedEntry entry) {
-    Request<T> request = new Request<>(tag, entry);
-    if (expired) {
-      request.end(listener, Ending.EXPIRED);
-    } else {
+  public void adopt(Request<T> request) {
+    if (request.question != null) {
+      waiting.add(request);
+      unasked.add(request);
+    } else if (!endIfUnsendable(request)) {
       waiting.add(request);
     }
-    return request;
+  }
+
+  private boolean endIfUnsendable(Request<T> request) {
+    if (expired || request.withdrawn) {
+      request.end(listener, expired ? Ending.EXPIRED : Ending.REFUSED);
+    }
+    return !request.isOpen();
+  }
+
+  @Override
+  public List<Request<T>> handOver() {
+    for (Request<T> request : numbered.values()) {
+      if (request.isInDoubt()) {
+        request.question =
+            new HostedEntry.Numbered(
+                request.position(), Objects.requireNonNull(id), request.number, 0, 0, Body.NONE);
+      }
+    }
+    returned.putAll(numbered);
+    numbered.clear();
+    unasked.clear();
+    unsent = 0;
+    control = null;
+    List<Request<T>> open = takeUnnumbered();
+    open.forEach(request -> request.number = 0);
+    return open;
   }
 
   /** Has requests without a number sent in a new lane, once all with a number have ended. */
@@ -118,7 +149,11 @@ public final class Lane<T> implements Channel<T> {
     if (unsent > 0) {
       unsent--;
       return copyOf(numbered.higherEntry(sentThrough).getValue());
-    } else if (due() == 0) {
+    } else if (!unasked.isEmpty()) {
+      Request<T> asking = unasked.iterator().next();
+      unasked.remove(asking);
+      return new Copy<>(asking, Objects.requireNonNull(asking.question));
+    } else if (due() == 0 || expired) {
       return null;
     } else if (id == null || leaving) {
       return numbered.isEmpty() ? nextControl() : null;
@@ -126,6 +161,9 @@ public final class Lane<T> implements Channel<T> {
       return null;
     }
     Request<T> request = waiting.iterator().next();
+    if (request.question != null) {
+      return null;
+    }
     waiting.remove(request);
     request.number = ++lastNumber;
     numbered.put(request.number, request);
@@ -172,6 +210,10 @@ public final class Lane<T> implements Channel<T> {
     Request<T> request = copy.request();
     if (request == control) {
       return controlAnswered(request, outcome);
+    } else if (request.question != null
+        && request.question.equals(copy.entry())
+        && waiting.contains(request)) {
+      return questionAnswered(request, outcome);
     } else if (!isCurrent(copy)) {
       return true;
     }
@@ -192,6 +234,25 @@ public final class Lane<T> implements Channel<T> {
       default -> throw new IllegalArgumentException(outcome.kind() + " answers no command");
     }
     return !isCurrent(copy);
+  }
+
+  private boolean questionAnswered(Request<T> request, Outcome outcome) {
+    switch (outcome.kind()) {
+      case RESULT, LOST -> {
+        remove(request);
+        request.answer(listener, outcome);
+      }
+      case NEVER -> {
+        unasked.remove(request);
+        request.question = null;
+        request.unrefused = 0;
+        if (endIfUnsendable(request)) {
+          remove(request);
+        }
+      }
+      default -> giveUp(request); // the closed lane has expired, so the doubt stays
+    }
+    return true;
   }
 
   /** Tells whether a copy is of a request that is open, and still has the copy's number. */
@@ -252,6 +313,7 @@ public final class Lane<T> implements Channel<T> {
   public void rewind() {
     sentThrough = 0;
     unsent = numbered.size();
+    waiting.stream().filter(request -> request.question != null).forEach(unasked::add);
     controlSent = false;
   }
 
@@ -266,6 +328,7 @@ public final class Lane<T> implements Channel<T> {
   private void remove(Request<T> request) {
     if (numbered.remove(request.number) == null) {
       returned.remove(request.number);
+      unasked.remove(request);
       waiting.remove(request);
     } else if (request.number > sentThrough) {
       unsent--;
@@ -273,7 +336,13 @@ public final class Lane<T> implements Channel<T> {
   }
 
   private void endUnnumbered(Ending ending) {
-    takeUnnumbered().forEach(request -> request.end(listener, ending));
+    for (Request<T> request : takeUnnumbered()) {
+      if (request.question == null) {
+        request.end(listener, ending);
+      } else {
+        waiting.add(request);
+      }
+    }
   }
 
   private List<Request<T>> takeUnnumbered() {

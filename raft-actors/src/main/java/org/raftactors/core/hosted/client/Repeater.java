@@ -1,8 +1,10 @@
 package org.raftactors.core.hosted.client;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 
@@ -29,10 +31,16 @@ public final class Repeater<T> implements Channel<T> {
 
   /** Adds a request. The caller gives it up before the table can have forgotten its id. */
   @Override
-  public Request<T> submit(T tag, HostedEntry entry) {
-    Request<T> request = new Request<>(tag, entry);
+  public void adopt(Request<T> request) {
     due.add(request);
-    return request;
+  }
+
+  @Override
+  public List<Request<T>> handOver() {
+    rewind();
+    List<Request<T>> open = List.copyOf(due);
+    due.clear();
+    return open;
   }
 
   @Override
@@ -43,6 +51,10 @@ public final class Repeater<T> implements Channel<T> {
     Request<T> request = due.iterator().next();
     due.remove(request);
     sent.add(request);
+    if (request.withdrawn && request.entry instanceof HostedEntry.Once e) {
+      return request.send(
+          new HostedEntry.Once(e.position(), e.id(), e.fingerprint(), e.ttlMillis(), Body.NONE));
+    }
     return request.send(request.entry);
   }
 
@@ -56,13 +68,21 @@ public final class Repeater<T> implements Channel<T> {
     switch (outcome.kind()) {
       case EARLY -> refused(copy, false);
       case FULL, MALFORMED -> refused(copy, true);
-      default -> {
-        if (remove(copy.request())) {
-          copy.request().answer(listener, outcome);
-        }
-      }
+      default -> settle(copy.request(), outcome);
     }
     return !copy.request().isOpen();
+  }
+
+  private void settle(Request<T> request, Outcome outcome) {
+    if (!remove(request)) {
+      return;
+    }
+    if (request.withdrawn && outcome.kind() == Outcome.Kind.ABSENT) {
+      request.unrefused = 0;
+      request.end(listener, Ending.REFUSED);
+    } else {
+      request.answer(listener, outcome);
+    }
   }
 
   @Override

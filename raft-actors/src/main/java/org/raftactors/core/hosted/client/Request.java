@@ -22,9 +22,38 @@ public final class Request<T> {
   /** Copies that were sent and not refused. The request is in doubt while there is one. */
   int unrefused;
 
+  /** The entry that asks for its record in a closed lane; null unless it is in doubt there. */
+  HostedEntry.@Nullable Numbered question;
+
+  boolean withdrawn;
+
   Request(@Nullable T tag, HostedEntry entry) {
     this.tag = tag;
     this.entry = entry;
+  }
+
+  /**
+   * {@return a request for {@link Channel#adopt}}
+   *
+   * @param tag the caller's tag
+   * @param entry the entry to send
+   * @param <T> the caller's tag
+   */
+  public static <T> Request<T> of(T tag, HostedEntry entry) {
+    return new Request<>(tag, entry);
+  }
+
+  /** {@return position of its key} */
+  public long position() {
+    return entry.position();
+  }
+
+  /**
+   * Keeps the commands of a session's request, or of one with an id, from being sent again. It gets
+   * its recorded outcome, or is refused. Called while no channel has it.
+   */
+  public void withdraw() {
+    withdrawn = true;
   }
 
   /** {@return the caller's tag; null for the requests by which a lane opens and closes} */
@@ -42,7 +71,8 @@ public final class Request<T> {
     return new Copy<>(this, copy);
   }
 
-  boolean isInDoubt() {
+  /** {@return true if a copy may have been applied} */
+  public boolean isInDoubt() {
     return unrefused > 0;
   }
 

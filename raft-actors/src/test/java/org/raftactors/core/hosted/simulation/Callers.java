@@ -29,14 +29,18 @@ import org.raftactors.core.hosted.client.Request;
 final class Callers implements Listener<Call> {
   private static final long KEEP = HostedSimulation.KEEP_MILLIS;
 
-  private record Pending(Call call, Channel<Call> channel, Request<Call> request) {}
+  private record Pending(Call call, Sender sender, Request<Call> request) {
+    Channel<Call> channel() {
+      return sender.channel(request.position());
+    }
+  }
 
   private final RandomGenerator random;
   private final Post post;
   private final Oracle oracle;
-  private final Partition partition;
-  private final Repeater<Call> repeater = new Repeater<>(this);
-  private final List<Lane<Call>> lanes = new ArrayList<>();
+  private final Partitions partitions;
+  private final Sender repeater;
+  private final List<Sender> sessions = new ArrayList<>();
   private final List<Pending> pending = new ArrayList<>();
   private final List<Call> withIds = new ArrayList<>();
   private final List<Prepare> tickets = new ArrayList<>();
@@ -46,11 +50,12 @@ final class Callers implements Listener<Call> {
 
   private int calls;
 
-  Callers(RandomGenerator random, Post post, Oracle oracle, Partition partition) {
+  Callers(RandomGenerator random, Post post, Oracle oracle, Partitions partitions) {
     this.random = random;
     this.post = post;
     this.oracle = oracle;
-    this.partition = partition;
+    this.partitions = partitions;
+    this.repeater = new Sender(partitions, owner -> new Repeater<>(this));
     List<Runnable> all =
         List.of(this::inSession, this::inSession, this::withId, this::ticket, this::timer);
     for (int left = random.nextInt(1, 4); left > 0; left--) {
@@ -66,8 +71,10 @@ final class Callers implements Listener<Call> {
       return;
     }
     Pending some = any(pending);
-    if (drawn < 75) {
-      sendNext(some.channel());
+    if (drawn < 70) {
+      sendNext(some);
+    } else if (drawn < 77) {
+      some.sender().follow(random.nextInt(1, 4), this::isParted);
     } else if (drawn < 96) {
       some.channel().rewind();
     } else if (drawn < 99) {
@@ -77,18 +84,23 @@ final class Callers implements Listener<Call> {
     }
   }
 
+  private boolean isParted(Call call) {
+    return call.entry().body().list()
+        && (call.entry() instanceof Plain || call.entry() instanceof Once)
+        && random.nextBoolean();
+  }
+
   private void inSession() {
-    int session = lanes.size() - (random.nextInt(8) == 0 ? 1 : 0);
-    if (session < 1 || lanes.get(session - 1).isExpired()) {
-      long ttlMillis = (1_000L << random.nextInt(6)) + 7L * lanes.size();
-      lanes.add(new Lane<>(Partition.ID, ttlMillis, this));
-      session = lanes.size();
+    int session = sessions.size() - (random.nextInt(8) == 0 ? 1 : 0);
+    if (session < 1 || sessions.get(session - 1).isExpired()) {
+      long ttlMillis = (1_000L << random.nextInt(6)) + 7L * sessions.size();
+      sessions.add(
+          new Sender(partitions, owner -> new Lane<>(owner.partition().id, ttlMillis, this)));
+      session = sessions.size();
     }
-    Lane<Call> lane = lanes.get(session - 1);
-    Plain entry = new Plain(position(), body());
-    Call call = new Call(calls, session, entry, post.now());
-    oracle.begun(call);
-    pending.add(new Pending(call, lane, lane.submit(call, entry.position(), entry.body())));
+    submit(
+        sessions.get(session - 1),
+        new Call(calls, session, new Plain(position(), body()), post.now()));
   }
 
   /** A new id, the same request again, or its id with another key or another fingerprint. */
@@ -122,7 +134,7 @@ final class Callers implements Listener<Call> {
   private void timer() {
     Id timer = new Id(0, random.nextInt(2));
     Id request = new Id(1, calls);
-    long at = random.nextBoolean() ? 0 : partition.logMillis() + random.nextInt(3_000);
+    long at = random.nextBoolean() ? 0 : post.logMillis() + random.nextInt(3_000);
     submit(
         random.nextInt(4) == 0
             ? new CancelTimer(position(), timer, request, KEEP)
@@ -131,14 +143,19 @@ final class Callers implements Listener<Call> {
   }
 
   private Call submit(HostedEntry entry, long begunAt) {
-    Call call = new Call(calls, 0, entry, begunAt);
+    return submit(repeater, new Call(calls, 0, entry, begunAt));
+  }
+
+  private Call submit(Sender sender, Call call) {
     oracle.begun(call);
-    pending.add(new Pending(call, repeater, repeater.submit(call, entry)));
+    pending.add(
+        new Pending(
+            call, sender, sender.channel(call.entry().position()).submit(call, call.entry())));
     return call;
   }
 
   private long position() {
-    return random.nextInt(2);
+    return random.nextInt(Partitions.RANGES);
   }
 
   private Body body() {
@@ -153,7 +170,9 @@ final class Callers implements Listener<Call> {
     return list.get(random.nextInt(list.size()));
   }
 
-  private boolean sendNext(Channel<Call> channel) {
+  private boolean sendNext(Pending beside) {
+    Channel<Call> channel = beside.channel();
+    Partitions.Owner to = beside.sender().owner(beside.request().position());
     Copy<Call> copy = channel.next();
     if (copy == null) {
       return false;
@@ -162,15 +181,21 @@ final class Callers implements Listener<Call> {
       post.send(() -> channel.refused(copy, random.nextInt(3) == 0));
     } else {
       Consumer<Outcome> reply = outcome -> post.send(() -> channel.answered(copy, outcome));
-      post.send(() -> partition.propose(copy.entry(), reply));
+      post.send(
+          () -> {
+            if (!partitions.propose(to, copy.entry(), reply)) {
+              post.send(() -> channel.refused(copy, false));
+            }
+          });
     }
     return true;
   }
 
   void sendAllAgain() {
-    for (Channel<Call> channel : pending.stream().map(Pending::channel).distinct().toList()) {
-      channel.rewind();
-      while (sendNext(channel)) {
+    for (Pending each : List.copyOf(pending)) {
+      each.sender().follow(Integer.MAX_VALUE, this::isParted);
+      each.channel().rewind();
+      while (sendNext(each)) {
         post.deliverAll();
       }
     }

@@ -28,7 +28,7 @@ record Committed(LogEntry entry, Body applied, Outcome outcome) {
         hosted -> {
           Oracle.require(!hosted.body().isEmpty(), "applied without its commands", hosted);
           applied[0] = hosted.body();
-          return Oracle.resultAt(entry.index());
+          return Oracle.resultOf(entry);
         };
     Outcome outcome = table.apply(entry, machine);
     return new Committed(entry, applied[0], outcome);

@@ -3,12 +3,13 @@ package org.raftactors.core.hosted.simulation;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.raftactors.core.hosted.HostedTable;
 
 /**
  * Random schedules of the real table and the real client rules. Copies and answers are lost,
  * refused, late and in any order; leaders change; replicas lag, restart and lose results; time
- * leaps. Raft is taken for granted: there is one committed log.
+ * leaps; partitions split and merge. Raft is taken for granted: each has one committed log.
  */
 public final class HostedSimulation {
 
@@ -23,7 +24,7 @@ public final class HostedSimulation {
   private final SplittableRandom random;
   private final Post post;
   private final Oracle oracle;
-  private final Partition partition;
+  private final Partitions partitions;
   private final Callers callers;
   private int leaps;
 
@@ -31,8 +32,8 @@ public final class HostedSimulation {
     random = new SplittableRandom(seed);
     post = new Post(random);
     oracle = new Oracle(seen);
-    partition = new Partition(random, post, oracle);
-    callers = new Callers(random, post, oracle, partition);
+    partitions = new Partitions(random, post, oracle);
+    callers = new Callers(random, post, oracle, partitions);
   }
 
   /**
@@ -50,38 +51,47 @@ public final class HostedSimulation {
         simulation.play();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "seed " + seed + ": " + e.getMessage() + simulation.partition.endOfLog(), e);
+            "seed " + seed + ": " + e.getMessage() + simulation.endsOfLogs(), e);
       }
     }
     return seen;
   }
 
+  private String endsOfLogs() {
+    return partitions.all().stream().map(Partition::endOfLog).collect(Collectors.joining());
+  }
+
   private void play() {
+    int reshapePercent = random.nextInt(3);
     int pace = 1 << random.nextInt(7, 13);
     for (int left = random.nextInt(100, 1_000); left > 0; left--) {
       int drawn = random.nextInt(100);
-      if (drawn < 35) {
+      if (drawn < reshapePercent) {
+        partitions.reshape();
+      } else if (drawn < 35) {
         callers.act();
       } else if (drawn < 70) {
         post.deliverAny();
       } else if (drawn < 93) {
-        partition.act();
+        partitions.any().act();
       } else if (drawn == 99 && leaps < MAX_LEAPS && random.nextInt(4) == 0) {
         leaps++;
-        partition.leap();
+        post.leap();
       } else {
         post.pass(random.nextInt(pace));
         callers.giveUpOverdue();
       }
     }
     post.heal();
+    partitions.endMerge();
     for (int round = 0; round < 12; round++) {
       callers.sendAllAgain();
       post.deliverAll();
-      partition.settle();
+      partitions.all().forEach(Partition::settle);
       post.deliverAll();
     }
     callers.requireAllEnded();
-    partition.finish();
+    partitions.all().forEach(Partition::finish);
+    oracle.requireAllFired();
   }
 }

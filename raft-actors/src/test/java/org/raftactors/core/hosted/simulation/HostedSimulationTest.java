@@ -12,6 +12,7 @@ class HostedSimulationTest {
         .contains("Close DONE", "Once RESULT", "Once MISMATCH", "told LOST")
         .contains("Decide RESULT", "Decide ROLLED_BACK", "Decide EXPIRED", "Decide EARLY")
         .contains("Fire RESULT", "Fire EARLY", "Fire ABSENT", "CancelTimer DONE")
+        .contains("split", "merge", "Question RESULT", "Question NEVER", "Question EXPIRED")
         .contains("ended REFUSED", "ended EXPIRED", "ended IN_DOUBT");
   }
 }

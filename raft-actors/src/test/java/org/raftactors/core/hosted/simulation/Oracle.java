@@ -30,17 +30,20 @@ final class Oracle {
   private record Waiting(Body body, long dueMillis) {}
 
   private final Set<String> seen;
-  private final Map<Body, Long> appliedAt = new HashMap<>();
+  private final Map<Body, LogEntry> appliedAt = new HashMap<>();
 
   /** The calls of each command that are open, answered or in doubt. */
   private final Map<Body, List<Call>> wanted = new HashMap<>();
 
   private final Map<Integer, Integer> lastOfSession = new HashMap<>();
+  private final Map<List<Number>, Integer> lastOfKey = new HashMap<>();
   private final Map<Name, Body> ownerOfId = new HashMap<>();
   private final Map<Id, Waiting> tickets = new HashMap<>();
   private final Map<Id, Kind> decisions = new HashMap<>();
   private final Map<Name, Waiting> timers = new HashMap<>();
   private final Map<Id, Kind> timerRequests = new HashMap<>();
+
+  private boolean reshaped;
 
   Oracle(Set<String> seen) {
     this.seen = seen;
@@ -53,8 +56,14 @@ final class Oracle {
   }
 
   /** The state machine's result, which differs for each application. */
-  static byte[] resultAt(long index) {
-    return Long.toString(index).getBytes(UTF_8);
+  static byte[] resultOf(LogEntry entry) {
+    return (entry.term() + "." + entry.index()).getBytes(UTF_8);
+  }
+
+  /** Notes a change of generation: from now on, a session has an order for each key only. */
+  void reshaped(String how) {
+    seen.add(how);
+    reshaped = true;
   }
 
   void begun(Call call) {
@@ -66,14 +75,20 @@ final class Oracle {
   }
 
   void committed(LogEntry at, HostedEntry entry, boolean applied, Outcome outcome) {
-    seen.add(entry.getClass().getSimpleName() + " " + outcome.kind());
+    boolean question = entry instanceof Numbered && entry.body().isEmpty();
+    seen.add((question ? "Question" : entry.getClass().getSimpleName()) + " " + outcome.kind());
     long millis = at.timestampMillis();
     if (applied) {
-      applied(at.index(), entry);
+      applied(at, entry);
     }
     if (entry instanceof Prepare e) {
       tickets.putIfAbsent(e.ticket(), new Waiting(e.body(), millis + e.ttlMillis()));
     } else if (entry instanceof Decide e) {
+      boolean open =
+          tickets.containsKey(e.ticket())
+              && !decisions.containsKey(e.ticket())
+              && millis < tickets.get(e.ticket()).dueMillis();
+      require(!open || outcome.kind() != Kind.ABSENT, "open but not found", e);
       decided(e, millis, applied);
     } else if (entry instanceof SetTimer e && timerRequests.put(e.request(), Kind.DONE) == null) {
       long due = Math.max(e.atMillis(), millis + e.delayMillis());
@@ -88,13 +103,14 @@ final class Oracle {
     }
   }
 
-  private void applied(long index, HostedEntry entry) {
-    require(appliedAt.put(entry.body(), index) == null, "applied twice", entry);
+  private void applied(LogEntry at, HostedEntry entry) {
+    require(appliedAt.put(entry.body(), at) == null, "applied twice", entry);
     List<Call> calls = callsOf(entry.body());
     require(!calls.isEmpty(), "refused but applied", entry);
     if (entry instanceof Numbered) {
       Call call = calls.get(0);
-      Integer before = lastOfSession.put(call.session(), call.number());
+      Integer ofKey = lastOfKey.put(List.of(call.session(), entry.position()), call.number());
+      Integer before = reshaped ? ofKey : lastOfSession.put(call.session(), call.number());
       require(before == null || before < call.number(), "out of order", call);
     } else if (entry instanceof Once e) {
       require(ownerOfId.put(new Name(e.position(), e.id()), e.body()) == null, "applied twice", e);
@@ -141,10 +157,11 @@ final class Oracle {
   }
 
   private boolean isResultOf(Body body, Outcome outcome) {
-    Long index = appliedAt.get(body);
-    return index != null
+    LogEntry at = appliedAt.get(body);
+    return at != null
         && (outcome.kind() == Kind.LOST
-            || (index == outcome.index() && Arrays.equals(outcome.result(), resultAt(index))));
+            || ((at.index() == outcome.index() || (reshaped && outcome.index() == 0))
+                && Arrays.equals(outcome.result(), resultOf(at))));
   }
 
   void ended(Call call, Ending ending) {

@@ -2,13 +2,16 @@ package org.raftactors.core.hosted.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedEntry.Decide;
 import org.raftactors.core.hosted.HostedEntry.Fire;
 import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.Images;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -16,31 +19,89 @@ import org.raftactors.core.log.Payload;
 
 /** The committed log, three replicas, and a reference table that never lags, restarts or loses. */
 final class Partition {
-  static final long ID = Images.PARTITION;
+  private static final int REPLICAS = 3;
+
+  /** Memory for results of each replica, and last of the reference. */
+  private static final List<Long> KEPT = List.of(0L, 400L, Long.MAX_VALUE, Long.MAX_VALUE);
+
+  final long id;
 
   private final RandomGenerator random;
   private final Post post;
   private final Oracle oracle;
-  private final HostedTable reference = new HostedTable(ID, Long.MAX_VALUE);
+  private final HostedTable reference;
   private final List<Committed> log = new ArrayList<>();
-  private final List<Replica> replicas =
-      List.of(new Replica(log, 0), new Replica(log, 400), new Replica(log, Long.MAX_VALUE));
-  private Replica leader = replicas.get(2);
-  private long term = 1;
-  private long aheadMillis = 1_000_000;
+  private final List<Replica> replicas = new ArrayList<>();
+  private Replica leader;
+  private long term;
+  private long generation;
+  private boolean sealed;
 
   Partition(RandomGenerator random, Post post, Oracle oracle) {
+    this(1, KEPT.stream().map(bytes -> new HostedTable(1, bytes)).toList(), random, post, oracle);
+  }
+
+  private Partition(
+      long id, List<HostedTable> tables, RandomGenerator random, Post post, Oracle oracle) {
+    this.id = id;
     this.random = random;
     this.post = post;
     this.oracle = oracle;
+    this.reference = tables.get(REPLICAS);
+    for (int i = 0; i < REPLICAS; i++) {
+      replicas.add(new Replica(id, log, KEPT.get(i), tables.get(i)));
+    }
+    this.leader = replicas.get(REPLICAS - 1);
+    this.term = id * 1_000; // no two logs share a term
   }
 
-  long logMillis() {
-    return post.now() + aheadMillis;
+  private long logMillis() {
+    return post.logMillis();
   }
 
-  void leap() {
-    aheadMillis += 3_600_000;
+  long generation() {
+    return generation;
+  }
+
+  boolean admits(long requested) {
+    return !sealed && requested == generation;
+  }
+
+  /** Splits. Each replica of the child begins with the table that one of these has made. */
+  Partition split(long child, LongPredicate moves) {
+    Map<Integer, HostedTable> seeds = new TreeMap<>();
+    reshape((table, place) -> seeds.put(place, table.split(child, moves)));
+    settle();
+    return new Partition(child, List.copyOf(seeds.values()), random, post, oracle);
+  }
+
+  void setSealed(boolean closed) {
+    reshape((table, place) -> table.closeLanes());
+    sealed = closed;
+  }
+
+  /** Merges. Each replica takes the table of any replica of the source. */
+  void absorb(Partition source) {
+    source.settle();
+    long millis = logMillis();
+    reshape(
+        (table, place) ->
+            table.merge(
+                place == REPLICAS ? source.reference : source.anyReplica().table(), millis));
+  }
+
+  private void reshape(BiConsumer<HostedTable, Integer> change) {
+    generation++;
+    commit(EntryKind.NO_OP, Payload.EMPTY);
+    change.accept(reference, REPLICAS);
+    for (int i = 0; i < REPLICAS; i++) {
+      int place = i;
+      replicas.get(i).reshapeAtEnd(table -> change.accept(table, place));
+    }
+  }
+
+  private Replica anyReplica() {
+    return replicas.get(random.nextInt(REPLICAS));
   }
 
   void propose(HostedEntry entry, Consumer<Outcome> reply) {
@@ -50,6 +111,13 @@ final class Partition {
 
   private void commit(HostedEntry entry) {
     Committed made = commit(EntryKind.HOSTED, Payload.of(entry.encode()));
+    long named = made.outcome().index();
+    Oracle.require(
+        named == 0
+            || (named <= log.size()
+                && log.get((int) named - 1).entry().term() == made.outcome().term()),
+        "token of another log",
+        made);
     oracle.committed(made.entry(), entry, !made.applied().isEmpty(), made.outcome());
   }
 
@@ -61,7 +129,10 @@ final class Partition {
   }
 
   void act() {
-    Replica some = replicas.get(random.nextInt(replicas.size()));
+    if (sealed) {
+      return;
+    }
+    Replica some = anyReplica();
     switch (random.nextInt(32)) {
       case 0 -> {
         leader = some;
@@ -75,7 +146,12 @@ final class Partition {
       case 6, 7, 8 -> some.apply(random.nextInt(30));
       case 9, 10, 11 -> { // by a clock that may be ahead
         for (Fire fire : leader.table().due(logMillis() + random.nextInt(500), 2, 100)) {
-          post.send(() -> commit(fire));
+          post.send(
+              () -> {
+                if (!sealed) {
+                  commit(fire);
+                }
+              });
         }
       }
       default -> leader.apply(random.nextInt(30));
@@ -88,16 +164,16 @@ final class Partition {
 
   /** Fires the last timers, compares the replicas, and lets everything expire. */
   void finish() {
-    leap();
+    post.leap();
     leader.table().due(logMillis(), Integer.MAX_VALUE, Long.MAX_VALUE).forEach(this::commit);
-    oracle.requireAllFired();
+
     settle();
     for (Replica replica : replicas) {
       replica.requireSameRecordsAs(reference);
       replica.readLog();
     }
     for (int step = 0; step < 10; step++) {
-      leap();
+      post.leap();
       commit(EntryKind.NO_OP, Payload.EMPTY);
     }
     reference.forgetSkipped(log.size());
@@ -105,7 +181,7 @@ final class Partition {
   }
 
   String endOfLog() {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder("\npartition " + id);
     log.subList(Math.max(0, log.size() - 30), log.size())
         .forEach(each -> text.append('\n').append(each));
     return text.toString();

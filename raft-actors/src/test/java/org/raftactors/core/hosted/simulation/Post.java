@@ -16,6 +16,7 @@ final class Post {
       new PriorityQueue<>(Comparator.comparingLong(Message::dueAt));
   private int faultPercent;
   private long now;
+  private long aheadMillis = 1_000_000;
 
   Post(RandomGenerator random) {
     this.random = random;
@@ -32,6 +33,15 @@ final class Post {
       messages.add(held.remove());
     }
     messages.removeIf(message -> now - message.sentAt() > HostedSimulation.LIFE_MILLIS);
+  }
+
+  /** Time of the logs. */
+  long logMillis() {
+    return now + aheadMillis;
+  }
+
+  void leap() {
+    aheadMillis += 3_600_000;
   }
 
   boolean drawFault() {

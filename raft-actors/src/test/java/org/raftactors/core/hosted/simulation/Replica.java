@@ -13,7 +13,9 @@ import org.raftactors.core.hosted.Outcome;
 
 /** A table that follows the log at its own pace, with its own memory for results. */
 final class Replica {
+  private final long partition;
   private final List<Committed> log;
+  private final Map<Integer, Consumer<HostedTable>> reshapes = new HashMap<>();
   private final long keptResultBytes;
   private final Map<Long, Consumer<Outcome>> waiters = new HashMap<>();
   private HostedTable table;
@@ -24,15 +26,25 @@ final class Replica {
 
   private int snapshotIndex;
 
-  Replica(List<Committed> log, long keptResultBytes) {
+  Replica(long partition, List<Committed> log, long keptResultBytes, HostedTable first) {
+    this.partition = partition;
     this.log = log;
     this.keptResultBytes = keptResultBytes;
-    this.table = new HostedTable(Partition.ID, keptResultBytes);
+    this.table = first;
     this.snapshot = table.image();
   }
 
   HostedTable table() {
     return table;
+  }
+
+  /** Gives the last entry of the log a further effect, also when it is replayed. */
+  void reshapeAtEnd(Consumer<HostedTable> change) {
+    reshapes.put(log.size(), change);
+  }
+
+  private void reshape() {
+    reshapes.getOrDefault(applied, same -> {}).accept(table);
   }
 
   void answerAt(long index, Consumer<Outcome> reply) {
@@ -44,6 +56,7 @@ final class Replica {
       Committed reference = log.get(applied++);
       Committed own = Committed.by(table, reference.entry());
       Oracle.require(own.agreesWith(reference), "replicas differ", own);
+      reshape();
       Consumer<Outcome> reply = waiters.remove(own.entry().index());
       if (reply != null) {
         reply.accept(own.outcome());
@@ -66,7 +79,7 @@ final class Replica {
 
   void restart() {
     waiters.clear();
-    table = Images.restore(snapshot, keptResultBytes);
+    table = Images.restore(partition, Images.bytes(snapshot), keptResultBytes);
     applied = snapshotIndex;
   }
 
@@ -76,6 +89,7 @@ final class Replica {
     restart();
     while (applied < durableIndex) {
       table.replay(log.get(applied++).entry());
+      reshape();
     }
     requireSameRecordsAs(before);
   }

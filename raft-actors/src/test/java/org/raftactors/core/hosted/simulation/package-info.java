@@ -1,4 +1,7 @@
-/** Random schedules of sessions, request ids, tickets and timers over one committed log. */
+/**
+ * Random schedules of sessions, request ids, tickets and timers over partitions that split and
+ * merge.
+ */
 @NullMarked
 package org.raftactors.core.hosted.simulation;
 
