@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.pekko.Done;
 import org.raftactors.Codecs;
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadBack;
 import org.raftactors.RejectReason;
@@ -19,6 +20,7 @@ import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
 import org.raftactors.cluster.client.TooLargeLog;
 import org.raftactors.core.hosted.Body;
@@ -44,6 +46,7 @@ final class HostedRequests<C, R> {
   private final Codecs<C, ?, R> codecs;
   private final TooLargeLog tooLarge;
   private final Function<? super C, String> typeOf;
+  private final HostedScope scope;
   private final HostedSender withIds;
 
   /** Keeps typed commands outside a session in order. They were promised no session. */
@@ -56,12 +59,14 @@ final class HostedRequests<C, R> {
     this.codecs = codecs;
     this.tooLarge = tooLarge;
     this.typeOf = command -> "";
+    this.scope = HostedScope.BY_KEY;
     this.withIds = engine.sender(gate, false);
     this.inOrder = new AtomicReference<>(engine.sender(gate, true).outlivingPauses());
   }
 
-  /** Makes one that shares all with another but the type names. */
-  HostedRequests(HostedRequests<C, R> other, Function<? super C, String> typeOf) {
+  private HostedRequests(
+      HostedRequests<C, R> other, Function<? super C, String> typeOf, HostedScope scope) {
+    this.scope = scope;
     this.engine = other.engine;
     this.gate = other.gate;
     this.codecs = other.codecs;
@@ -69,6 +74,25 @@ final class HostedRequests<C, R> {
     this.typeOf = typeOf;
     this.withIds = other.withIds;
     this.inOrder = other.inOrder;
+  }
+
+  /** Returns a view that writes type names. */
+  HostedRequests<C, R> typed(Function<? super C, String> names) {
+    return new HostedRequests<>(this, names, scope);
+  }
+
+  /** Returns a view whose requests all go to one partition. */
+  HostedRequests<C, R> forPartition(PartitionId partition) {
+    return new HostedRequests<>(this, typeOf, new HostedScope(partition, List.of()));
+  }
+
+  /** Returns a view for a batch that needs these keys in its partition. */
+  HostedRequests<C, R> touching(List<String> keys) {
+    if (keys.isEmpty()) {
+      throw new IllegalArgumentException("a batch needs at least one key");
+    }
+    return new HostedRequests<>(
+        this, typeOf, new HostedScope(scope.partition(), List.copyOf(keys)));
   }
 
   Duration deadline() {
@@ -136,7 +160,7 @@ final class HostedRequests<C, R> {
         new HostedEntry.Decide(
             ticket.position(), new Id(ticket.stamp(), ticket.nonce()), commit, Body.NONE);
     return engine
-        .submit(withIds, keys -> entry, 0, RaftClient.checked(within))
+        .submit(withIds, scope, keys -> entry, 0, RaftClient.checked(within))
         .thenApply(end -> outcome(end, answer -> decided(ticket, answer)));
   }
 
@@ -224,7 +248,7 @@ final class HostedRequests<C, R> {
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
     tooLarge.check("command", bytes);
     return engine.submit(
-        sender, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
+        sender, scope, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
   }
 
   private Body body(C command) {
@@ -248,7 +272,9 @@ final class HostedRequests<C, R> {
         default -> new ProposalResult.Committed<>(value.apply(answer), answer.token());
       };
     } else if (end instanceof HostedEnd.Unanswered unanswered) {
-      return RaftClient.withoutResult(unanswered.result());
+      return Results.withoutResult(unanswered.result());
+    } else if (end instanceof HostedEnd.Apart apart) {
+      throw new KeysApartException(apart.first(), apart.other());
     } else if (end instanceof HostedEnd.NotAllowed refused) {
       throw new UpgradeRequiredException(refused.text());
     }

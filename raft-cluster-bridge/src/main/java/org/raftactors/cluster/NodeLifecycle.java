@@ -34,6 +34,7 @@ import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.MoveController;
 import org.raftactors.cluster.node.NodeActor;
 import org.raftactors.cluster.node.NodeCommand;
+import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.node.NodeSetup;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.PartitionSpawner;
@@ -114,6 +115,8 @@ final class NodeLifecycle {
     registerShutdown();
     RaftPartition.refuseUndelivered(system, partitionSettings);
     BatchReplies.get(system); // clients may be made later, even while the system stops
+    NodeRoutes.watch(
+        state, system.executionContext(), () -> clients().forEach(ClientEngine::mapChanged));
     FactsActor.start(system, state, this::store);
     // Not on a dispatcher that the application blocks, too: its threads may all wait for this node.
     return CompletableFuture.completedFuture(system)
@@ -346,10 +349,12 @@ final class NodeLifecycle {
   }
 
   private void closeClients() {
-    Set<ClientEngine> open;
+    clients().forEach(ClientEngine::close);
+  }
+
+  private Set<ClientEngine> clients() {
     synchronized (clients) {
-      open = Set.copyOf(clients.keySet());
+      return Set.copyOf(clients.keySet());
     }
-    open.forEach(ClientEngine::close);
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
-import org.raftactors.Codec;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -72,7 +72,6 @@ import org.raftactors.cluster.system.MappedPartition;
 public final class RaftClient<C, Q, R> {
 
   private static final Duration LONGEST = Duration.ofDays(1);
-  private static final Duration SHORTEST = Duration.ofMillis(1);
 
   private final NodeState node;
   private final ClientEngine engine;
@@ -81,6 +80,10 @@ public final class RaftClient<C, Q, R> {
   private final TooLargeLog tooLarge;
   private final HostedRequests<C, R> hosted;
   private final boolean typed;
+  private final Results<R> results;
+
+  /** The partition that gets all requests; null if they go by their keys. */
+  private final @Nullable MappedPartition named;
 
   RaftClient(
       NodeState node,
@@ -95,16 +98,24 @@ public final class RaftClient<C, Q, R> {
     this.deadline = deadline;
     this.hosted = new HostedRequests<>(engine, node.releases().gate(), codecs, tooLarge);
     this.typed = false;
+    this.results = new Results<>(codecs.result());
+    this.named = null;
   }
 
-  private RaftClient(RaftClient<C, Q, R> other, Function<? super C, String> typeOf) {
+  private RaftClient(
+      RaftClient<C, Q, R> other,
+      HostedRequests<C, R> hosted,
+      boolean typed,
+      @Nullable MappedPartition named) {
     this.tooLarge = other.tooLarge;
     this.node = other.node;
     this.engine = other.engine;
     this.codecs = other.codecs;
     this.deadline = other.deadline;
-    this.hosted = new HostedRequests<>(other.hosted, typeOf);
-    this.typed = true;
+    this.hosted = hosted;
+    this.typed = typed;
+    this.results = other.results;
+    this.named = named;
   }
 
   /**
@@ -136,10 +147,13 @@ public final class RaftClient<C, Q, R> {
     }
     byte[] bytes = ReadBack.encode(codecs.command(), command);
     tooLarge.check("command", bytes.length);
+    if (named != null) {
+      return engine.propose(named.id(), bytes, checked(within)).thenApply(results::decoded);
+    }
     KeySpace keys = node.keys();
     return engine
         .propose(keys, keys.position(key), bytes, checked(within))
-        .thenApply(result -> decoded(result));
+        .thenApply(results::decoded);
   }
 
   /**
@@ -201,6 +215,20 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
+   * Proposes commands for several keys that are applied as one, once for their id.
+   *
+   * @param keys all that the commands touch; the first decides about the partition
+   * @param commands at least one; together they count as one command for {@code max-entry-bytes}
+   * @param id names the request among those for the first key
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome; fails with {@link KeysApartException} unless one partition has all keys
+   */
+  public CompletionStage<ProposalResult<List<R>>> proposeAll(
+      List<String> keys, List<? extends C> commands, RequestId id, Duration within) {
+    return hosted.touching(keys).proposeAll(keys.get(0), commands, id, within);
+  }
+
+  /**
    * Makes a session, whose commands are applied exactly once and in order. Nothing is sent until
    * its first command.
    *
@@ -218,7 +246,25 @@ public final class RaftClient<C, Q, R> {
    * @return the view, which shares this client's bounds
    */
   public RaftClient<C, Q, R> typed(Function<? super C, String> typeOf) {
-    return new RaftClient<>(this, Objects.requireNonNull(typeOf, "typeOf"));
+    return new RaftClient<>(
+        this, hosted.typed(Objects.requireNonNull(typeOf, "typeOf")), true, named);
+  }
+
+  /**
+   * Makes a view of this client whose requests all go to a partition that was created by name,
+   * whatever their keys. Once that is removed they are rejected, also if its name is used again.
+   *
+   * @param partition its id
+   * @return the view, which shares this client's bounds
+   * @throws IllegalArgumentException if this node knows no such partition, or it has no name
+   */
+  public RaftClient<C, Q, R> forPartition(PartitionId partition) {
+    MappedPartition found = find(partition);
+    if (found.name().isEmpty()) {
+      throw new IllegalArgumentException(
+          "partition " + partition + " has no name: commands reach it by their keys only");
+    }
+    return new RaftClient<>(this, hosted.forPartition(partition), typed, found);
   }
 
   /**
@@ -373,20 +419,13 @@ public final class RaftClient<C, Q, R> {
    */
   public CompletionStage<ReadResult<R>> read(
       String key, Q query, ReadLevel level, Duration within) {
-    Duration left = checked(within);
-    long since = System.nanoTime();
-    return node.isMapped()
-        ? read(node.partitionOf(key), query, level, left)
-        : node.mapped(left)
-            .thenCompose(
-                known -> {
-                  Duration rest = left.minusNanos(System.nanoTime() - since);
-                  return read(
-                      node.partitionOf(key),
-                      query,
-                      level,
-                      rest.compareTo(SHORTEST) > 0 ? rest : SHORTEST);
-                });
+    if (named != null) {
+      return read(named, query, level, within);
+    }
+    KeySpace keys = node.keys();
+    return engine
+        .read(keys, keys.position(key), encoded(query), level, checked(within))
+        .thenApply(results::decoded);
   }
 
   /**
@@ -400,20 +439,28 @@ public final class RaftClient<C, Q, R> {
    */
   public CompletionStage<ReadResult<R>> read(
       PartitionId partition, Q query, ReadLevel level, Duration within) {
-    MappedPartition found = node.map().partitions().get(partition);
-    if (found == null) {
-      throw node.noSuchPartition(partition);
-    }
-    return read(found, query, level, within);
+    return read(find(partition), query, level, within);
   }
 
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
+    return engine
+        .read(partition, encoded(query), level, checked(within))
+        .thenApply(results::decoded);
+  }
+
+  private MappedPartition find(PartitionId partition) {
+    MappedPartition found = node.map().partitions().get(partition);
+    if (found == null) {
+      throw node.noSuchPartition(partition);
+    }
+    return found;
+  }
+
+  private byte[] encoded(Q query) {
     byte[] bytes = codecs.query().encode(query);
     tooLarge.check("query", bytes.length);
-    return engine
-        .read(partition, bytes, level, checked(within))
-        .thenApply(result -> decoded(result));
+    return bytes;
   }
 
   static Duration checked(Duration within) {
@@ -421,34 +468,5 @@ public final class RaftClient<C, Q, R> {
       throw new IllegalArgumentException("deadline " + within + " must be more than zero");
     }
     return within.compareTo(LONGEST) > 0 ? LONGEST : within;
-  }
-
-  private ProposalResult<R> decoded(ProposalResult<byte[]> result) {
-    if (result instanceof ProposalResult.Committed<byte[]> committed) {
-      return new ProposalResult.Committed<>(decoded(committed.result()), committed.token());
-    }
-    return withoutResult(result);
-  }
-
-  /** Gives a rejected or unknown outcome another type of result. */
-  static <V> ProposalResult<V> withoutResult(ProposalResult<byte[]> result) {
-    if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
-      return new ProposalResult.Rejected<>(
-          rejected.reason(), rejected.leader(), rejected.retryAfter());
-    }
-    return new ProposalResult.Unknown<>(((ProposalResult.Unknown<byte[]>) result).reason());
-  }
-
-  private ReadResult<R> decoded(ReadResult<byte[]> result) {
-    if (result instanceof ReadResult.Answered<byte[]> answered) {
-      return new ReadResult.Answered<>(decoded(answered.result()), answered.token());
-    }
-    ReadResult.Rejected<byte[]> rejected = (ReadResult.Rejected<byte[]>) result;
-    return new ReadResult.Rejected<>(rejected.reason(), rejected.leader(), rejected.retryAfter());
-  }
-
-  private R decoded(byte[] bytes) {
-    Codec<R> codec = codecs.result();
-    return codec.decode(bytes, 0, bytes.length);
   }
 }

@@ -10,11 +10,11 @@ import org.raftactors.cluster.client.HostedSender;
  * Proposes commands that are applied exactly once, and for each key in the order of the calls.
  * Obtained from {@link RaftClient#session}; used by many threads, with many commands in flight.
  *
- * <p><b>Outcomes.</b> A command is sent again until it is answered, across changes of the leader
- * and restarts of other nodes. It is {@code Unknown} only if its deadline passes, this node stops,
- * the session expires while it is in doubt, or its result is lost. Even then it is applied once at
- * most, and never behind a later command for its key. One that is {@code Rejected} does not stop
- * later ones.
+ * <p><b>Outcomes.</b> A command is sent again until it is answered, across changes of the leader,
+ * splits, merges and restarts of other nodes. It is {@code Unknown} only if its deadline passes,
+ * this node stops, the session expires while it is in doubt, or its result is lost. Even then it is
+ * applied once at most, and never behind a later command for its key. One that is {@code Rejected}
+ * does not stop later ones.
  *
  * <p><b>Expiry.</b> A session may expire after {@code
  * raft-actors.node.client.exactly-once.session-time-to-live} in which it proposed nothing, or did
@@ -83,6 +83,19 @@ public final class RaftSession<C, R> implements AutoCloseable {
   public CompletionStage<ProposalResult<List<R>>> proposeAll(
       String key, List<? extends C> commands, Duration within) {
     return hosted.proposeAll(open(), key, commands, within);
+  }
+
+  /**
+   * Proposes commands for several keys that are applied as one.
+   *
+   * @param keys all that the commands touch; the first decides about the partition
+   * @param commands at least one; together they count as one command for {@code max-entry-bytes}
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   * @return the outcome; fails with {@link KeysApartException} unless one partition has all keys
+   */
+  public CompletionStage<ProposalResult<List<R>>> proposeAll(
+      List<String> keys, List<? extends C> commands, Duration within) {
+    return hosted.touching(keys).proposeAll(open(), keys.get(0), commands, within);
   }
 
   /** {@return true once a request has found that the session has expired} */

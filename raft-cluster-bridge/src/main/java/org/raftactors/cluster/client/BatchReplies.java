@@ -1,5 +1,6 @@
 package org.raftactors.cluster.client;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.BatchResults;
 import org.raftactors.HostedResult;
+import org.raftactors.WrongGeneration;
 
 /**
  * Receiver of the answers to the batches of an actor system's clients: an ask, whose promise is for
@@ -32,35 +34,44 @@ public final class BatchReplies implements Extension {
 
   private static final Id ID = new Id();
 
-  private final Map<Long, Consumer<BatchResults>> open = new ConcurrentHashMap<>();
+  private record Awaited(int requests, Consumer<BatchResults> answered) {}
+
+  private final Map<Long, Awaited> open = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
-  private final ActorRef<BatchResults> actor;
-  private final ActorRef<HostedResult> hostedActor;
+  private final ActorRef<Object> actor;
 
   private BatchReplies(ActorSystem<?> system) {
     this.actor =
         system.systemActorOf(
-            Behaviors.supervise(Behaviors.<BatchResults>receiveMessage(this::passOn))
+            Behaviors.supervise(Behaviors.<Object>receiveMessage(this::passOn))
                 .onFailure(SupervisorStrategy.resume()), // one answer is lost, not all
             "raft-batch-replies",
             Props.empty());
-    this.hostedActor =
-        system.systemActorOf(
-            Behaviors.supervise(
-                    Behaviors.<HostedResult>receiveMessage(
-                        some ->
-                            passOn(new BatchResults(some.batch(), some.first(), some.results()))))
-                .onFailure(SupervisorStrategy.resume()),
-            "raft-hosted-replies",
-            Props.empty());
   }
 
-  private <M> Behavior<M> passOn(BatchResults results) {
-    Consumer<BatchResults> waiting = open.get(results.batch());
-    if (waiting != null) {
-      waiting.accept(results);
+  private Behavior<Object> passOn(Object answer) {
+    if (answer instanceof BatchResults some) {
+      deliver(some);
+    } else if (answer instanceof HostedResult some) {
+      deliver(new BatchResults(some.batch(), some.first(), some.results()));
+    } else if (answer instanceof WrongGeneration all) {
+      Awaited batch = open.get(all.batch());
+      if (batch != null) {
+        deliver(
+            new BatchResults(
+                all.batch(), 0, Collections.nCopies(batch.requests(), Retries.UNAVAILABLE)));
+      }
+    } else {
+      return Behaviors.unhandled();
     }
     return Behaviors.same();
+  }
+
+  private void deliver(BatchResults results) {
+    Awaited batch = open.get(results.batch());
+    if (batch != null) {
+      batch.answered().accept(results);
+    }
   }
 
   /**
@@ -74,24 +85,20 @@ public final class BatchReplies implements Extension {
   }
 
   /** Address for answers. */
-  ActorRef<BatchResults> actor() {
-    return actor;
-  }
-
-  /** Address for the answers to hosted requests. */
-  ActorRef<HostedResult> hostedActor() {
-    return hostedActor;
+  <A> ActorRef<A> actor() {
+    return actor.narrow();
   }
 
   /**
    * Begins to wait.
    *
+   * @param requests number of requests in the batch
    * @param answered gets each answer until {@link #forget}; must be quick
    * @return the id of the batch that it is for
    */
-  long await(Consumer<BatchResults> answered) {
+  long await(int requests, Consumer<BatchResults> answered) {
     long id = lastId.incrementAndGet();
-    open.put(id, answered);
+    open.put(id, new Awaited(requests, answered));
     return id;
   }
 

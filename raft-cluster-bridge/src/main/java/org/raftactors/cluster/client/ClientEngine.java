@@ -24,7 +24,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.remoting.LargeMessages;
 
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
@@ -32,12 +32,13 @@ public final class ClientEngine {
 
   private final ClientEnvironment environment;
   private final Routing routing;
-  private final LeaseHolders holders;
+  private final PendingRead.Client reading;
 
   /** Null without a linger. */
   private final @Nullable RoundSender rounds;
 
   private final ClientCounters counters;
+  private final KeyTraffic traffic;
   private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
   private final Admission admission;
   private final ExactlyOnceSettings exactlyOnce;
@@ -68,8 +69,9 @@ public final class ClientEngine {
             System.nanoTime());
     this.exactlyOnce = ExactlyOnceSettings.read(system.settings().config());
     this.routing = new Routing(environment);
-    this.holders = new LeaseHolders(environment);
+    this.reading = new PendingRead.Client(environment, routing, new LeaseHolders(environment));
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
+    this.traffic = KeyTraffic.get(system);
     this.counters = ClientCounters.get(system);
     this.admission =
         new Admission(settings.maxInFlight(), settings.maxInFlightBytes(), environment::now);
@@ -84,6 +86,7 @@ public final class ClientEngine {
    */
   public CompletionStage<ProposalResult<byte[]>> propose(
       KeySpace keys, long position, byte[] command, Duration deadline) {
+    traffic.saw(position);
     Optional<ProposalResult<byte[]>> rejection = rejection(command.length);
     if (rejection.isPresent()) {
       return CompletableFuture.completedFuture(counted(null, rejection.get()));
@@ -145,7 +148,7 @@ public final class ClientEngine {
     return result;
   }
 
-  private ReadResult<byte[]> counted(PartitionId partition, ReadResult<byte[]> result) {
+  private ReadResult<byte[]> counted(@Nullable PartitionId partition, ReadResult<byte[]> result) {
     if (!ClusterMap.SYSTEM.equals(partition)) {
       counters.count(result);
     }
@@ -160,7 +163,7 @@ public final class ClientEngine {
   /** Makes the sender of a session, or one for requests that carry their own ids. */
   public HostedSender sender(HostedGate gate, boolean session) {
     HostedSender sender =
-        new HostedSender(environment, gate, session, exactlyOnce.sessionTimeToLive());
+        new HostedSender(environment, traffic, gate, session, exactlyOnce.sessionTimeToLive());
     senders.add(sender); // if a close has missed it, nothing is admitted any more
     return sender;
   }
@@ -172,7 +175,11 @@ public final class ClientEngine {
    * @param bytes size of its commands
    */
   public CompletionStage<HostedEnd> submit(
-      HostedSender sender, Function<KeySpace, HostedEntry> entry, int bytes, Duration deadline) {
+      HostedSender sender,
+      HostedScope scope,
+      Function<KeySpace, HostedEntry> entry,
+      int bytes,
+      Duration deadline) {
     Optional<ProposalResult<byte[]>> rejection = rejection(bytes);
     if (rejection.isPresent()) {
       return CompletableFuture.completedFuture(
@@ -181,6 +188,7 @@ public final class ClientEngine {
     CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
     sender.submit(
         new HostedCall(
+            scope,
             entry,
             environment.now() + deadline.toNanos(),
             end -> {
@@ -191,47 +199,54 @@ public final class ClientEngine {
     return answer;
   }
 
-  /** Reads. The stage never fails. */
+  /** Reads from the owner of a key. The stage never fails. */
+  public CompletionStage<ReadResult<byte[]>> read(
+      KeySpace keys, long position, byte[] query, ReadLevel level, Duration deadline) {
+    traffic.saw(position);
+    return read(new PendingRead(reading, keys, position, null, query, level, deadline));
+  }
+
+  /** Reads from a partition, whatever its keys are or become. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       MappedPartition partition, byte[] query, ReadLevel level, Duration deadline) {
-    Optional<RejectReason> refusal = refusal(query.length);
+    return read(
+        new PendingRead(reading, Addressed.NO_KEYS, 0, partition.id(), query, level, deadline));
+  }
+
+  private CompletionStage<ReadResult<byte[]>> read(PendingRead read) {
+    Optional<RejectReason> refusal = refusal(read.query.length());
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(
           counted(
-              partition.id(),
+              read.partition,
               new ReadResult.Rejected<>(
                   refusal.get(), Optional.empty(), retryAfter(refusal.get()))));
     }
-    long now = environment.now();
-    PartitionClient client = routing.client(partition);
-    ReplicaId nearest = environment.routes().nearest(partition);
-    ReplicaId first =
-        level instanceof ReadLevel.Stale
-            ? nearest
-            : holders.of(partition.id(), level).or(client::leader).orElse(nearest);
-    ReadPlan plan =
-        new ReadPlan(
-            environment.settings(),
-            partition.replicas(),
-            first,
-            environment.random(),
-            now + deadline.toNanos());
-    PendingRead read =
-        new PendingRead(
-            environment, partition.id(), Payload.of(query), level, plan, client::doubt, holders);
     reads.add(read);
     CompletionStage<ReadResult<byte[]>> answer =
         read.answer.thenApply(
             result -> {
               reads.remove(read);
-              admission.release(query.length);
-              return counted(partition.id(), result);
+              admission.release(read.query.length());
+              return counted(read.partition, result);
             });
-    read.start();
+    read.follow().run();
     if (closed) {
       reads.forEach(ClientEngine::abandon);
     }
     return answer;
+  }
+
+  /**
+   * Sends requests that wait to their new owners at once, and forgets partitions that are gone.
+   * Without this call, each request finds the new map with its next attempt.
+   */
+  public void mapChanged() {
+    Inbox inbox = environment.inbox();
+    inbox.put(() -> routing::follow);
+    List.copyOf(senders).forEach(sender -> inbox.put(sender::follow));
+    reads.forEach(read -> inbox.put(read::follow));
+    reading.holders().follow(environment.routes().map());
   }
 
   /** Answers everything that is under way: the node stops. */
@@ -246,8 +261,7 @@ public final class ClientEngine {
   }
 
   private static void abandon(PendingRead read) {
-    read.answer.complete(
-        new ReadResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO));
+    read.answer.complete(PendingRead.UNAVAILABLE);
   }
 
   /** Admits a request, or says why not. */

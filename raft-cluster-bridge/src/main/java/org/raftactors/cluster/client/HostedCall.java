@@ -1,18 +1,14 @@
 package org.raftactors.cluster.client;
 
-import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
-import org.raftactors.ProposalResult;
-import org.raftactors.RejectReason;
 import org.raftactors.core.hosted.HostedEntry;
 
 /** A hosted request that has not ended yet. Guarded by the lock of its {@link HostedSender}. */
 final class HostedCall {
-  static final ProposalResult.Rejected<byte[]> UNAVAILABLE =
-      new ProposalResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
+  final HostedScope scope;
 
   /** Makes the entry. A node that joins learns the key space only after it has started. */
   final Function<KeySpace, HostedEntry> entry;
@@ -22,7 +18,15 @@ final class HostedCall {
 
   final Consumer<HostedEnd> receiver;
 
-  HostedCall(Function<KeySpace, HostedEntry> entry, long deadline, Consumer<HostedEnd> receiver) {
+  /** The reason why it was withdrawn; null unless it was. */
+  HostedEnd.@Nullable Apart apart;
+
+  HostedCall(
+      HostedScope scope,
+      Function<KeySpace, HostedEntry> entry,
+      long deadline,
+      Consumer<HostedEnd> receiver) {
+    this.scope = scope;
     this.entry = entry;
     this.deadline = deadline;
     this.receiver = receiver;

@@ -15,7 +15,6 @@ import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Copy;
@@ -43,10 +42,10 @@ final class HostedCalls implements Listener<HostedCall> {
   private long earliestDeadline = Long.MAX_VALUE;
 
   /** The last refusal that may pass: the reason for calls that reach their deadline. */
-  private Rejected<byte[]> obstacle = HostedCall.UNAVAILABLE;
+  private Rejected<byte[]> obstacle = Retries.UNAVAILABLE;
 
   // Details of the input that the channel is handling, for the ends that it reports.
-  private Rejected<byte[]> rejection = HostedCall.UNAVAILABLE;
+  private Rejected<byte[]> rejection = Retries.UNAVAILABLE;
   private UnknownReason uncertainty = UnknownReason.TIMED_OUT;
   private @Nullable Token token;
   private long position;
@@ -62,8 +61,14 @@ final class HostedCalls implements Listener<HostedCall> {
     return channel;
   }
 
-  void add(HostedCall call, HostedEntry entry) {
-    Request<HostedCall> request = channel.submit(call, entry);
+  /** Takes out all open requests, for the next owners of their keys. */
+  List<Request<HostedCall>> handOver() {
+    open.clear();
+    return channel.handOver();
+  }
+
+  void add(HostedCall call, Request<HostedCall> request) {
+    channel.adopt(request);
     if (request.isOpen()) {
       open.put(call, request);
       earliestDeadline = Math.min(earliestDeadline, call.deadline);
@@ -96,7 +101,7 @@ final class HostedCalls implements Listener<HostedCall> {
       Outcome outcome = Outcome.decode(committed.result());
       token = committed.token();
       position = copy.entry().position();
-      obstacle = outcome.kind() == Outcome.Kind.FULL ? FULL : HostedCall.UNAVAILABLE;
+      obstacle = outcome.kind() == Outcome.Kind.FULL ? FULL : Retries.UNAVAILABLE;
       rejection = outcome.kind() == Outcome.Kind.MALFORMED ? MALFORMED : obstacle;
       return channel.answered(copy, outcome);
     } else if (result instanceof Rejected<byte[]> rejected) {
@@ -129,7 +134,7 @@ final class HostedCalls implements Listener<HostedCall> {
   /** Ends all calls: the node stops. */
   void stop() {
     uncertainty = UnknownReason.STOPPED;
-    obstacle = HostedCall.UNAVAILABLE;
+    obstacle = Retries.UNAVAILABLE;
     expire(Long.MAX_VALUE);
   }
 
@@ -149,7 +154,7 @@ final class HostedCalls implements Listener<HostedCall> {
     ends.accept(
         call,
         switch (ending) {
-          case REFUSED -> new HostedEnd.Unanswered(rejection);
+          case REFUSED -> call.apart != null ? call.apart : new HostedEnd.Unanswered(rejection);
           case EXPIRED -> new HostedEnd.Expired();
           case IN_DOUBT -> new HostedEnd.Unanswered(new ProposalResult.Unknown<>(uncertainty));
         });

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.client;
 
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Token;
 import org.raftactors.core.hosted.Outcome;
@@ -32,4 +33,12 @@ public sealed interface HostedEnd {
    * @param text names the node
    */
   record NotAllowed(String text) implements HostedEnd {}
+
+  /**
+   * The request was not applied, because its keys are in two partitions.
+   *
+   * @param first the owner of its first key
+   * @param other the owner of another
+   */
+  record Apart(PartitionId first, PartitionId other) implements HostedEnd {}
 }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.settings.ClientSettings;
-import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Copy;
+import org.raftactors.core.hosted.client.Request;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -95,10 +95,11 @@ final class HostedPipeline {
   }
 
   /** Adds a call, which leaves with the next {@link #advance}, unless it would wait too long. */
-  void add(HostedCall call, HostedEntry entry, long now) {
+  void add(HostedCall call, Request<HostedCall> request, long now) {
     if (calls.isEmpty()) {
       load.restart(now);
-    } else if (load.refuses(calls.size(), now + patience(call.deadline - now), now)) {
+    } else if (!request.isInDoubt()
+        && load.refuses(calls.size(), now + patience(call.deadline - now), now)) {
       calls.refuse(call, load.retryAfter(calls.size(), now));
       return;
     }
@@ -106,7 +107,7 @@ final class HostedPipeline {
       sure = false; // a copy for a leader that has died since would be in doubt for nothing
       target = effects.nearest();
     }
-    calls.add(call, entry);
+    calls.add(call, request);
   }
 
   /** The part of a call's time that bounds its queue. The rest is there for failovers. */

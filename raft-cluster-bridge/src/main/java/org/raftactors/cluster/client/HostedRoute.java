@@ -19,17 +19,19 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Request;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.WakeCause;
 
 /**
- * One sender's way to one partition: gives a {@link HostedPipeline} its messages and its timer.
+ * One sender's way to one {@link Owner}: gives a {@link HostedPipeline} its messages and its timer.
  * Guarded by the sender's lock. Without open calls it does no work.
  */
 final class HostedRoute implements HostedEffects {
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
 
+  final Owner owner;
   final HostedCalls calls;
 
   private final ClientEnvironment environment;
@@ -49,10 +51,12 @@ final class HostedRoute implements HostedEffects {
   HostedRoute(
       ClientEnvironment environment,
       MappedPartition partition,
+      Owner owner,
       HostedCalls calls,
       BiFunction<HostedRoute, Runnable, Runnable> step) {
     this.environment = environment;
     this.partition = partition;
+    this.owner = owner;
     this.calls = calls;
     this.step = step;
     this.pipeline =
@@ -61,10 +65,10 @@ final class HostedRoute implements HostedEffects {
   }
 
   /** Sends a call at once if it is alone, else with those that come until a thread is free. */
-  void add(HostedCall call, HostedEntry entry, long now) {
+  void add(HostedCall call, Request<HostedCall> request, long now) {
     boolean alone = calls.isEmpty();
     usedAt = now;
-    pipeline.add(call, entry, now);
+    pipeline.add(call, request, now);
     if (alone) {
       advance();
     } else if (!flushAsked) {
@@ -75,6 +79,13 @@ final class HostedRoute implements HostedEffects {
             advance();
           });
     }
+  }
+
+  /** Takes out all open requests, and waits for no answer any more. */
+  List<Request<HostedCall>> handOver() {
+    List<Request<HostedCall>> open = calls.handOver();
+    advance();
+    return open;
   }
 
   /** Time of the last call. */
@@ -93,10 +104,13 @@ final class HostedRoute implements HostedEffects {
     LaneId id = lane == null ? null : lane.id();
     if (id != null) {
       List<Payload> close = List.of(Payload.of(new HostedEntry.Close(id).encode()));
-      replica(pipeline.target())
-          .ifPresent(
-              to -> to.tell(new ProposeHosted(0, close, environment.replies().hostedActor())));
+      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close)));
     }
+  }
+
+  private ProposeHosted message(long id, List<Payload> entries) {
+    return new ProposeHosted(
+        id, entries, environment.replies().actor(), owner.fence(environment.routes().map()));
   }
 
   void advance() {
@@ -131,12 +145,12 @@ final class HostedRoute implements HostedEffects {
   public void send(HostedBatch batch, List<Payload> entries) {
     ActorRef<RaftPartition.Command> replica = replica(batch.to).orElse(null);
     if (replica == null) {
-      answered(batch, 0, Collections.nCopies(entries.size(), HostedCall.UNAVAILABLE));
+      answered(batch, 0, Collections.nCopies(entries.size(), Retries.UNAVAILABLE));
       return;
     }
     BatchReplies replies = environment.replies();
-    batch.id = replies.await(some -> answered(batch, some.first(), some.results()));
-    ProposeHosted message = new ProposeHosted(batch.id, entries, replies.hostedActor());
+    batch.id = replies.await(entries.size(), some -> answered(batch, some.first(), some.results()));
+    ProposeHosted message = message(batch.id, entries);
     int bytes = entries.size() == 1 ? entries.get(0).length() : environment.maxBatchBytes();
     replica.tell(environment.large().fit(replica, message, bytes));
   }

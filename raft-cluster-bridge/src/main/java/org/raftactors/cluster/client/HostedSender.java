@@ -12,6 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.UnknownReason;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.LaneId;
@@ -19,6 +22,8 @@ import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Repeater;
+import org.raftactors.core.hosted.client.Request;
+import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * Brings hosted calls to the partitions of their keys: those of one session, or all of a client
  * that carry their own ids. Calls wait here, in their order, until the {@link HostedGate} is open.
  * Everything is guarded by this object's lock; ends are handed out without it. Nothing is durable.
+ *
+ * <p>When the map has other owners, all their open requests move in one step and in their order. So
+ * those for one key are always in one route.
  */
 public final class HostedSender {
   private static final ThrottledLog LOG =
@@ -35,6 +43,7 @@ public final class HostedSender {
   private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
 
   private final ClientEnvironment environment;
+  private final KeyTraffic traffic;
   private final HostedGate gate;
   private final boolean session;
   private final Duration timeToLive;
@@ -45,6 +54,9 @@ public final class HostedSender {
   /** Null until the gate has opened. */
   private @Nullable KeySpace keys;
 
+  /** The map that all routes fit. */
+  private ClusterMap map;
+
   private long usedAt;
   private boolean stopped;
   private boolean closed;
@@ -52,9 +64,15 @@ public final class HostedSender {
   private volatile boolean expired;
 
   HostedSender(
-      ClientEnvironment environment, HostedGate gate, boolean session, Duration timeToLive) {
+      ClientEnvironment environment,
+      KeyTraffic traffic,
+      HostedGate gate,
+      boolean session,
+      Duration timeToLive) {
     this.environment = environment;
+    this.traffic = traffic;
     this.gate = gate;
+    this.map = environment.routes().map();
     this.session = session;
     this.timeToLive = timeToLive;
   }
@@ -80,7 +98,7 @@ public final class HostedSender {
   void stop() {
     step(() -> {
           stopped = true;
-          endHeld(call -> true, new HostedEnd.Unanswered(HostedCall.UNAVAILABLE));
+          endHeld(call -> true, new HostedEnd.Unanswered(Retries.UNAVAILABLE));
           for (HostedRoute route : routes.values()) {
             route.calls.stop();
             route.advance();
@@ -94,7 +112,7 @@ public final class HostedSender {
           if (expired) {
             end(call, new HostedEnd.Expired());
           } else if (stopped || closed) {
-            end(call, new HostedEnd.Unanswered(HostedCall.UNAVAILABLE));
+            end(call, new HostedEnd.Unanswered(Retries.UNAVAILABLE));
           } else if (keys != null) {
             route(call, keys);
           } else {
@@ -113,13 +131,14 @@ public final class HostedSender {
     } else if (gate.isOpen()) {
       KeySpace known = new KeySpace(environment.routes().map().initialPartitions());
       keys = known;
+      followMap();
       held.forEach(call -> route(call, known));
       held.clear();
       return;
     }
     gate.ask().ifPresent(text -> endHeld(call -> true, new HostedEnd.NotAllowed(text)));
     long now = environment.now();
-    endHeld(call -> call.deadline <= now, new HostedEnd.Unanswered(HostedCall.UNAVAILABLE));
+    endHeld(call -> call.deadline <= now, new HostedEnd.Unanswered(Retries.UNAVAILABLE));
     if (!held.isEmpty()) {
       var unused = environment.schedule(GATE_INTERVAL, () -> step(this::passGate));
     }
@@ -131,10 +150,33 @@ public final class HostedSender {
   }
 
   private void route(HostedCall call, KeySpace known) {
-    HostedEntry entry = call.entry.apply(known);
-    MappedPartition partition = environment.routes().map().partitions().at(entry.position());
-    HostedRoute route = routes.computeIfAbsent(partition.id(), id -> newRoute(partition));
     long now = environment.now();
+    HostedEntry entry = call.entry.apply(known);
+    if (call.scope.partition() == null) {
+      traffic.saw(entry.position());
+    }
+    route(Request.of(call, entry), known, now);
+    usedAt = now;
+  }
+
+  private void route(Request<HostedCall> request, KeySpace known, long now) {
+    HostedCall call = Objects.requireNonNull(request.tag());
+    MappedPartition partition = call.scope.destination(request.position(), map);
+    if (partition == null) {
+      end(
+          call,
+          new HostedEnd.Unanswered(
+              request.isInDoubt()
+                  ? new ProposalResult.Unknown<>(UnknownReason.STOPPED)
+                  : Retries.UNAVAILABLE));
+      return;
+    }
+    HostedEnd.Apart apart = call.scope.apart(partition.id(), known, map);
+    if (apart != null) {
+      call.apart = apart;
+      request.withdraw();
+    }
+    HostedRoute route = routes.computeIfAbsent(partition.id(), id -> newRoute(partition));
     Lane<HostedCall> lane = route.lane();
     long life = timeToLive.toNanos();
     // A session in use must not expire because one partition had nothing to do for it.
@@ -143,17 +185,50 @@ public final class HostedSender {
         && now - route.usedAt() >= life / 2) {
       lane.renew();
     }
-    usedAt = now;
-    route.add(call, entry, now);
+    route.add(call, request, now);
+  }
+
+  /** Looks at the map. Returns the ends that this brings. */
+  Runnable follow() {
+    return step(() -> {});
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each change of the partitions makes a new table
+  private void followMap() {
+    ClusterMap present = environment.routes().map();
+    if (present.partitions() == map.partitions()) {
+      return;
+    }
+    map = present;
+    List<Request<HostedCall>> open = new ArrayList<>();
+    for (Iterator<HostedRoute> each = routes.values().iterator(); each.hasNext(); ) {
+      HostedRoute route = each.next();
+      if (!route.owner.isIn(map)) {
+        each.remove();
+        open.addAll(route.handOver());
+      }
+    }
+    long now = environment.now();
+    open.forEach(request -> route(request, Objects.requireNonNull(keys), now));
   }
 
   private HostedRoute newRoute(MappedPartition partition) {
     Function<Listener<HostedCall>, Channel<HostedCall>> channel =
-        session
-            ? listener -> new Lane<>(partition.id().value(), timeToLive.toMillis(), listener)
-            : Repeater::new;
+        session ? listener -> newLane(partition.id(), listener) : Repeater::new;
     return new HostedRoute(
-        environment, partition, new HostedCalls(channel, this::end), this::stepOf);
+        environment,
+        partition,
+        Owner.of(partition, map),
+        new HostedCalls(channel, this::end),
+        this::stepOf);
+  }
+
+  private Lane<HostedCall> newLane(PartitionId partition, Listener<HostedCall> listener) {
+    Lane<HostedCall> lane = new Lane<>(partition.value(), timeToLive.toMillis(), listener);
+    if (expired) {
+      lane.expire();
+    }
+    return lane;
   }
 
   private Runnable stepOf(HostedRoute route, Runnable input) {
@@ -198,6 +273,7 @@ public final class HostedSender {
 
   /** Runs one input. Returns the ends that it brought, to be run without the lock. */
   private synchronized Runnable step(Runnable input) {
+    followMap();
     input.run();
     if (completions.isEmpty()) {
       return () -> {};

@@ -9,6 +9,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -55,6 +56,11 @@ final class LeaseHolders {
           }
         },
         () -> known.remove(partition, asked));
+  }
+
+  /** Forgets the partitions that are gone. */
+  void follow(ClusterMap map) {
+    known.keySet().removeIf(partition -> map.partition(partition) == null);
   }
 
   /** A replica has not served a read: the leader may be gone. */

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +15,8 @@ import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectReason;
 import org.raftactors.WakeUp;
+import org.raftactors.WrongGeneration;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.Payload;
@@ -25,20 +24,24 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.WakeCause;
 
 /**
- * One client's way to one partition: runs a {@link ProposalPipeline}, guarded by this object's
+ * One client's way to one {@link Owner}: runs a {@link ProposalPipeline}, guarded by this object's
  * lock. Sending happens under the lock, so that proposals leave in their order; answers are handed
- * to their futures outside of it. It goes by the map of the cluster: proposals that wait while
- * their keys get another partition are given back.
+ * to their futures outside of it.
+ *
+ * <p>When the map has another owner, it <b>retires</b>: it sends nothing more, and holds its
+ * proposals until those in flight are answered, for {@code suspect-after} at most. Then {@link
+ * Routing} has it <b>release</b> them, in their order.
  */
 final class PartitionClient {
 
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
-  private static final ProposalResult<byte[]> NO_REPLICA =
-      new ProposalResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
+  private static final long NEVER = Long.MAX_VALUE;
+
+  final Owner owner;
 
   private final ClientEnvironment environment;
   private final PartitionId partition;
-  private final Consumer<PendingProposal> elsewhere;
+  private final Runnable releasable;
   private final ProposalPipeline pipeline;
   private long mapVersion;
   private ReplicaId nearest;
@@ -51,19 +54,27 @@ final class PartitionClient {
   private @Nullable Cancellable timer;
   private boolean closed;
 
+  /** Time until which it holds proposals back; {@link #NEVER} unless it has retired. */
+  private long holdUntil = NEVER;
+
+  private boolean released;
+
   /**
    * Makes one that has sent nothing.
    *
-   * @param elsewhere takes proposals whose keys belong to another partition by now
+   * @param map the map that the partition is from
+   * @param releasable called, without the lock, when {@link #release} may have something to do
    */
   PartitionClient(
       ClientEnvironment environment,
       MappedPartition partition,
-      Consumer<PendingProposal> elsewhere) {
+      ClusterMap map,
+      Runnable releasable) {
     this.environment = environment;
     this.partition = partition.id();
-    this.elsewhere = elsewhere;
-    this.mapVersion = environment.routes().map().version();
+    this.owner = Owner.of(partition, map);
+    this.releasable = releasable;
+    this.mapVersion = map.version();
     this.nearest = environment.routes().nearest(partition);
     this.hosted = environment.routes().isHere(partition);
     this.pipeline =
@@ -77,36 +88,27 @@ final class PartitionClient {
   }
 
   /**
-   * Proposes a command.
-   *
-   * @param byMap version of the map by which its key belongs here
+   * Proposes a command. Returns completions, to be run without a lock; null if it takes no more.
    */
-  void propose(PendingProposal proposal, long byMap) {
-    step(() -> {
-          if (hasMoved(proposal, byMap)) {
-            giveBack(proposal);
-            return;
-          }
+  synchronized @Nullable Runnable propose(PendingProposal proposal) {
+    if (released) {
+      return null;
+    }
+    return step(
+        () -> {
           pipeline.submit(proposal, environment.now()); // not before the last tick
           if (closed) {
             pipeline.close();
           }
-        })
-        .run();
+        });
   }
 
-  /** The same for several that leave together. Returns completions, to be run without a lock. */
-  Runnable proposeAll(List<PendingProposal> proposals, long byMap) {
+  /** Proposes several that leave together, before its release. Returns completions. */
+  Runnable proposeAll(List<PendingProposal> proposals) {
     return step(
         () -> {
           long now = environment.now();
-          for (PendingProposal proposal : proposals) {
-            if (hasMoved(proposal, byMap)) {
-              giveBack(proposal);
-            } else {
-              pipeline.add(proposal, now);
-            }
-          }
+          proposals.forEach(proposal -> pipeline.add(proposal, now));
           if (closed) {
             pipeline.close();
           } else {
@@ -115,8 +117,26 @@ final class PartitionClient {
         });
   }
 
-  private boolean hasMoved(PendingProposal proposal, long byMap) {
-    return byMap != mapVersion && !belongsHere(environment.routes().map(), proposal);
+  /** Looks at the map. Returns completions. */
+  Runnable follow() {
+    return step(() -> {});
+  }
+
+  /**
+   * Gives up the proposals that wait, and takes no more.
+   *
+   * @param waiting gets them
+   * @return true if nothing is in flight either, so that no more can come to wait
+   */
+  synchronized boolean release(List<PendingProposal> waiting) {
+    released = true;
+    waiting.addAll(pipeline.takeWaiting());
+    return !pipeline.awaitsAnswers();
+  }
+
+  /** Tells whether it has retired, and need not hold proposals any more. Once true it stays so. */
+  synchronized boolean mayRelease() {
+    return holdUntil != NEVER && (!pipeline.awaitsAnswers() || environment.now() >= holdUntil);
   }
 
   synchronized Optional<ReplicaId> leader() {
@@ -146,7 +166,11 @@ final class PartitionClient {
   private synchronized Runnable step(Runnable input) {
     followMap();
     input.run();
-    armTimer();
+    boolean over = holdUntil != NEVER && mayRelease();
+    if (over) {
+      completions.add(0, releasable);
+    }
+    armTimer(over ? NEVER : holdUntil);
     if (completions.isEmpty()) {
       return () -> {};
     }
@@ -167,20 +191,16 @@ final class PartitionClient {
     }
     if (isNew) {
       mapVersion = map.version();
-      pipeline.follow(nearest, hosted, each -> !belongsHere(map, each)).forEach(this::giveBack);
+      pipeline.follow(nearest, hosted);
+      if (holdUntil == NEVER && !owner.isIn(map)) {
+        pipeline.retire();
+        holdUntil = environment.now() + environment.settings().suspectAfter().toNanos();
+      }
     }
   }
 
-  private boolean belongsHere(ClusterMap map, PendingProposal proposal) {
-    return Routing.partitionOf(proposal, map).id().equals(partition);
-  }
-
-  private void giveBack(PendingProposal proposal) {
-    completions.add(() -> elsewhere.accept(proposal));
-  }
-
-  private void armTimer() {
-    long next = closed ? Long.MAX_VALUE : pipeline.nextDeadline();
+  private void armTimer(long latest) {
+    long next = closed ? NEVER : Math.min(latest, pipeline.nextDeadline());
     if (next >= timerAt) {
       return; // what is armed comes first, and then looks again
     }
@@ -204,36 +224,39 @@ final class PartitionClient {
 
     @Override
     public void send(ProposalBatch batch) {
-      ActorRef<RaftPartition.Command> replica =
-          environment.routes().replica(partition, batch.to).orElse(null);
+      ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), batch.to);
+      long fence = owner.fence(environment.routes().map());
       if (replica == null) {
-        answered(batch, 0, Collections.nCopies(batch.proposals.size(), NO_REPLICA));
+        answered(batch, 0, Collections.nCopies(batch.proposals.size(), Retries.UNAVAILABLE));
       } else if (batch.proposals.size() == 1) {
-        sendAlone(batch, replica);
+        sendAlone(batch, replica, fence);
       } else {
         BatchReplies replies = environment.replies();
-        batch.id = replies.await(some -> answered(batch, some.first(), some.results()));
+        batch.id =
+            replies.await(
+                batch.proposals.size(), some -> answered(batch, some.first(), some.results()));
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
-        ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor());
+        ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor(), fence);
         replica.tell(environment.large().fit(replica, message, environment.maxBatchBytes()));
       }
     }
 
     /** One hop less on the way back. */
-    private void sendAlone(ProposalBatch batch, ActorRef<RaftPartition.Command> replica) {
+    private void sendAlone(
+        ProposalBatch batch, ActorRef<RaftPartition.Command> replica, long fence) {
       PendingProposal proposal = batch.proposals.get(0);
-      DirectAsk.<RaftPartition.Command, ProposalResult<byte[]>>ask(
+      DirectAsk.<RaftPartition.Command, Object>ask(
           replica,
           replyTo ->
               environment
                   .large()
                   .fit(
                       replica,
-                      new Propose(proposal.command, true, replyTo),
+                      new Propose(proposal.command, true, replyTo, fence),
                       proposal.command.length()),
           Duration.ofNanos(Math.max(1, proposal.deadline - environment.now())),
           environment.scheduler(),
-          result -> answered(batch, 0, List.of(result)),
+          result -> answered(batch, 0, List.of(outcome(result))),
           () -> {}); // the pipeline knows the deadline
     }
 
@@ -287,6 +310,13 @@ final class PartitionClient {
           .inbox()
           .put(() -> step(() -> pipeline.answered(batch, first, results, environment.now())));
     }
+  }
+
+  @SuppressWarnings("unchecked") // the result was asked for as bytes
+  private static ProposalResult<byte[]> outcome(Object answer) {
+    return answer instanceof WrongGeneration
+        ? Retries.UNAVAILABLE
+        : (ProposalResult<byte[]>) answer;
   }
 
   private void described(PartitionStatus status) {

@@ -8,24 +8,13 @@ import org.raftactors.ProposalResult;
 import org.raftactors.core.log.Payload;
 
 /** A proposal that has not been answered yet. Changed by its pipeline only. */
-final class PendingProposal {
-
-  private static final KeySpace ANY = new KeySpace(1);
+final class PendingProposal extends Addressed {
 
   enum State {
     WAITING,
     IN_FLIGHT,
     DONE
   }
-
-  /** Place of its key, by which it finds its partition. */
-  long position;
-
-  /** The key space of that: of another cluster, as long as the node does not know its own. */
-  KeySpace keys;
-
-  /** The partition that it is for; null if it goes by its key. */
-  final @Nullable PartitionId partition;
 
   final Payload command;
 
@@ -53,7 +42,7 @@ final class PendingProposal {
 
   /** One for a partition, whatever the keys of that are. */
   PendingProposal(PartitionId partition, Payload command, long deadline) {
-    this(ANY, 0, partition, command, deadline);
+    this(NO_KEYS, 0, partition, command, deadline);
   }
 
   private PendingProposal(
@@ -62,10 +51,17 @@ final class PendingProposal {
       @Nullable PartitionId partition,
       Payload command,
       long deadline) {
-    this.keys = keys;
-    this.position = position;
-    this.partition = partition;
+    super(keys, position, partition);
     this.command = command;
     this.deadline = deadline;
+  }
+
+  boolean isInFlightWith(ProposalBatch attempt) {
+    return state == State.IN_FLIGHT && batch == attempt;
+  }
+
+  /** The outcome if it is not sent again. */
+  ProposalResult<byte[]> rejection() {
+    return lastRejection != null ? lastRejection : Retries.UNAVAILABLE;
   }
 }

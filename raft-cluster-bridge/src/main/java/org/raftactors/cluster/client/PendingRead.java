@@ -1,10 +1,13 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
@@ -12,92 +15,134 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
+import org.raftactors.WrongGeneration;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * Carries out the plan of one read. One step at a time: started by the reader, then in the inbox.
+ * Carries out one read, by a {@link ReadPlan} for the present owner of its key. A map with another
+ * owner or other replicas begins a new plan. Guarded by its own lock; completed without it.
  */
-final class PendingRead {
+final class PendingRead extends Addressed {
+  static final ReadResult.Rejected<byte[]> UNAVAILABLE =
+      new ReadResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
 
-  private final ClientEnvironment environment;
-  private final PartitionId partition;
-  private final Payload query;
-  private final ReadLevel level;
-  private final ReadPlan plan;
-  private final Consumer<ReplicaId> doubt;
-  private final LeaseHolders holders;
+  /** The parts of a client that its reads use. */
+  record Client(ClientEnvironment environment, Routing routing, LeaseHolders holders) {}
+
+  private record Course(Owner owner, List<MappedReplica> replicas, ReadPlan plan) {}
+
+  final Payload query;
   final CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
+  private final Client client;
+  private final ClientEnvironment environment;
+  private final ReadLevel level;
+  private final long deadline;
+  private @Nullable Course course;
 
-  /**
-   * Prepares a read.
-   *
-   * @param doubt told each replica that did not answer
-   */
   PendingRead(
-      ClientEnvironment environment,
-      PartitionId partition,
-      Payload query,
+      Client client,
+      KeySpace keys,
+      long position,
+      @Nullable PartitionId partition,
+      byte[] query,
       ReadLevel level,
-      ReadPlan plan,
-      Consumer<ReplicaId> doubt,
-      LeaseHolders holders) {
-    this.environment = environment;
-    this.partition = partition;
-    this.query = query;
+      Duration within) {
+    super(keys, position, partition);
+    this.client = client;
+    this.environment = client.environment();
+    this.query = Payload.of(query);
     this.level = level;
-    this.plan = plan;
-    this.doubt = doubt;
-    this.holders = holders;
+    this.deadline = environment.now() + within.toNanos();
   }
 
-  void start() {
-    perform(plan.proceed(environment.now())).run();
+  /** Begins a plan unless the present one fits the map. Returns the completion, if there is one. */
+  synchronized Runnable follow() {
+    ClusterMap map = environment.routes().map();
+    MappedPartition to = destination(map);
+    if (to == null) {
+      course = null;
+      return () -> answer.complete(UNAVAILABLE);
+    } else if (course != null
+        && course.owner().isIn(map)
+        && course.replicas().equals(to.replicas())) {
+      return PendingRead::nothing;
+    }
+    ReplicaId nearest = environment.routes().nearest(to);
+    ReplicaId first =
+        level instanceof ReadLevel.Stale
+            ? nearest
+            : client
+                .holders()
+                .of(to.id(), level)
+                .or(() -> client.routing().leader(to.id()))
+                .orElse(nearest);
+    ReadPlan plan =
+        new ReadPlan(environment.settings(), to.replicas(), first, environment.random(), deadline);
+    course = new Course(Owner.of(to, map), to.replicas(), plan);
+    return perform(course, plan.proceed(environment.now()));
   }
 
   private static void nothing() {}
 
-  private Runnable perform(ReadPlan.Step step) {
+  /** Takes the next step of a plan, unless another has replaced it. */
+  @SuppressWarnings("ReferenceEquality") // each course is made once
+  private synchronized Runnable proceed(Course on, LongFunction<ReadPlan.Step> step) {
+    Runnable followed = follow();
+    return on == course ? perform(on, step.apply(environment.now())) : followed;
+  }
+
+  private Runnable perform(Course on, ReadPlan.Step step) {
     if (answer.isDone()) {
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Ask ask) {
-      ask(ask.replica(), Duration.ofNanos(ask.timeout()));
+      ask(on, ask.replica(), Duration.ofNanos(ask.timeout()));
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Pause pause) {
-      environment.schedule(pause.nanos(), () -> perform(plan.proceed(environment.now())));
+      environment.schedule(pause.nanos(), () -> proceed(on, on.plan()::proceed));
       return PendingRead::nothing;
     }
     ReadPlan.Step.Finish finish = (ReadPlan.Step.Finish) step;
     return () -> answer.complete(finish.result());
   }
 
-  private void ask(ReplicaId to, Duration timeout) {
-    Optional<ActorRef<RaftPartition.Command>> replica = environment.routes().replica(partition, to);
-    if (replica.isEmpty()) {
-      put(new ReadResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO));
+  private void ask(Course on, ReplicaId to, Duration timeout) {
+    Owner owner = on.owner();
+    ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), to);
+    if (replica == null) {
+      put(on, UNAVAILABLE);
       return;
     }
-    DirectAsk.<RaftPartition.Command, ReadResult<byte[]>>ask(
-        replica.get(),
+    long fence = owner.fence(environment.routes().map());
+    DirectAsk.<RaftPartition.Command, Object>ask(
+        replica,
         replyTo ->
             environment
                 .large()
-                .fit(replica.get(), new Read(query, level, true, replyTo), query.length()),
+                .fit(replica, new Read(query, level, true, replyTo, fence), query.length()),
         timeout,
         environment.scheduler(),
-        result -> {
-          if (result instanceof ReadResult.Answered<byte[]> done && level.equals(ReadLevel.LEASE)) {
-            holders.answered(partition, replica.get(), done.token().term());
+        reply -> {
+          if (reply instanceof ReadResult.Answered<?> done && level.equals(ReadLevel.LEASE)) {
+            client.holders().answered(owner.id(), replica, done.token().term());
           }
-          put(checked(result));
+          put(on, checked(outcome(reply)));
         },
         () -> {
-          doubt.accept(to);
-          holders.forget(partition);
-          environment.inbox().put(() -> perform(plan.lost(environment.now())));
+          client.routing().doubt(owner.id(), to);
+          client.holders().forget(owner.id());
+          environment.inbox().put(() -> proceed(on, on.plan()::lost));
         });
+  }
+
+  @SuppressWarnings("unchecked") // the result was asked for as bytes
+  private static ReadResult<byte[]> outcome(Object reply) {
+    return reply instanceof WrongGeneration ? UNAVAILABLE : (ReadResult<byte[]>) reply;
   }
 
   /** A replica of a release without such reads answers whatever the token says. */
@@ -117,16 +162,16 @@ final class PendingRead {
         && one.index() < other.index();
   }
 
-  private void put(ReadResult<byte[]> result) {
+  private void put(Course on, ReadResult<byte[]> result) {
     environment
         .inbox()
         .put(
             () -> {
               if (result instanceof ReadResult.Rejected<byte[]> rejected) {
                 if (rejected.reason() != RejectReason.OVERLOADED) {
-                  holders.forget(partition);
+                  client.holders().forget(on.owner().id());
                 }
-                return perform(plan.rejected(rejected, environment.now()));
+                return proceed(on, now -> on.plan().rejected(rejected, now));
               }
               return () -> answer.complete(result);
             });

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
@@ -74,6 +73,7 @@ final class ProposalPipeline {
   private long knownTerm;
 
   private boolean stopped;
+  private boolean retired;
   private long resumeAt = NEVER;
   private int hops;
   private @Nullable ReplicaId hint;
@@ -145,7 +145,7 @@ final class ProposalPipeline {
     boolean any = false;
     for (int i = 0; i < results.size() && first + i < batch.proposals.size(); i++) {
       PendingProposal proposal = batch.proposals.get(first + i);
-      if (isInFlight(proposal, batch)) {
+      if (proposal.isInFlightWith(batch)) {
         if (land(proposal)) {
           inflight.answered(batch);
         }
@@ -254,30 +254,40 @@ final class ProposalPipeline {
   }
 
   /**
-   * The partition has changed.
+   * The replicas have changed.
    *
    * @param nearest the replica to ask first from now on
    * @param isHere true if that one is on this node
-   * @param foreign true for proposals that belong elsewhere
-   * @return those of them that wait to be sent, also again: they are none of this pipeline any more
    */
-  List<PendingProposal> follow(
-      ReplicaId nearest, boolean isHere, Predicate<PendingProposal> foreign) {
+  void follow(ReplicaId nearest, boolean isHere) {
     target = target.equals(local) ? nearest : target;
     local = nearest;
     here = isHere;
-    return waiting.takeIf(foreign);
+  }
+
+  /** Sends nothing any more. Answers and deadlines still count. */
+  void retire() {
+    retired = true;
+  }
+
+  boolean awaitsAnswers() {
+    return !inFlight.isEmpty();
+  }
+
+  /** Takes out the proposals that wait to be sent, also again, in their order. */
+  List<PendingProposal> takeWaiting() {
+    return waiting.takeFirst(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
 
   /** Ends everything: what was sent is unknown, what was not is rejected. */
   void close() {
     giveUp(UnknownReason.STOPPED);
-    waiting.takeFirst(Integer.MAX_VALUE, Long.MAX_VALUE).forEach(this::reject);
+    takeWaiting().forEach(this::reject);
   }
 
   private boolean maySend(long now) {
-    if (stopped || inFlight.isEmpty()) {
-      return !stopped;
+    if (stopped || retired || inFlight.isEmpty()) {
+      return !stopped && !retired;
     }
     return (probing || (sure && !isQuiet(now) && load.room(inFlight.size()) > 0))
         && (inflight.allowAnother(waiting.size(), now) || waiting.bytes() >= maxBatchBytes);
@@ -292,10 +302,6 @@ final class ProposalPipeline {
     silence.restart(now);
     probing = false;
     termOfTarget = 0;
-  }
-
-  private static boolean isInFlight(PendingProposal proposal, ProposalBatch batch) {
-    return proposal.state == PendingProposal.State.IN_FLIGHT && proposal.batch == batch;
   }
 
   /** It is answered, or will not be. Returns whether that is so for all of its batch. */
@@ -479,12 +485,7 @@ final class ProposalPipeline {
   }
 
   private void reject(PendingProposal proposal) {
-    Rejected<byte[]> last = proposal.lastRejection;
-    complete(
-        proposal,
-        last != null
-            ? last
-            : new Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO));
+    complete(proposal, proposal.rejection());
   }
 
   private void complete(PendingProposal proposal, ProposalResult<byte[]> result) {

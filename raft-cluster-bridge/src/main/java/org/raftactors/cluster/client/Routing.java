@@ -1,25 +1,47 @@
 package org.raftactors.cluster.client;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.raftactors.KeySpace;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.core.membership.ReplicaId;
 
 /**
- * Brings a client's proposals to the partitions of their keys, as the map of the cluster has them
- * at that moment. One that still waits when its key belongs to another partition comes here again.
- * Used by many threads.
+ * Brings a client's proposals to the owners of their keys, as the map has them. When an owner
+ * changes, new proposals queue behind those of its retired {@link PartitionClient} until that
+ * releases them all, so those for one key keep their order.
+ *
+ * <p>Used by many threads. Clients are made, retired and released under this object's lock, which
+ * comes before theirs. Between such changes a single proposal does not take it.
  */
+@SuppressWarnings("ReferenceEquality") // each change of the partitions makes a new table
 final class Routing {
-
   private final ClientEnvironment environment;
   private final Map<PartitionId, PartitionClient> clients = new ConcurrentHashMap<>();
-  private volatile boolean closed;
+
+  /** Retired clients that hold proposals back, oldest first. */
+  private final List<PartitionClient> holding = new ArrayList<>();
+
+  /** Retired clients that only wait for late answers. */
+  private final List<PartitionClient> lingering = new ArrayList<>();
+
+  /** The table that all of {@link #clients} fit. */
+  private @Nullable PartitionTable followed;
+
+  /** The same, but null while clients are retired or hold proposals back. */
+  private volatile @Nullable PartitionTable settled;
+
+  private boolean closed;
 
   Routing(ClientEnvironment environment) {
     this.environment = environment;
@@ -27,65 +49,110 @@ final class Routing {
 
   void propose(PendingProposal proposal) {
     ClusterMap map = environment.routes().map();
-    client(partitionOf(proposal, map)).propose(proposal, map.version());
+    Runnable completions = null;
+    if (map.partitions() == settled) {
+      MappedPartition partition = proposal.destination(map);
+      PartitionClient client = partition == null ? null : clients.get(partition.id());
+      if (client != null && map.partitions() == settled) { // else it may be that of a later map
+        completions = client.propose(proposal);
+      }
+    }
+    (completions != null ? completions : proposeAll(List.of(proposal))).run();
+  }
+
+  /** Moves proposals to their present owners, and forgets former ones. Called without a lock. */
+  void follow() {
+    proposeAll(List.of()).run();
   }
 
   /**
    * Proposes several, a batch for each partition. Returns completions, to be run without a lock.
    */
-  Runnable proposeAll(List<PendingProposal> proposals) {
+  synchronized Runnable proposeAll(List<PendingProposal> proposals) {
     ClusterMap map = environment.routes().map();
-    Map<PartitionClient, List<PendingProposal>> batches = new LinkedHashMap<>();
-    for (PendingProposal proposal : proposals) {
-      batches
-          .computeIfAbsent(lookUp(partitionOf(proposal, map)), to -> new ArrayList<>())
-          .add(proposal);
-    }
     List<Runnable> completions = new ArrayList<>();
-    if (closed) {
-      batches.keySet().forEach(to -> completions.add(to.close()));
+    if (map.partitions() != followed) {
+      retire(map, completions);
     }
-    batches.forEach((to, batch) -> completions.add(to.proposeAll(batch, map.version())));
+    if (!holding.isEmpty() || !lingering.isEmpty()) {
+      place(release(), map, completions);
+    }
+    place(proposals, map, completions);
+    settled = holding.isEmpty() ? followed : null;
     return () -> completions.forEach(Runnable::run);
   }
 
-  /** The partition that a proposal belongs to. */
-  static MappedPartition partitionOf(PendingProposal proposal, ClusterMap map) {
-    MappedPartition named = proposal.partition == null ? null : map.partition(proposal.partition);
-    if (named != null) {
-      return named;
+  private void retire(ClusterMap map, List<Runnable> completions) {
+    settled = null;
+    followed = map.partitions();
+    for (Iterator<PartitionClient> each = clients.values().iterator(); each.hasNext(); ) {
+      PartitionClient client = each.next();
+      if (!client.owner.isIn(map)) {
+        each.remove();
+        holding.add(client);
+        completions.add(client.follow());
+      }
     }
-    if (proposal.keys.partitions() != map.initialPartitions()) {
-      KeySpace keys = new KeySpace(map.initialPartitions());
-      proposal.position = proposal.keys.translate(proposal.position, keys);
-      proposal.keys = keys;
-    }
-    return map.partitions().at(proposal.position);
   }
 
-  /** The way to a partition, made when it is first asked for. */
-  PartitionClient client(MappedPartition partition) {
-    PartitionClient client = lookUp(partition);
-    if (closed) {
-      client.close().run();
-    }
-    return client;
+  private List<PendingProposal> release() {
+    holding.removeIf(client -> client.mayRelease() && lingering.add(client));
+    List<PendingProposal> waiting = new ArrayList<>();
+    lingering.removeIf(client -> client.release(waiting));
+    return waiting;
   }
 
-  /** Callers check {@link #closed} afterwards: a close may have missed a new one. */
-  private PartitionClient lookUp(MappedPartition partition) {
+  private void place(List<PendingProposal> proposals, ClusterMap map, List<Runnable> completions) {
+    Map<PartitionClient, List<PendingProposal>> batches = new LinkedHashMap<>();
+    for (PendingProposal proposal : proposals) {
+      MappedPartition partition = closed ? null : proposal.destination(map);
+      if (partition == null) {
+        completions.add(() -> proposal.answer.complete(Retries.UNAVAILABLE));
+      } else {
+        batches
+            .computeIfAbsent(clientFor(proposal, partition, map), to -> new ArrayList<>())
+            .add(proposal);
+      }
+    }
+    batches.forEach((to, batch) -> completions.add(to.proposeAll(batch)));
+  }
+
+  private PartitionClient clientFor(
+      PendingProposal proposal, MappedPartition partition, ClusterMap map) {
+    for (PartitionClient retired : holding) {
+      if (proposal.belongsTo(retired.owner)) {
+        return retired;
+      }
+    }
     PartitionClient client = clients.get(partition.id());
     if (client == null) {
-      client =
-          clients.computeIfAbsent(
-              partition.id(), id -> new PartitionClient(environment, partition, this::propose));
+      client = new PartitionClient(environment, partition, map, this::follow);
+      clients.put(partition.id(), client);
     }
     return client;
+  }
+
+  /** The leader of a partition, if proposals have found it. */
+  Optional<ReplicaId> leader(PartitionId partition) {
+    PartitionClient client = clients.get(partition);
+    return client == null ? Optional.empty() : client.leader();
+  }
+
+  /** Notes that a replica has not served a read. */
+  void doubt(PartitionId partition, ReplicaId replica) {
+    PartitionClient client = clients.get(partition);
+    if (client != null) {
+      client.doubt(replica);
+    }
   }
 
   /** Answers all proposals, and those that come later. */
   void close() {
-    closed = true;
-    clients.values().forEach(client -> client.close().run());
+    List<PartitionClient> all;
+    synchronized (this) {
+      closed = true;
+      all = Stream.of(clients.values(), holding, lingering).flatMap(Collection::stream).toList();
+    }
+    all.forEach(client -> client.close().run());
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.node;
 
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -33,6 +34,18 @@ public final class NodeRoutes implements Routes {
     this.self = self;
     this.state = state;
     this.others = others;
+  }
+
+  /** Runs an action after each change of the partitions in a node's map. */
+  @SuppressWarnings("ReferenceEquality") // each such change makes a new table
+  public static void watch(NodeState state, Executor executor, Runnable action) {
+    state.listen(
+        executor,
+        (old, map) -> {
+          if (old.partitions() != map.partitions()) {
+            action.run();
+          }
+        });
   }
 
   @Override

@@ -25,6 +25,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Request;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
@@ -84,13 +85,13 @@ class HostedPipelineTest implements HostedEffects {
     for (int i = 0; i < count; i++) {
       long number = submitted++;
       HostedEntry entry = new HostedEntry.Plain(number, Body.of(Command.of(new byte[1])));
-      pipeline.add(
+      HostedCall call =
           new HostedCall(
+              HostedScope.BY_KEY,
               keys -> entry,
               now + withinMillis * MILLI,
-              end -> assertThat(ends.put(number, end)).isNull()),
-          entry,
-          now);
+              end -> assertThat(ends.put(number, end)).isNull());
+      pipeline.add(call, Request.of(call, entry), now);
     }
     pipeline.advance(now);
   }

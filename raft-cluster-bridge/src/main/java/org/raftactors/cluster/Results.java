@@ -1,0 +1,43 @@
+package org.raftactors.cluster;
+
+import org.raftactors.Codec;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadResult;
+
+/** Decodes the results within outcomes. */
+final class Results<R> {
+  private final Codec<R> codec;
+
+  Results(Codec<R> codec) {
+    this.codec = codec;
+  }
+
+  ProposalResult<R> decoded(ProposalResult<byte[]> result) {
+    if (result instanceof ProposalResult.Committed<byte[]> committed) {
+      return new ProposalResult.Committed<>(decoded(committed.result()), committed.token());
+    }
+    return withoutResult(result);
+  }
+
+  /** Gives a rejected or unknown outcome another type of result. */
+  static <V> ProposalResult<V> withoutResult(ProposalResult<byte[]> result) {
+    if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
+      return new ProposalResult.Rejected<>(
+          rejected.reason(), rejected.leader(), rejected.retryAfter());
+    }
+    return new ProposalResult.Unknown<>(((ProposalResult.Unknown<byte[]>) result).reason());
+  }
+
+  ReadResult<R> decoded(ReadResult<byte[]> result) {
+    if (result instanceof ReadResult.Answered<byte[]> answered) {
+      return new ReadResult.Answered<>(decoded(answered.result()), answered.token());
+    }
+    ReadResult.Rejected<byte[]> rejected = (ReadResult.Rejected<byte[]>) result;
+    return new ReadResult.Rejected<>(rejected.reason(), rejected.leader(), rejected.retryAfter());
+  }
+
+  private R decoded(byte[] bytes) {
+
+    return codec.decode(bytes, 0, bytes.length);
+  }
+}

@@ -1,0 +1,268 @@
+package org.raftactors.cluster.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.raftactors.HostedResult;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.Propose;
+import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.Read;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.Token;
+import org.raftactors.UnknownReason;
+import org.raftactors.WrongGeneration;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Genesis;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PositionRange;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.LaneId;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.membership.ReplicaId;
+
+/** A client whose map changes, against scripted replicas. No pause of it ends by itself. */
+class FollowingTest implements Routes, HostedGate {
+  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final KeySpace KEYS = new KeySpace(1);
+  private static final ReplicaId ONE = new ReplicaId(1);
+  private static final Duration LONG = Duration.ofSeconds(60);
+  private static final Duration EVER = Duration.ofDays(100);
+  private static final Token TOKEN = new Token(new PartitionId(1), 1, 1, 1);
+  private static final long UPPER = -7;
+  private static final MappedPartition WHOLE = range(1, 1, 0, -1);
+  private static final MappedPartition PARENT = range(1, 2, 0, Long.MAX_VALUE);
+  private static final MappedPartition CHILD = range(2, 2, Long.MIN_VALUE, -1);
+
+  private final TestProbe<RaftPartition.Command> first = KIT.createTestProbe();
+  private final TestProbe<RaftPartition.Command> second = KIT.createTestProbe();
+  private volatile ClusterMap map =
+      new ClusterMap(0, 1, List.of(), PartitionTable.of(List.of(WHOLE)), 1);
+  private ClientEngine client = client(EVER);
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  @AfterAll
+  static void shutDown() {
+    KIT.shutdownTestKit();
+  }
+
+  @Test
+  void proposals_keepTheirOrder_overASplitAndAMerge() {
+    propose(1);
+    Propose sent = next(first, Propose.class);
+    assertThat(sent.generation()).as("below the level").isEqualTo(Fence.UNFENCED);
+    propose(2);
+    publish(PARENT, CHILD);
+    propose(3);
+    tell(sent.replyTo(), Retries.UNAVAILABLE);
+
+    sent = next(second, Propose.class);
+    assertThat(sent.command().bytes()).containsExactly(1);
+    assertThat(sent.generation()).isEqualTo(2);
+    tell(sent.replyTo(), committed(new byte[0]));
+    ProposeBatch rest = next(second, ProposeBatch.class);
+    publish(range(1, 4, 0, -1));
+    propose(4);
+    tell(rest.replyTo(), new WrongGeneration(CHILD.id(), rest.id(), 2, 3, true));
+
+    sent = next(first, Propose.class);
+    assertThat(sent.command().bytes()).containsExactly(2);
+    tell(sent.replyTo(), committed(new byte[0]));
+    rest = next(first, ProposeBatch.class);
+    assertThat(rest.commands()).map(each -> (int) each.bytes()[0]).containsExactly(3, 4);
+    assertThat(rest.generation()).isEqualTo(4);
+  }
+
+  @Test
+  void silentOwner_holdsNoLaterProposalBackForLong() {
+    client = client(Duration.ofMillis(10));
+    var early = propose(1);
+    Propose unanswered = next(first, Propose.class);
+    publish(PARENT, CHILD);
+    propose(2);
+
+    assertThat(next(second, Propose.class).command().bytes()).containsExactly(2);
+    tell(unanswered.replyTo(), committed(new byte[0]));
+    assertThat(early).succeedsWithin(LONG).isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  @Test
+  void read_goesToTheNewOwnerWithItsToken() {
+    ReadLevel level = ReadLevel.atLeast(TOKEN);
+    var read = client.read(KEYS, UPPER, new byte[1], level, EVER.multipliedBy(2));
+    tell(next(first, Read.class).replyTo(), new WrongGeneration(WHOLE.id(), 0, 1, 2, false));
+    publish(PARENT, CHILD);
+
+    Read again = next(second, Read.class);
+    assertThat(again.generation()).isEqualTo(2);
+    assertThat(again.level()).isEqualTo(level);
+    tell(again.replyTo(), new ReadResult.Answered<>(new byte[0], new Token(CHILD.id(), 2, 2, 2)));
+    assertThat(read).succeedsWithin(LONG).isInstanceOf(ReadResult.Answered.class);
+  }
+
+  @Test
+  void requestsForARemovedPartition_reachNoOther() {
+    MappedPartition named = partition(2, 1, Optional.empty(), Optional.of("jobs"));
+    HostedScope scope = new HostedScope(named.id(), List.of());
+    publish(WHOLE, named);
+    var proposal = client.propose(named.id(), new byte[1], EVER);
+    tell(next(second, Propose.class).replyTo(), new WrongGeneration(named.id(), 0, 1, 2, true));
+    var read = client.read(named, new byte[1], ReadLevel.LINEARIZABLE, EVER);
+    var inDoubt = sentInASession(scope, second);
+
+    publish(WHOLE);
+
+    assertThat(proposal).succeedsWithin(LONG).isEqualTo(Retries.UNAVAILABLE);
+    assertThat(read).succeedsWithin(LONG).isEqualTo(PendingRead.UNAVAILABLE);
+    assertThat(inDoubt)
+        .succeedsWithin(LONG)
+        .isEqualTo(new HostedEnd.Unanswered(new ProposalResult.Unknown<>(UnknownReason.STOPPED)));
+    assertThat(client.propose(named.id(), new byte[1], EVER))
+        .succeedsWithin(LONG)
+        .isEqualTo(Retries.UNAVAILABLE);
+  }
+
+  @Test
+  void partedBatch_failsOnlyIfItHasNoRecord() {
+    String lower =
+        IntStream.range(0, 99)
+            .mapToObj(i -> "k" + i)
+            .filter(key -> KEYS.position(key) >= 0)
+            .findFirst()
+            .orElseThrow();
+    var batch = sentInASession(new HostedScope(null, List.of(lower)), first);
+    publish(PARENT, CHILD);
+
+    ProposeHosted question = next(second, ProposeHosted.class);
+    assertThat(HostedEntry.decode(question.requests().get(0)))
+        .isEqualTo(new HostedEntry.Numbered(UPPER, new LaneId(1, 0), 1, 0, 0, Body.NONE));
+    assertThat(question.generation()).isEqualTo(2);
+    assertThat(batch).isNotDone();
+    answer(question, Outcome.of(Outcome.Kind.NEVER));
+    assertThat(batch).succeedsWithin(LONG).isEqualTo(new HostedEnd.Apart(CHILD.id(), PARENT.id()));
+  }
+
+  private CompletionStage<HostedEnd> sentInASession(
+      HostedScope scope, TestProbe<RaftPartition.Command> replica) {
+    HostedEntry entry = new HostedEntry.Plain(UPPER, Body.of(Command.of(new byte[1])));
+    var end = client.submit(client.sender(this, true), scope, keys -> entry, 1, EVER);
+    answer(next(replica, ProposeHosted.class), Outcome.of(Outcome.Kind.OPENED));
+    next(replica, ProposeHosted.class);
+    return end;
+  }
+
+  private static void answer(ProposeHosted request, Outcome outcome) {
+    request.replyTo().tell(new HostedResult(request.id(), 0, List.of(committed(outcome.encode()))));
+  }
+
+  private static ProposalResult<byte[]> committed(byte[] result) {
+    return new ProposalResult.Committed<>(result, TOKEN);
+  }
+
+  private static void tell(ActorRef<?> asker, Object answer) {
+    asker.<Object>unsafeUpcast().tell(answer);
+  }
+
+  private static <M> M next(TestProbe<RaftPartition.Command> replica, Class<M> type) {
+    Instant end = Instant.now().plus(LONG);
+    return Stream.generate(() -> replica.receiveMessage(Duration.between(Instant.now(), end)))
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private CompletionStage<ProposalResult<byte[]>> propose(int number) {
+    return client.propose(KEYS, UPPER, new byte[] {(byte) number}, EVER);
+  }
+
+  private ClientEngine client(Duration suspectAfter) {
+    return new ClientEngine(
+        KIT.system(),
+        new ClientSettings(EVER, 100, 1 << 20, EVER, EVER, EVER, suspectAfter, EVER, Duration.ZERO),
+        this,
+        10_000);
+  }
+
+  private void publish(MappedPartition... partitions) {
+    map =
+        new ClusterMap(map.version() + 1, 1, List.of(), PartitionTable.of(List.of(partitions)), 2);
+    client.mapChanged();
+  }
+
+  private static MappedPartition range(long id, long generation, long from, long to) {
+    return partition(id, generation, Optional.of(new PositionRange(from, to)), Optional.empty());
+  }
+
+  private static MappedPartition partition(
+      long id, long generation, Optional<PositionRange> range, Optional<String> name) {
+    return new MappedPartition(
+        new PartitionId(id),
+        range,
+        name,
+        generation,
+        new Genesis(List.of(ONE), List.of()),
+        List.of(new MappedReplica(ONE, new NodeId("n1"), ReplicaRole.VOTER)),
+        1);
+  }
+
+  @Override
+  public ClusterMap map() {
+    return map;
+  }
+
+  @Override
+  public ReplicaId nearest(MappedPartition partition) {
+    return ONE;
+  }
+
+  @Override
+  public boolean isHere(MappedPartition partition) {
+    return true;
+  }
+
+  @Override
+  public Optional<ActorRef<RaftPartition.Command>> replica(
+      PartitionId partition, ReplicaId replica) {
+    return Optional.of((partition.value() == 1 ? first : second).ref());
+  }
+
+  @Override
+  public boolean isOpen() {
+    return true;
+  }
+
+  @Override
+  public Optional<String> ask() {
+    return Optional.empty();
+  }
+}
