@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import java.util.HexFormat;
+import org.raftactors.core.reshape.Span;
 
 /**
  * The keys whose positions lie between two bounds. Positions are hashes, so these keys are no
@@ -51,5 +52,14 @@ public record KeyRange(KeySpace space, long first, long last) {
 
   private static String text(long first, long last) {
     return HexFormat.of().toHexDigits(first) + ".." + HexFormat.of().toHexDigits(last);
+  }
+
+  /**
+   * {@return the range that an entry of the log states}
+   *
+   * @param span from that entry
+   */
+  public static KeyRange of(Span span) {
+    return new KeyRange(new KeySpace(span.keySpace()), span.first(), span.last());
   }
 }

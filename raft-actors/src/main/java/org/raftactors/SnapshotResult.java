@@ -51,7 +51,9 @@ public sealed interface SnapshotResult extends CborMessage {
     UNSUPPORTED,
     /** Nothing is applied yet. */
     NOTHING_APPLIED,
-    /** The replica reads its log, or takes another state over: ask again. */
+    /**
+     * The replica reads its log, takes another state over, or is in a split or merge: ask again.
+     */
     RESTORING,
     /** No leader confirms what must be in it: ask again. */
     NO_LEADER,

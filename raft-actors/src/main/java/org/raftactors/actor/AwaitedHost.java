@@ -28,13 +28,15 @@ final class AwaitedHost {
             HostMessage.Begin.class,
             begin ->
                 kept.unstashAll(
-                    StateMachineHost.create(begin.start(), begin.progress(), begin.shell())))
+                    StateMachineHost.create(
+                        begin.start(), begin.progress(), begin.shell(), begin.replica())))
         .onMessage(
             HostMessage.TakeView.class,
             view -> {
               view.replyTo().tell(new SnapshotTaker.NothingNew(LogPosition.ZERO));
               return Behaviors.same();
             })
+        .onMessage(HostMessage.Staged.class, repeatedByNode -> Behaviors.same())
         .onAnyMessage(
             message -> {
               kept.stash(message);

@@ -20,12 +20,9 @@ import org.raftactors.DeferredStart;
 import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaSpec;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import scala.Tuple2;
@@ -110,15 +107,12 @@ final class DurableLog {
       ReplicaBlueprint<?, ?, ?> blueprint,
       StartLimiter.Start start,
       Listener listener) {
-    ReplicaSpec spec = blueprint.spec();
+
     this.context = context.asScala();
     this.tails = TailBudget.get(context.getSystem());
     this.logStore = blueprint.logStore();
     this.settings = blueprint.settings();
-    this.initial =
-        DurableState.initial(
-            new SnapshotBase(
-                spec.founding() ? spec.beginning() : LogPosition.ZERO, blueprint.firstMembers()));
+    this.initial = DurableState.initial(blueprint.firstBase());
     this.start = start;
     this.listener = listener;
     this.hadJournal =
@@ -168,6 +162,7 @@ final class DurableLog {
   static boolean changesVote(@Nullable DurableState previous, Written event) {
     return previous == null
         || !event.hardState().equals(previous.hardState())
+        || !event.base().configuration().equals(previous.base().configuration())
         || event.entries().stream().anyMatch(entry -> entry.kind() == EntryKind.CONFIGURATION);
   }
 

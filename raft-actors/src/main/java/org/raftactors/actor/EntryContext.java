@@ -7,11 +7,13 @@ import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.membership.Fence;
 
 /** The {@link ApplyContext} of one entry after the other. */
 public final class EntryContext implements ApplyContext {
 
   private final long partition;
+  private final long generation;
   private LogEntry entry;
 
   /**
@@ -21,6 +23,18 @@ public final class EntryContext implements ApplyContext {
    * @param first the entry
    */
   public EntryContext(PartitionId partition, LogEntry first) {
+    this(partition, Fence.INITIAL.generation(), first);
+  }
+
+  /**
+   * The same in any generation.
+   *
+   * @param partition the partition
+   * @param generation in force at the entry
+   * @param first the entry
+   */
+  public EntryContext(PartitionId partition, long generation, LogEntry first) {
+    this.generation = generation;
     this.partition = partition.value();
     this.entry = first;
   }
@@ -41,6 +55,11 @@ public final class EntryContext implements ApplyContext {
   }
 
   @Override
+  public long generation() {
+    return generation;
+  }
+
+  @Override
   public Instant timestamp() {
     return Instant.ofEpochMilli(entry.timestampMillis());
   }
@@ -56,7 +75,8 @@ public final class EntryContext implements ApplyContext {
 
   /** The context of one command of a hosted entry. */
   public ApplyContext of(Body body, int place) {
-    return new HostedContext(entry, body, place, place == 0 ? seed() : mix(seed() ^ place));
+    return new HostedContext(
+        entry, generation, body, place, place == 0 ? seed() : mix(seed() ^ place));
   }
 
   private long seed() {

@@ -4,12 +4,15 @@ import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
+import org.raftactors.core.FirstCampaign;
 import org.raftactors.core.LateStart;
 import org.raftactors.core.RaftCore;
+import org.raftactors.reshape.Birth;
 
 /**
  * The replica's half of a deferred start: campaigns at once if its {@link StartGate} says so, and
- * tells that how far it is. Belongs to the first incarnation; nothing is durable.
+ * tells that how far it is. The child of a split campaigns at once where its parent leads. Belongs
+ * to the first incarnation; nothing is durable.
  */
 final class FirstElection {
 
@@ -22,11 +25,20 @@ final class FirstElection {
   private StartGate.Stage told = StartGate.Stage.READING;
   private boolean wanted;
 
+  /** Null unless this is the candidate of a child that has had no election. */
+  private @Nullable FirstCampaign newborn;
+
   FirstElection(Incarnation<?, ?, ?> incarnation, RaftCore core) {
     this.core = core;
     this.parent = incarnation.parent();
     OptionalLong since = incarnation.deferredSince();
     this.start = since.isPresent() ? new LateStart(core, since.getAsLong()) : null;
+    Birth birth = incarnation.blueprint().birth().orElse(null);
+    if (birth != null) {
+      long now = incarnation.blueprint().environment().clock().nanos();
+      FirstCampaign campaign = new FirstCampaign(core, birth.seed().position().term(), now);
+      this.newborn = birth.campaigns() ? campaign : null;
+    }
   }
 
   /** Makes this replica the one that does not wait for an election timeout. */
@@ -36,6 +48,9 @@ final class FirstElection {
 
   /** Called after each input of the core, before its effects are executed. */
   void stepEnded(long now) {
+    if (newborn != null && newborn.hurry(now)) {
+      newborn = null;
+    }
     if (start == null) {
       return;
     }

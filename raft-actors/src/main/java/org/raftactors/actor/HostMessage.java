@@ -1,14 +1,12 @@
 package org.raftactors.actor;
 
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
-import org.raftactors.StateMachine;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogPosition;
-import org.raftactors.snapshot.RestoreOutcome;
+import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.SnapshotPolicy;
 import org.raftactors.snapshot.SnapshotTaker;
 import org.raftactors.snapshot.Snapshots;
@@ -22,11 +20,13 @@ sealed interface HostMessage {
    * @param start the state machine with its position
    * @param progress asked before each answer
    * @param shell told after each batch
+   * @param replica the rest of the replica
    */
   record Begin(
       RecoveredStateMachine<?, ?, ?> start,
       UnansweredRequests.Progress progress,
-      ActorRef<RaftPartition.Command> shell)
+      ActorRef<RaftPartition.Command> shell,
+      StateMachineHost.Surroundings replica)
       implements HostMessage {}
 
   /**
@@ -76,13 +76,6 @@ sealed interface HostMessage {
    */
   record Install(Snapshots snapshots, LogPosition position) implements HostMessage {}
 
-  /** From the thread that restored: what came of {@link Install}. */
-  record Restored<C, Q, R>(
-      LogPosition position,
-      @Nullable RestoreOutcome<StateMachine<C, Q, R>> outcome,
-      @Nullable Throwable failure)
-      implements HostMessage {}
-
   /**
    * Put the command of a ticket into its commit, and answer with {@link ShellMessage.Completed}.
    *
@@ -106,4 +99,25 @@ sealed interface HostMessage {
    * @param index of that base
    */
   record Compacted(long index) implements HostMessage {}
+
+  /**
+   * The node has staged the source of a merge, or has dropped it.
+   *
+   * @param notice from the node
+   */
+  record Staged(SourceStaged notice) implements HostMessage {}
+
+  /**
+   * The answer to {@link ShellMessage.SourceFound}: batches begin again at the entry of the merge.
+   */
+  enum Resume implements HostMessage {
+    INSTANCE
+  }
+
+  /**
+   * From {@link HostTasks}: work on another thread has ended.
+   *
+   * @param next runs on the host's thread
+   */
+  record Continue(Runnable next) implements HostMessage {}
 }

@@ -66,6 +66,11 @@ final class HostedApplier<C, R> {
     compactedTo(index);
   }
 
+  /** A split or merge has changed the state. */
+  void reshaped() {
+    changed = true;
+  }
+
   void compactedTo(long index) {
     state.compactedTo(index);
     changed = true;

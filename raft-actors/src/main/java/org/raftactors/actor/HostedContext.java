@@ -12,11 +12,12 @@ import org.raftactors.core.log.LogEntry;
  * The {@link ApplyContext} of one command of a hosted entry.
  *
  * @param entry the entry
+ * @param generation in force there
  * @param body its commands
  * @param placeInEntry of the command, from 0
  * @param seed of its randomness, another for each command
  */
-record HostedContext(LogEntry entry, Body body, int placeInEntry, long seed)
+record HostedContext(LogEntry entry, long generation, Body body, int placeInEntry, long seed)
     implements ApplyContext {
 
   @Override

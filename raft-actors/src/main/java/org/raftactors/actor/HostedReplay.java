@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,8 +11,14 @@ import org.raftactors.core.Effect;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.reshape.Birth;
+import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.HostedState;
+import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.UnusableSnapshotException;
@@ -29,13 +36,29 @@ final class HostedReplay<C, Q, R> {
    *
    * @param state the state
    * @param index of the last entry that it includes
+   * @param snapshot that it was read from, null if it is empty
    */
-  record Origin(HostedState state, long index) {}
+  record Origin(HostedState state, long index, @Nullable SnapshotInfo snapshot) {}
+
+  /**
+   * Splits and merges that storage of its own has applied behind the snapshots.
+   *
+   * @param savedGeneration of the state that the replay began with
+   * @param seeds of the splits, whose children may not have started
+   * @param missing a merge whose hosted state is lost, or null. The replay has ended before it, and
+   *     the state machine, which is further, must not be used
+   */
+  record Ahead(
+      long savedGeneration,
+      List<SnapshotHeader> seeds,
+      ShellMessage.@Nullable SourceMissing missing) {}
 
   private final Incarnation<C, Q, R> incarnation;
   private final DurableState durable;
   private final RecoveredStateMachine.Outcome<C, Q, R> outcome;
   private final Executor blocking;
+  private final long savedGeneration;
+  private final List<SnapshotHeader> seeds = new ArrayList<>();
   private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> done =
       new CompletableFuture<>();
 
@@ -48,6 +71,7 @@ final class HostedReplay<C, Q, R> {
     this.durable = durable;
     this.outcome = outcome;
     this.blocking = blocking;
+    this.savedGeneration = outcome.start().hosted().fence().generation();
   }
 
   /**
@@ -67,22 +91,25 @@ final class HostedReplay<C, Q, R> {
       throws IOException {
     long goal = own.position().index();
     boolean emptyAtBase =
-        !durable.mayBeHosted(durable.base()) && !mayHaveBegunHosted(own.blueprint());
+        !durable.mayBeHosted(durable.base())
+            && !mayHaveBegunHosted(own.blueprint())
+            && durable.base().configuration().fence().equals(Fence.INITIAL);
     if (durable.lastHostedIndex() == 0
+        && own.origin().configuration().fence().equals(Fence.INITIAL)
         && (emptyAtBase || withinLog.stream().anyMatch(info -> !info.hosted()))) {
       // The table is empty somewhere in a log in which nothing fills or asks it.
-      return new Origin(own.hosted(), goal);
+      return new Origin(own.hosted(), goal, null);
     }
     for (SnapshotInfo info : withinLog) {
       if (info.position().index() <= goal) {
         try {
-          return new Origin(snapshots.hostedState(info), info.position().index());
+          return new Origin(snapshots.hostedState(info), info.position().index(), info);
         } catch (UnusableSnapshotException e) {
           damaged.add(e);
         }
       }
     }
-    return emptyAtBase ? new Origin(own.hosted(), durable.base().position().index()) : null;
+    return emptyAtBase ? new Origin(own.hosted(), durable.base().position().index(), null) : null;
   }
 
   /** The journal knows nothing of the snapshot that a founder was given before its first start. */
@@ -107,8 +134,7 @@ final class HostedReplay<C, Q, R> {
   private void readFrom(long index) {
     long goal = outcome.start().position().index();
     if (index > goal) {
-      outcome.start().hosted().compactedTo(durable.base().position().index());
-      done.complete(outcome);
+      finish(outcome.start().position(), null);
       return;
     }
     var unused =
@@ -136,11 +162,46 @@ final class HostedReplay<C, Q, R> {
       if (entry.kind() == EntryKind.HOSTED && HostedEntry.isNewer(entry.payload())) {
         throw new LogDamaged("a later release wrote entry " + entry.position());
       }
-      outcome.start().hosted().replay(entry);
+      if (!replay(entry)) {
+        return;
+      }
       bytes += entry.sizeBytes();
     }
     incarnation.start().restored(bytes);
     readFrom(from + entries.size());
+  }
+
+  /** Returns false if the replay has ended before this entry. */
+  private boolean replay(LogEntry entry) {
+    HostedState hosted = outcome.start().hosted();
+    Attachment attachment = Attachment.of(entry);
+    hosted.replay(entry);
+    if (attachment instanceof Attachment.Split split) {
+      hosted.split(split, Birth.SEED.index());
+      seeds.add(Seeding.header(incarnation.blueprint().spec(), entry, split));
+    } else if (attachment instanceof Attachment.Absorb absorb) {
+      MergeSource source = MergeSource.of(absorb);
+      StagedSource<C, Q, R> staged = StagedSource.hostedOf(incarnation.blueprint(), source);
+      if (staged.hosted() == null) {
+        long before = entry.index() - 1;
+        finish(
+            new LogPosition(before, durable.terms().termAt(before)),
+            new ShellMessage.SourceMissing(entry.index(), source, staged.problem()));
+        return false;
+      }
+      hosted.absorb(entry, absorb, staged.hosted());
+    }
+    return true;
+  }
+
+  private void finish(LogPosition position, ShellMessage.@Nullable SourceMissing missing) {
+    RecoveredStateMachine<C, Q, R> start = outcome.start();
+    start.hosted().compactedTo(durable.base().position().index());
+    boolean isOwnState = position.index() > 0 && start.origin().sizeBytes() == 0;
+    done.complete(
+        isOwnState
+            ? outcome.ahead(position, new Ahead(savedGeneration, List.copyOf(seeds), missing))
+            : outcome);
   }
 
   /** The replica starts again, unless the cause is damage. */

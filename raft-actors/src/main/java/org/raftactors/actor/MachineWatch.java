@@ -1,11 +1,12 @@
 package org.raftactors.actor;
 
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.SnapshotEvent;
 
 /**
  * Knows in words why the state machine does not serve clients. Owned by one incarnation; nothing of
@@ -17,12 +18,18 @@ final class MachineWatch {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final UnansweredRequests unanswered;
   private ShellMessage.@Nullable MachineBlocked blocked;
+  private ShellMessage.@Nullable SourceMissing missing;
+  private Optional<Boolean> divisible = Optional.empty();
 
   MachineWatch(
       ReplicaBlueprint<?, ?, ?> blueprint, UnansweredRequests unanswered, ThrottledLog log) {
     this.log = log;
     this.blueprint = blueprint;
     this.unanswered = unanswered;
+  }
+
+  void started(MachineTraits traits) {
+    divisible = Optional.of(traits.divisible());
   }
 
   /** The host applies no more: who waits for that learns it now, and the log goes on. */
@@ -34,6 +41,22 @@ final class MachineWatch {
         words(message, "the replica's status has the codec's message"));
     unanswered.abandonEntries();
     core.machineBlocked(now);
+  }
+
+  /** The host waits at a merge, for the source's snapshot or for one of its leader. */
+  void lacks(ShellMessage.SourceMissing message, RaftCore core, long now) {
+    missing = message;
+    log.warn("{}: {}", blueprint.label(), words(message));
+    unanswered.abandonEntries();
+    core.machineLacks(message.index(), now);
+  }
+
+  /** The source's snapshot has come. It is too late once that of the leader is being installed. */
+  void found(ActorRef<HostMessage> host, RaftCore core, long now) {
+    if (core.machineCondition(now) == MachineCondition.MISSING) {
+      host.tell(HostMessage.Resume.INSTANCE);
+      core.machineResumes(now);
+    }
   }
 
   /**
@@ -50,14 +73,16 @@ final class MachineWatch {
       RaftCore core,
       long now,
       StateMachineRecovery<?, ?, ?> recovery,
-      SnapshotEvent.@Nullable Receiving receiving) {
+      SnapshotCoordinator snapshots) {
     boolean isStarting = core.machineCondition(now) == MachineCondition.STARTING;
     return Statuses.running(
         blueprint.spec(),
         core.status(),
         isStarting ? PartitionStatus.State.RESTORING : PartitionStatus.State.RUNNING,
         detail(core, now, recovery),
-        receiving);
+        snapshots.progress(),
+        divisible,
+        snapshots.savedGeneration());
   }
 
   /** Reason for not serving, empty if it serves. */
@@ -66,7 +91,10 @@ final class MachineWatch {
     return switch (condition) {
       case SERVING -> "";
       case STARTING -> recovery.detail();
-      case MISSING -> "its state is lost, and it asks the leader for a snapshot";
+      case MISSING ->
+          missing == null
+              ? "its state is lost, and it asks the leader for a snapshot"
+              : words(missing);
       case INSTALLING -> "its state machine takes over a snapshot of another replica";
       case STALLED ->
           "its state machine has not returned from a call for "
@@ -83,5 +111,10 @@ final class MachineWatch {
         + ", which this version of the application cannot apply ("
         + why
         + "): start the node with the version that wrote it";
+  }
+
+  private static String words(ShellMessage.SourceMissing message) {
+    return "the merge at entry %d needs the state of %s (%s), and it asks the leader for a snapshot"
+        .formatted(message.index(), message.source(), message.why());
   }
 }

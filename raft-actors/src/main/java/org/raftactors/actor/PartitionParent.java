@@ -29,6 +29,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.remoting.LargeMessages;
+import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.TimerLimit;
 
 /**
@@ -151,8 +152,9 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   /** At once, or when others that read their journals just now are done. */
   private void startReplica() {
     ActorRef<RaftPartition.Command> self = getContext().getSelf();
+    boolean isNewborn = hosts == 0 && blueprint.birth().isPresent(); // its keys wait for it
     StartLimiter.Start asked =
-        blueprint.spec().partition().value() == SYSTEM
+        blueprint.spec().partition().value() == SYSTEM || isNewborn
             ? starts.atOnce()
             : starts.request(turn -> self.tell(new ShellMessage.Turn(turn)), gate != null);
     start = asked;
@@ -272,6 +274,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       gate.releaseRequests();
     }
     monitor.close();
+    blueprint.birth().ifPresent(Birth::discard);
     endStart();
     endTenancy();
     return this;

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.RestoreFailedException;
@@ -31,7 +33,8 @@ import org.raftactors.snapshot.UnusableSnapshotException;
  * @param position position of the last entry that it has applied
  * @param origin configuration, time and digest at that position
  * @param hosted sessions, request ids, tickets and timers
- * @param takesBatches see {@link StateMachine#supportsAtomicBatches()}
+ * @param traits of the state machine
+ * @param ahead null unless storage of its own is ahead of the snapshots
  */
 record RecoveredStateMachine<C, Q, R>(
     ReplicaBlueprint<C, Q, R> blueprint,
@@ -40,7 +43,8 @@ record RecoveredStateMachine<C, Q, R>(
     LogPosition position,
     SnapshotSource.Origin origin,
     HostedState hosted,
-    boolean takesBatches) {
+    MachineTraits traits,
+    HostedReplay.@Nullable Ahead ahead) {
 
   /**
    * Result of a start from snapshot and log.
@@ -48,8 +52,8 @@ record RecoveredStateMachine<C, Q, R>(
    * @param start the state machine; at position zero below the log's base if there is no snapshot
    *     that can be used and the log does not reach back to the beginning: then the replica needs
    *     one from its leader
-   * @param snapshot the one that was restored, null if the state machine began with nothing or with
-   *     storage of its own
+   * @param snapshot the one that was restored, or that has the key range for storage of its own;
+   *     else null
    * @param oldestKept the index of the oldest snapshot that is kept beside it
    * @param timestampMillis of the last entry in the newest snapshot within the log, 0 without one:
    *     after a restored backup, no entry of the log has it
@@ -62,7 +66,26 @@ record RecoveredStateMachine<C, Q, R>(
       long oldestKept,
       long timestampMillis,
       List<UnusableSnapshotException> damaged,
-      long hostedIndex) {}
+      long hostedIndex) {
+
+    Outcome<C, Q, R> ahead(LogPosition position, HostedReplay.Ahead ahead) {
+      return new Outcome<>(
+          new RecoveredStateMachine<>(
+              start.blueprint,
+              start.tenancy,
+              start.stateMachine,
+              position,
+              start.origin,
+              start.hosted,
+              start.traits,
+              ahead),
+          snapshot,
+          oldestKept,
+          timestampMillis,
+          damaged,
+          position.index());
+    }
+  }
 
   /**
    * Makes the state machine, and checks what it claims to have applied.
@@ -101,6 +124,10 @@ record RecoveredStateMachine<C, Q, R>(
       DurableState durable,
       Snapshots snapshots,
       LongConsumer restored) {
+    Outcome<C, Q, R> born = inherited(blueprint, tenancy, durable);
+    if (born != null) {
+      return born;
+    }
     RecoveredStateMachine<C, Q, R> own = withOwnState(blueprint, tenancy, durable);
     long base = durable.base().position().index();
     if (own.position().index() > 0 && own.position().index() >= base) {
@@ -122,7 +149,8 @@ record RecoveredStateMachine<C, Q, R>(
               snapshot.position(),
               SnapshotSource.Origin.of(snapshot),
               usable.hosted(),
-              own.takesBatches()),
+              own.traits(),
+              null),
           snapshot,
           oldestKept(blueprint, snapshots, snapshot),
           snapshot.header().timestampMillis(),
@@ -139,7 +167,44 @@ record RecoveredStateMachine<C, Q, R>(
 
   private RecoveredStateMachine<C, Q, R> withoutState() {
     return new RecoveredStateMachine<>(
-        blueprint, tenancy, stateMachine, LogPosition.ZERO, origin, hosted, takesBatches);
+        blueprint, tenancy, stateMachine, LogPosition.ZERO, origin, hosted, traits, null);
+  }
+
+  boolean takesBatches() {
+    return traits.takesBatches();
+  }
+
+  /** Begins with the state machine that the parent has split off; null if there is none at hand. */
+  @SuppressWarnings("unchecked") // parent and child belong to one application
+  private static <C, Q, R> @Nullable Outcome<C, Q, R> inherited(
+      ReplicaBlueprint<C, Q, R> blueprint, Tenancy tenancy, DurableState durable) {
+    Birth birth = blueprint.birth().orElse(null);
+    Birth.State state = birth == null ? null : birth.take();
+    if (birth == null || state == null) {
+      return null;
+    }
+    StateMachine<C, Q, R> machine = (StateMachine<C, Q, R>) state.machine();
+    tenancy.inherit(machine);
+    SnapshotInfo seed = birth.seed();
+    if (!isWithin(durable, seed.position())) {
+      return null;
+    }
+    long index = seed.position().index();
+    return new Outcome<>(
+        new RecoveredStateMachine<>(
+            blueprint,
+            tenancy,
+            machine,
+            seed.position(),
+            SnapshotSource.Origin.of(seed),
+            state.hosted(),
+            ask(blueprint, () -> MachineTraits.of(machine)),
+            null),
+        seed,
+        index,
+        seed.header().timestampMillis(),
+        List.of(),
+        index);
   }
 
   /** Goes on with storage of its own; null if no hosted state leads up to that. */
@@ -151,7 +216,7 @@ record RecoveredStateMachine<C, Q, R>(
               .toList();
       List<UnusableSnapshotException> damaged = new ArrayList<>();
       HostedReplay.Origin from = HostedReplay.origin(this, durable, snapshots, within, damaged);
-      if (from == null) {
+      if (from == null || within.stream().anyMatch(info -> isReshapedAhead(info, from))) {
         return null;
       }
       long timestamp =
@@ -164,11 +229,20 @@ record RecoveredStateMachine<C, Q, R>(
               position,
               origin.notBefore(timestamp),
               from.state(),
-              takesBatches);
-      return new Outcome<>(start, null, 0, timestamp, damaged, from.index());
+              traits,
+              null);
+      SnapshotInfo reshaped = from.state().fence().equals(Fence.INITIAL) ? null : from.snapshot();
+      long oldest = reshaped == null ? 0 : oldestKept(blueprint, snapshots, reshaped);
+      return new Outcome<>(start, reshaped, oldest, timestamp, damaged, from.index());
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
     }
+  }
+
+  /** Such a snapshot may include a merge whose source is not staged any more. */
+  private boolean isReshapedAhead(SnapshotInfo info, HostedReplay.Origin from) {
+    return info.position().index() > position.index()
+        && !info.header().base().configuration().fence().equals(from.state().fence());
   }
 
   private static long oldestKept(
@@ -306,6 +380,7 @@ record RecoveredStateMachine<C, Q, R>(
         position,
         new SnapshotSource.Origin(configuration, timestamp, digest, 0),
         HostedState.empty(blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0),
-        ask(blueprint, stateMachine::supportsAtomicBatches));
+        ask(blueprint, () -> MachineTraits.of(stateMachine)),
+        null);
   }
 }

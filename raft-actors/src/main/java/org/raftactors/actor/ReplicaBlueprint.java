@@ -1,12 +1,17 @@
 package org.raftactors.actor;
 
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codecs;
 import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.reshape.Birth;
+import org.raftactors.reshape.ReshapeWatch;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -37,7 +42,26 @@ public record ReplicaBlueprint<C, Q, R>(
 
   /** Members that the partition began with. */
   Configuration firstMembers() {
-    return new Configuration(spec.initialVoters(), spec.initialLearners());
+    return firstBase().configuration();
+  }
+
+  /** Base of a log without events. Only a birth lets the child of a split begin with members. */
+  SnapshotBase firstBase() {
+    return birth()
+        .map(birth -> birth.seed().header().base())
+        .orElseGet(
+            () ->
+                new SnapshotBase(
+                    spec.founding() ? spec.beginning() : LogPosition.ZERO,
+                    new Configuration(spec.initialVoters(), spec.initialLearners())));
+  }
+
+  Optional<Birth> birth() {
+    return environment.lookup().birth();
+  }
+
+  ReshapeWatch reshapeWatch() {
+    return environment.lookup().reshapeWatch();
   }
 
   /** Name of the replica in logs and errors. */

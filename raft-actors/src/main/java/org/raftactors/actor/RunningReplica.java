@@ -31,6 +31,7 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.stream.FollowLog;
@@ -270,6 +271,13 @@ final class RunningReplica<C, Q, R> {
     } else if (message instanceof ShellMessage.MachineBlocked blocked) {
       start.end(); // there is nothing more that it could apply
       machineWatch.blocked(blocked, core, now);
+    } else if (message instanceof ShellMessage.SourceMissing missing) {
+      start.end();
+      machineWatch.lacks(missing, core, now);
+    } else if (message instanceof ShellMessage.SourceFound) {
+      machineWatch.found(incarnation.host(), core, now);
+    } else if (message instanceof SourceStaged notice) {
+      incarnation.host().tell(new HostMessage.Staged(notice));
     } else if (message instanceof StateMachineRecovery.Opened) {
       snapshots.opened(recovery);
     } else if (message instanceof StateMachineRecovery.Done<?, ?, ?> done) {
@@ -295,11 +303,15 @@ final class RunningReplica<C, Q, R> {
     awaitsDiscard = false;
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     hosted.machineStarted(machine);
+    machineWatch.started(machine.traits());
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
+    var surroundings =
+        new StateMachineHost.Surroundings(snapshots::isLeading, incarnation.monitor()::sized);
     incarnation
         .host()
-        .tell(new HostMessage.Begin(machine, unanswered.progress(), context.getSelf()));
+        .tell(
+            new HostMessage.Begin(machine, unanswered.progress(), context.getSelf(), surroundings));
     incarnation.parent().tell(ShellMessage.Running.INSTANCE);
     snapshots.restored(outcome, effects.durable(), now);
   }
@@ -309,7 +321,7 @@ final class RunningReplica<C, Q, R> {
   }
 
   private PartitionStatus publishStatus(long now) {
-    PartitionStatus status = machineWatch.status(core, now, recovery, snapshots.progress());
+    PartitionStatus status = machineWatch.status(core, now, recovery, snapshots);
     watch.publish(status, now);
     return status;
   }

@@ -10,6 +10,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.reshape.MergeSource;
 
 /** Message between the parts of a replica. It never leaves the process. */
 sealed interface ShellMessage extends RaftPartition.Command {
@@ -43,6 +44,23 @@ sealed interface ShellMessage extends RaftPartition.Command {
    * @param why it cannot be applied, in words
    */
   record MachineBlocked(long index, String why) implements ShellMessage {}
+
+  /**
+   * From the state machine's host: it is blocked in the same way at a merge, without the source's
+   * state.
+   *
+   * @param index of the entry
+   * @param source the state that it needs
+   * @param why it is not here, in words
+   */
+  record SourceMissing(long index, MergeSource source, String why) implements ShellMessage {}
+
+  /**
+   * From the state machine's host: that state has come. It waits for {@link HostMessage.Resume}.
+   */
+  enum SourceFound implements ShellMessage {
+    INSTANCE
+  }
 
   /**
    * From the storage: what is stored for this replica is damaged.

@@ -16,6 +16,7 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.SavedSnapshot;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.snapshot.SnapshotEvent;
@@ -47,6 +48,8 @@ final class SnapshotCoordinator {
   private final Map<Long, TakeSnapshot> asked = new LinkedHashMap<>();
   private SnapshotEvent.@Nullable Receiving progress;
   private long lastAsked;
+  private long savedGeneration;
+  private volatile boolean leading;
 
   /** Lowest index of a snapshot with hosted state that this incarnation has received. */
   private long hostedFrom = Long.MAX_VALUE;
@@ -83,6 +86,11 @@ final class SnapshotCoordinator {
   /** Progress of receiving a snapshot, null if none is being received. */
   SnapshotEvent.@Nullable Receiving progress() {
     return progress;
+  }
+
+  /** Generation of the newest snapshot, 0 if none is known. */
+  long savedGeneration() {
+    return savedGeneration;
   }
 
   /** Looks at the room for the log, now and then. */
@@ -143,9 +151,15 @@ final class SnapshotCoordinator {
 
   /** Stops sending when leadership ends: snapshots of an old term are of no use. */
   void leads(boolean leads) {
+    leading = leads;
     if (!leads && children != null) {
       children.stopSending();
     }
+  }
+
+  /** Tells any thread whether this replica leads. */
+  boolean isLeading() {
+    return leading;
   }
 
   /** Has the state machine take over a snapshot that was received; ends with an event. */
@@ -167,9 +181,11 @@ final class SnapshotCoordinator {
     if (message.body() instanceof SnapshotMessage.Offer offer
         && message.to().equals(blueprint.spec().self())
         && message.group() == PeerMessage.group(blueprint.spec())) {
+      MachineCondition condition = core.machineCondition(now);
       boolean stateIsHere =
-          core.appliedIndex() >= core.base().position().index()
-              || core.machineCondition(now) == MachineCondition.STARTING;
+          condition == MachineCondition.STARTING
+              || (condition != MachineCondition.MISSING
+                  && core.appliedIndex() >= core.base().position().index());
       if (stateIsHere && core.commitIndex() >= offer.position().index()) {
         end(message, offer, SnapshotMessage.Outcome.DELIVERED);
       } else if (children == null) {
@@ -262,6 +278,11 @@ final class SnapshotCoordinator {
             .afterSaving(info.header().base(), info.sizeBytes(), oldestRetained, durable)
             .keepingFrom(heldFrom),
         now);
+    Fence fence = info.header().base().configuration().fence();
+    if (fence.generation() >= savedGeneration) {
+      savedGeneration = fence.generation();
+      blueprint.reshapeWatch().saved(fence);
+    }
     // Also while the base stays: it never passes the oldest of those that are kept.
     children().prune(core.appliedIndex());
   }

@@ -9,6 +9,8 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.monitoring.StateSize;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -55,6 +57,16 @@ final class SnapshotSource {
   private long bytes;
   private long entriesInView;
   private long bytesInView;
+  private long generationInView;
+
+  /** Generation of the newest snapshot. A later one makes the next snapshot due. */
+  private long savedGeneration;
+
+  /** False while the state is not the last snapshot and the commands since. */
+  private boolean sizeKnown = true;
+
+  private boolean held;
+
   private @Nullable ActorRef<SnapshotTaker.Command> taker;
   private @Nullable SnapshotPolicy policy;
   private boolean told;
@@ -68,6 +80,38 @@ final class SnapshotSource {
     this.timestampMillis = origin.timestampMillis();
     this.digest = origin.digest();
     this.lastSizeBytes = origin.sizeBytes();
+    this.savedGeneration = fence().generation();
+  }
+
+  /**
+   * The state machine has begun from storage of its own, ahead of a snapshot of that generation.
+   */
+  void beganAheadOf(long generation) {
+    savedGeneration = generation;
+    sizeKnown = false;
+  }
+
+  Fence fence() {
+    return configuration.fence();
+  }
+
+  boolean changesFence(LogEntry next) {
+    return next.kind() == EntryKind.CONFIGURATION && !next.configuration().fence().equals(fence());
+  }
+
+  private boolean isReshaped() {
+    return fence().generation() > savedGeneration;
+  }
+
+  /** Returns null while no snapshot tells the size. */
+  @Nullable StateSize size(boolean divisible) {
+    return sizeKnown && !isReshaped() ? new StateSize(lastSizeBytes, bytes, divisible) : null;
+  }
+
+  /** Begins or ends a time in which the host makes no view. The taker is told anew after it. */
+  void hold(boolean holds) {
+    told &= held == holds;
+    held = holds;
   }
 
   void attach(ActorRef<SnapshotTaker.Command> newTaker, SnapshotPolicy newPolicy) {
@@ -84,6 +128,8 @@ final class SnapshotSource {
     timestampMillis = origin.timestampMillis();
     digest = origin.digest();
     lastSizeBytes = origin.sizeBytes();
+    savedGeneration = fence().generation();
+    sizeKnown = true;
     entries = 0;
     bytes = 0;
     entriesInView = 0;
@@ -108,7 +154,7 @@ final class SnapshotSource {
   }
 
   boolean hasNews() {
-    return entries > 0;
+    return entries > 0 || isReshaped();
   }
 
   /** The taker was told that nothing is new: its timer may have run out. */
@@ -118,11 +164,17 @@ final class SnapshotSource {
 
   /** Tells it once; the taker tries until it has one. */
   void tellIfDue() {
+    if (held) {
+      return;
+    }
     if (taker != null && !timed && hasNews()) {
       timed = true;
       taker.tell(new SnapshotTaker.Changed());
     }
-    if (taker != null && policy != null && !told && policy.isDue(entries, bytes, lastSizeBytes)) {
+    if (taker != null
+        && policy != null
+        && !told
+        && (isReshaped() || policy.isDue(entries, bytes, lastSizeBytes))) {
       told = true;
       taker.tell(SnapshotTaker.Take.INSTANCE);
     }
@@ -132,6 +184,7 @@ final class SnapshotSource {
   SnapshotHeader label(LogPosition position) {
     entriesInView = entries;
     bytesInView = bytes;
+    generationInView = fence().generation();
     SnapshotBase base = new SnapshotBase(position, configuration);
     return new SnapshotHeader(
         spec.clusterId(), spec.partition(), base, timestampMillis, digest.value());
@@ -142,6 +195,8 @@ final class SnapshotSource {
    */
   void saved(long sizeBytes) {
     lastSizeBytes = sizeBytes;
+    savedGeneration = Math.max(savedGeneration, generationInView);
+    sizeKnown = true;
     timed = false;
     entries -= entriesInView;
     bytes -= bytesInView;

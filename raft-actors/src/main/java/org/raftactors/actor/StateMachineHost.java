@@ -1,7 +1,12 @@
 package org.raftactors.actor;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -18,11 +23,15 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.LogText;
-import org.raftactors.snapshot.OfferedView;
+import org.raftactors.monitoring.StateSize;
+import org.raftactors.reshape.MergeSource;
+import org.raftactors.reshape.SourceStaged;
+import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.RestoreOutcome;
 import org.raftactors.snapshot.SnapshotEvent;
-import org.raftactors.snapshot.SnapshotTaker;
 import org.raftactors.snapshot.UnusableSnapshotException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +46,10 @@ import org.slf4j.LoggerFactory;
  * The host is blocked there, answers from what it has applied, and goes on after a restart with
  * code that reads it, or with a snapshot that includes it.
  *
+ * <p>An entry that changes the fence is a batch of its own. Before a split or merge the host pauses
+ * until no view is open. Without the source of a merge it is blocked until that or a snapshot
+ * comes.
+ *
  * <p>Owner of the state machine; nothing of it is durable but what the state machine itself keeps.
  * After a crash a fresh one is fed from the newest snapshot and the log. While it takes over the
  * state of a received snapshot there is none: then nothing is applied and reads are refused.
@@ -46,6 +59,14 @@ import org.slf4j.LoggerFactory;
  * @param <R> results
  */
 final class StateMachineHost<C, Q, R> {
+
+  /**
+   * The rest of the replica, as far as the host's thread may touch it.
+   *
+   * @param leads true while the replica leads
+   * @param sized told the size of the state, null while that is unknown
+   */
+  record Surroundings(BooleanSupplier leads, Consumer<@Nullable StateSize> sized) {}
 
   private static final Logger logger = LoggerFactory.getLogger(StateMachineHost.class);
 
@@ -59,23 +80,30 @@ final class StateMachineHost<C, Q, R> {
   private final SnapshotSource source;
   private final CommandCalls<C, R> calls;
   private final HostedApplier<C, R> hosted;
+  private final HostViews views;
+  private final HostTasks tasks;
+  private final Reshaper<C, Q, R> reshaper;
+  private final Surroundings replica;
+  private final boolean divisible;
 
   /** Position of the last entry that is applied. */
   private LogPosition position;
 
-  /** A committed command that cannot be read stands behind {@link #position}. */
+  /** A committed entry that cannot be applied stands behind {@link #position}. */
   private boolean blocked;
+
+  /** The source that this entry absorbs, if it is for want of that. */
+  private @Nullable MergeSource lacked;
 
   /** Null while another state is taken over. */
   private @Nullable StateMachine<C, Q, R> stateMachine;
-
-  private @Nullable OfferedView offered;
 
   private StateMachineHost(
       ActorContext<HostMessage> actor,
       RecoveredStateMachine<C, Q, R> start,
       UnansweredRequests.Progress progress,
-      ActorRef<RaftPartition.Command> shell) {
+      ActorRef<RaftPartition.Command> shell,
+      Surroundings replica) {
     this.actor = actor;
     this.shell = shell;
     this.blueprint = start.blueprint();
@@ -87,6 +115,11 @@ final class StateMachineHost<C, Q, R> {
     this.calls = new CommandCalls<>(blueprint, progress);
     this.hosted =
         new HostedApplier<>(start, calls, answers, progress, ResultBudget.get(actor.getSystem()));
+    this.views = new HostViews(label, tenancy, source, progress);
+    this.tasks = new HostTasks(actor, label, this::handle);
+    this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
+    this.replica = replica;
+    this.divisible = start.traits().divisible();
     this.position = start.position();
     this.stateMachine = start.stateMachine();
   }
@@ -101,53 +134,107 @@ final class StateMachineHost<C, Q, R> {
   static <C, Q, R> Behavior<HostMessage> create(
       RecoveredStateMachine<C, Q, R> start,
       UnansweredRequests.Progress progress,
-      ActorRef<RaftPartition.Command> shell) {
+      ActorRef<RaftPartition.Command> shell,
+      Surroundings replica) {
     return Behaviors.setup(
         context -> {
-          StateMachineHost<C, Q, R> host = new StateMachineHost<>(context, start, progress, shell);
+          StateMachineHost<C, Q, R> host =
+              new StateMachineHost<>(context, start, progress, shell, replica);
           // The replica may have ended before its child began.
           boolean mayBegin = start.tenancy().begin(Tenancy.Use.RUNNING);
-          return mayBegin ? host.behavior() : Behaviors.stopped();
+          return mayBegin ? host.begin(start.ahead()) : Behaviors.stopped();
         });
   }
 
-  private Behavior<HostMessage> behavior() {
+  private Behavior<HostMessage> begin(HostedReplay.@Nullable Ahead ahead) {
+    blueprint.reshapeWatch().started(divisible);
+    if (ahead != null) {
+      source.beganAheadOf(ahead.savedGeneration());
+      ahead.seeds().forEach(reshaper::takeUp);
+    }
+    if (ahead != null && ahead.missing() != null) {
+      stateMachine = null;
+      lack(ahead.missing());
+    } else if (position.index() > 0
+        || source.fence().equals(Fence.INITIAL)) { // else its state is lost
+      fenceApplied();
+    }
+    review();
     return Behaviors.receive(HostMessage.class)
-        .onMessage(HostMessage.Apply.class, message -> onApply(message.batch()))
-        .onMessage(HostMessage.Query.class, message -> onQuery(message.read()))
-        .onMessage(HostMessage.Attach.class, this::onAttach)
-        .onMessage(HostMessage.TakeView.class, this::onTakeView)
-        .onMessage(HostMessage.Saved.class, message -> onSaved(message.sizeBytes()))
-        .onMessage(HostMessage.Install.class, this::onInstall)
-        .onMessage(HostMessage.Restored.class, this::onRestored)
-        .onMessage(HostMessage.Complete.class, this::onComplete)
-        .onMessage(HostMessage.FindDue.class, this::onFindDue)
-        .onMessage(HostMessage.Compacted.class, this::onCompacted)
-        .onSignal(PostStop.class, signal -> onStop())
+        .onAnyMessage(
+            message -> {
+              tasks.receive(message);
+              return Behaviors.same();
+            })
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              onStop();
+              return Behaviors.same();
+            })
         .build();
   }
 
-  private Behavior<HostMessage> onApply(ApplyBatch batch) {
+  private void handle(HostMessage message) {
+    if (message instanceof HostMessage.Apply apply) {
+      onApply(apply.batch());
+    } else if (message instanceof HostMessage.Query query) {
+      onQuery(query.read());
+    } else if (message instanceof HostMessage.Attach attach) {
+      source.attach(attach.taker(), attach.policy());
+    } else if (message instanceof HostMessage.TakeView take) {
+      onTakeView(take);
+    } else if (message instanceof HostMessage.Saved saved) {
+      source.saved(saved.sizeBytes());
+      review();
+    } else if (message instanceof HostMessage.Install install) {
+      onInstall(install);
+    } else if (message instanceof HostMessage.Complete complete) {
+      shell.tell(
+          new ShellMessage.Completed(
+              complete.number(), hosted.state().complete(complete.decision())));
+    } else if (message instanceof HostMessage.FindDue find) {
+      shell.tell(
+          new ShellMessage.Due(
+              hosted.state().due(find.logMillis(), find.maxCount(), find.maxBytes())));
+    } else if (message instanceof HostMessage.Compacted compacted) {
+      hosted.compactedTo(compacted.index());
+    } else if (message instanceof HostMessage.Staged staged) {
+      onStaged(staged.notice());
+    } else if (message instanceof HostMessage.Resume) {
+      onResume();
+    } else {
+      throw new IllegalArgumentException("not a message of a running host: " + message.getClass());
+    }
+  }
+
+  private void onApply(ApplyBatch batch) {
     if (blocked) {
-      return Behaviors.same(); // the shell answers who waits
+      return; // the shell answers who waits
     }
     StateMachine<C, Q, R> machine = stateMachine;
     if (machine == null) {
       throw new StateMachineFailure(label + " is to apply entries while it takes a state over");
     }
     List<LogEntry> entries = batch.entries();
-    EntryContext context = new EntryContext(blueprint.spec().partition(), entries.get(0));
+    EntryContext context =
+        new EntryContext(blueprint.spec().partition(), source.fence().generation(), entries.get(0));
     @Nullable Object[] results = new Object[entries.size()];
     int count = 0;
     try {
-      while (count < results.length) {
+      while (count < results.length && !source.changesFence(entries.get(count))) {
         LogEntry entry = entries.get(count);
         results[count] = apply(machine, context.at(entry), entry, batch.waiters()[count]);
         count++;
         tellDigestIfDue(entry.index());
       }
-      applied(machine, batch, results, count, batch.sizeBytes());
-      source.tellIfDue();
+      if (count > 0) {
+        applied(machine, batch, results, count, count == results.length ? batch.sizeBytes() : 0);
+      }
+      if (count < results.length) {
+        reshape(machine, rest(batch, count));
+      }
+      review();
     } catch (Undecodable e) {
       if (count > 0) {
         applied(machine, batch, results, count, 0);
@@ -156,16 +243,12 @@ final class StateMachineHost<C, Q, R> {
       logger.debug("{} cannot read entry {}", label, e.told().index(), LogText.redact(e));
       shell.tell(e.told());
     }
-    return Behaviors.same();
   }
 
   private @Nullable Object apply(
       StateMachine<C, Q, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws Undecodable {
-    if (!source.add(entry)) {
-      throw new StateMachineFailure(
-          label + ": the bytes of entry " + entry.position() + " are damaged: not applied");
-    }
+    count(entry);
     if (entry.kind() == EntryKind.HOSTED) {
       return hosted.apply(machine, at, entry, waiter);
     }
@@ -173,6 +256,118 @@ final class StateMachineHost<C, Q, R> {
     return entry.kind() == EntryKind.COMMAND
         ? calls.apply(machine, at, entry, command(entry, waiter))
         : null;
+  }
+
+  private void count(LogEntry entry) {
+    if (!source.add(entry)) {
+      throw new StateMachineFailure(
+          label + ": the bytes of entry " + entry.position() + " are damaged: not applied");
+    }
+  }
+
+  /** Cuts off the first entries. The bytes of the whole are reported with its last part. */
+  private static ApplyBatch rest(ApplyBatch batch, int from) {
+    int size = batch.entries().size();
+    return new ApplyBatch(
+        batch.entries().subList(from, size),
+        Arrays.copyOfRange(batch.waiters(), from, size),
+        batch.sizeBytes());
+  }
+
+  /** Applies a batch whose first entry changes the fence. */
+  private void reshape(StateMachine<C, Q, R> machine, ApplyBatch batch) {
+    LogEntry entry = batch.entries().get(0);
+    Attachment attachment = Attachment.of(entry);
+    if (attachment == null || attachment instanceof Attachment.Seal) {
+      pass(entry);
+      reshaped(machine, batch);
+    } else if (!divisible) {
+      blocked = true;
+      shell.tell(
+          new ShellMessage.MachineBlocked(
+              entry.index(), "it is a split or merge, and StateMachine.isDivisible() is false"));
+    } else if (attachment instanceof Attachment.Split split) {
+      tasks.pauseFor(
+          views.revoke(),
+          none ->
+              reshaper.split(machine, pass(entry), entry, split, () -> reshaped(machine, batch)));
+    } else {
+      absorb(machine, batch, (Attachment.Absorb) attachment);
+    }
+  }
+
+  private void absorb(StateMachine<C, Q, R> machine, ApplyBatch batch, Attachment.Absorb absorb) {
+    LogEntry entry = batch.entries().get(0);
+    MergeSource wanted = MergeSource.of(absorb);
+    tasks.pauseFor(
+        reshaper.take(wanted).thenCombine(views.revoke(), (staged, none) -> staged),
+        staged -> {
+          if (staged.machine() == null) {
+            lack(new ShellMessage.SourceMissing(entry.index(), wanted, staged.problem()));
+          } else {
+            reshaper.absorb(machine, pass(entry), entry, absorb, staged);
+            reshaped(machine, batch);
+          }
+        });
+  }
+
+  private HostedState pass(LogEntry entry) {
+    count(entry);
+    hosted.state().pass(entry);
+    return hosted.state();
+  }
+
+  private void reshaped(StateMachine<C, Q, R> machine, ApplyBatch batch) {
+    boolean isLast = batch.entries().size() == 1;
+    tellDigestIfDue(batch.firstIndex());
+    hosted.reshaped();
+    applied(machine, batch, new Object[1], 1, isLast ? batch.sizeBytes() : 0);
+    fenceApplied();
+    review();
+    if (!isLast) {
+      tasks.next(new HostMessage.Apply(rest(batch, 1)));
+    }
+  }
+
+  private void fenceApplied() {
+    answers.applied(source.fence());
+    reshaper.passed(source.fence());
+  }
+
+  /** Tells the size of the state, and that a snapshot is due. */
+  private void review() {
+    source.hold(blocked || !reshaper.allowsSnapshot());
+    source.tellIfDue();
+    replica.sized().accept(source.size(divisible));
+  }
+
+  private void lack(ShellMessage.SourceMissing missing) {
+    blocked = true;
+    lacked = missing.source();
+    review();
+    shell.tell(missing);
+  }
+
+  private void onStaged(SourceStaged notice) {
+    MergeSource staged = notice.source();
+    if (lacked == null || lacked.equals(staged) || !notice.present()) {
+      reshaper.staged(
+          notice,
+          () -> {
+            if (staged.equals(lacked)) {
+              shell.tell(ShellMessage.SourceFound.INSTANCE);
+            }
+          });
+    }
+  }
+
+  private void onResume() {
+    if (stateMachine == null) { // storage of its own is past the merge: only a start replays that
+      throw new UncheckedIOException(
+          new IOException(label + " has the snapshot of " + lacked + " now, and starts again"));
+    }
+    blocked = false;
+    lacked = null;
   }
 
   /** Decoded from the bytes of the entry: here, or when this replica took them into the log. */
@@ -210,7 +405,7 @@ final class StateMachineHost<C, Q, R> {
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
   }
 
-  private Behavior<HostMessage> onQuery(Read read) {
+  private void onQuery(Read read) {
     StateMachine<C, Q, R> machine = stateMachine;
     if (machine == null) {
       answers.tellReader(read, Answers.refused(RejectReason.RESTORING, Duration.ofSeconds(1)));
@@ -220,105 +415,47 @@ final class StateMachineHost<C, Q, R> {
     } else {
       answers.tellReader(read, answers.query(read, machine, position));
     }
-    return Behaviors.same();
   }
 
-  private Behavior<HostMessage> onComplete(HostMessage.Complete message) {
-    shell.tell(
-        new ShellMessage.Completed(message.number(), hosted.state().complete(message.decision())));
-    return Behaviors.same();
+  private void onTakeView(HostMessage.TakeView message) {
+    message
+        .replyTo()
+        .tell(
+            reshaper.allowsSnapshot()
+                ? views.take(
+                    blocked ? null : stateMachine, hosted.state(), position, message.anyway())
+                : HostViews.HELD);
   }
 
-  private Behavior<HostMessage> onFindDue(HostMessage.FindDue message) {
-    shell.tell(
-        new ShellMessage.Due(
-            hosted.state().due(message.logMillis(), message.maxCount(), message.maxBytes())));
-    return Behaviors.same();
-  }
-
-  private Behavior<HostMessage> onCompacted(HostMessage.Compacted message) {
-    hosted.compactedTo(message.index());
-    return Behaviors.same();
-  }
-
-  private Behavior<HostMessage> onAttach(HostMessage.Attach message) {
-    source.attach(message.taker(), message.policy());
-    return Behaviors.same();
-  }
-
-  /** The label is taken with the view: nothing is applied between the two. */
-  private Behavior<HostMessage> onTakeView(HostMessage.TakeView message) {
-    ActorRef<SnapshotTaker.Command> replyTo = message.replyTo();
-    StateMachine<C, Q, R> machine = blocked ? null : stateMachine;
-    boolean wanted = source.hasNews() || (message.anyway() && position.index() > 0);
-    if (machine == null || !wanted) {
-      LogPosition state = machine == null ? LogPosition.ZERO : position;
-      source.foundUnchanged();
-      replyTo.tell(new SnapshotTaker.NothingNew(state));
-      return Behaviors.same();
-    }
-    progress.otherCall(true);
-    try {
-      OfferedView view = new OfferedView(hosted.state().addTo(tenancy.view(machine)));
-      offered = view;
-      replyTo.tell(new SnapshotTaker.Taken(source.label(position), view));
-    } catch (RuntimeException e) {
-      replyTo.tell(new SnapshotTaker.NotTaken(e)); // the state is as good as before
-    } catch (AssertionError | LinkageError | StackOverflowError e) {
-      throw StateMachineFailure.redacted(label + " cannot make a view at " + position, e);
-    } finally {
-      progress.otherCall(false);
-    }
-    return Behaviors.same();
-  }
-
-  private Behavior<HostMessage> onStop() {
+  private void onStop() {
     hosted.stop();
-    OfferedView last = offered;
     try {
-      if (last != null) {
-        last.withdraw();
-      }
+      views.withdraw();
     } finally { // whatever its closing throws: the next incarnation waits for this
       tenancy.leave();
       tenancy.end(Tenancy.Use.RUNNING);
     }
-    return Behaviors.same();
   }
 
-  private Behavior<HostMessage> onSaved(long sizeBytes) {
-    source.saved(sizeBytes);
-    return Behaviors.same();
-  }
-
-  private Behavior<HostMessage> onInstall(HostMessage.Install install) {
+  private void onInstall(HostMessage.Install install) {
     if (install.position().index() <= position.index()) {
       throw new StateMachineFailure(
           label + " is at " + position + " and is to go back to " + install.position());
     }
     stateMachine = null; // its memory is needed for the other
+    lacked = null;
+    reshaper.installing();
     LogPosition to = install.position();
-    OfferedView last = offered;
-    if (last != null) {
-      last.withdraw(); // one that waits to be written would hold this up
-    }
-    actor.pipeToSelf(
-        tenancy
-            .withoutView()
+    tasks.when(
+        views
+            .revoke()
             .thenApplyAsync(
                 none -> RecoveredStateMachine.restore(blueprint, tenancy, install.snapshots(), to),
                 blueprint.limits(actor.getSystem()).blocking()),
-        (outcome, failure) -> new HostMessage.Restored<>(to, outcome, failure));
-    return Behaviors.same();
+        outcome -> onRestored(to, outcome));
   }
 
-  @SuppressWarnings("unchecked") // there is no other host's
-  private Behavior<HostMessage> onRestored(HostMessage.Restored<?, ?, ?> message) {
-    HostMessage.Restored<C, Q, R> restored = (HostMessage.Restored<C, Q, R>) message;
-    RestoreOutcome<StateMachine<C, Q, R>> outcome = restored.outcome();
-    if (outcome == null) {
-      throw RecoveredStateMachine.failureOf(label, restored.failure());
-    }
+  private void onRestored(LogPosition to, RestoreOutcome<StateMachine<C, Q, R>> outcome) {
     for (UnusableSnapshotException damaged : outcome.damaged()) {
       logger.error("{}: {}", label, damaged.getMessage());
     }
@@ -328,12 +465,13 @@ final class StateMachineHost<C, Q, R> {
       blocked = false;
       hosted.installed(state.hosted(), position.index());
       source.restored(state.snapshot());
+      fenceApplied();
+      review();
       shell.tell(new SnapshotEvent.Installed(state.snapshot()));
     } else {
       shell.tell(
           new SnapshotEvent.InstallFailed(
-              restored.position().index(), "it is damaged or gone: " + outcome.damaged()));
+              to.index(), "it is damaged or gone: " + outcome.damaged()));
     }
-    return Behaviors.same();
   }
 }

@@ -21,15 +21,6 @@ final class Statuses {
       CoreStatus core,
       PartitionStatus.State state,
       String detail,
-      SnapshotEvent.@Nullable Receiving receiving) {
-    return running(spec, core, state, detail, receiving, Optional.empty(), 0);
-  }
-
-  static PartitionStatus running(
-      ReplicaSpec spec,
-      CoreStatus core,
-      PartitionStatus.State state,
-      String detail,
       SnapshotEvent.@Nullable Receiving receiving,
       Optional<Boolean> divisible,
       long snapshotGeneration) {

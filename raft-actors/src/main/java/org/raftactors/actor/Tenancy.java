@@ -1,6 +1,8 @@
 package org.raftactors.actor;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +47,10 @@ final class Tenancy {
   private final Consumer<Tenancy> whenOver;
   private final CompletableFuture<@Nullable Void> opened = new CompletableFuture<>();
   private final Map<Use, Integer> uses = new EnumMap<>(Use.class);
+
+  /** Instances beside the replica's own: parts that were split off, and sources of merges. */
+  private final List<StateMachine<?, ?, ?>> guests = new ArrayList<>(0);
+
   private @Nullable Tenancy before;
   private @Nullable StateMachine<?, ?, ?> machine;
   private @Nullable TrackedView view;
@@ -124,13 +130,18 @@ final class Tenancy {
    * @throws IllegalStateException if the incarnation has ended
    */
   <T> T start(Supplier<T> work) {
-    if (!begin(Use.STARTING)) {
+    return within(Use.STARTING, work);
+  }
+
+  /** The same for any use. */
+  <T> T within(Use use, Supplier<T> work) {
+    if (!begin(use)) {
       throw ended();
     }
     try {
       return work.get();
     } finally {
-      end(Use.STARTING);
+      end(use);
     }
   }
 
@@ -154,6 +165,33 @@ final class Tenancy {
       machine = made;
     }
     return made;
+  }
+
+  /** Takes an instance that another replica has made as its first. Only within a use. */
+  synchronized void inherit(StateMachine<?, ?, ?> first) {
+    machine = first;
+  }
+
+  /**
+   * Takes charge of a further instance, which is closed at the latest with this. Only within a use.
+   */
+  synchronized void admit(StateMachine<?, ?, ?> guest) {
+    guests.add(guest);
+  }
+
+  /** Hands such an instance on. {@return its closing, which is the caller's duty now} */
+  @SuppressWarnings("ReferenceEquality") // state machines may be equal by their content
+  synchronized Runnable release(StateMachine<?, ?, ?> guest) {
+    return guests.removeIf(each -> each == guest) ? () -> close(guest) : () -> {};
+  }
+
+  /** Closes such an instance, unless that was done. */
+  void dismiss(StateMachine<?, ?, ?> guest) {
+    release(guest).run();
+  }
+
+  private synchronized List<StateMachine<?, ?, ?>> guests() {
+    return List.copyOf(guests);
   }
 
   private synchronized @Nullable StateMachine<?, ?, ?> takeMachine() {
@@ -234,6 +272,7 @@ final class Tenancy {
       }
       over = true;
     }
+    guests().forEach(this::dismiss);
     close(takeMachine());
     whenOver.accept(this);
   }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
+import org.raftactors.snapshot.SnapshotPostponed;
 
 /** A view of the application's state that can be revoked, and tells when it is closed. */
 final class TrackedView implements SnapshotView {
@@ -43,8 +44,10 @@ final class TrackedView implements SnapshotView {
 
     private void check() throws IOException {
       if (revoked) {
-        throw new IOException(
-            "the snapshot is given up: the replica ends, or takes over that of its leader");
+        String reason =
+            "the snapshot is given up: the replica ends, splits, merges, or takes over that of its"
+                + " leader";
+        throw new IOException(reason, new SnapshotPostponed(reason));
       }
     }
   }

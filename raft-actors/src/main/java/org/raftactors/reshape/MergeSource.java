@@ -2,6 +2,7 @@ package org.raftactors.reshape;
 
 import org.raftactors.PartitionId;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.snapshot.SnapshotHeader;
 
 /**
@@ -12,6 +13,15 @@ import org.raftactors.snapshot.SnapshotHeader;
  * @param generation that its seal began
  */
 public record MergeSource(PartitionId partition, long generation) {
+
+  /**
+   * {@return the state that an entry takes over}
+   *
+   * @param absorb attachment of that entry
+   */
+  public static MergeSource of(Attachment.Absorb absorb) {
+    return new MergeSource(new PartitionId(absorb.source()), absorb.sealGeneration());
+  }
 
   /**
    * {@return true if a snapshot holds this state}

@@ -2,7 +2,9 @@ package org.raftactors.snapshot;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BooleanSupplier;
 import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
 
 /**
  * A snapshot whose bytes are somewhere else than in the store of a replica, such as in a backup.
@@ -77,5 +79,29 @@ public final class ForeignSnapshot {
   public SnapshotView copyWithoutSessions() throws IOException {
     return HostedSections.read(frames, Long.MAX_VALUE)
         .addWithoutSessionsTo(input::transferTo, header().base().position().index());
+  }
+
+  /**
+   * Reads the hosted state, which includes the key range.
+   *
+   * @param keptResultsBytes bound on the results that it keeps
+   * @return the state; nothing else must have been read before
+   * @throws IOException if it is damaged or cannot be read
+   */
+  public HostedState hostedState(long keptResultsBytes) throws IOException {
+    return HostedSections.read(frames, keptResultsBytes);
+  }
+
+  /**
+   * Has a state machine restore the state, and checks all of it.
+   *
+   * @param machine a fresh one
+   * @param abandoned asked for each part; once true, reading fails
+   * @throws IOException if the snapshot is damaged or cannot be read
+   * @throws RestoreFailedException if the state machine fails with a good snapshot
+   */
+  public void restore(StateMachine<?, ?, ?> machine, BooleanSupplier abandoned) throws IOException {
+    Restoring.feed(
+        "of " + header().partition(), new SnapshotInput(frames, bytes -> {}, abandoned), machine);
   }
 }

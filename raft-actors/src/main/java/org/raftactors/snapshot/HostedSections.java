@@ -5,11 +5,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.raftactors.core.hosted.HostedRestore;
+import org.raftactors.core.reshape.Span;
 
 /**
  * The bytes in the chunks of kind 2, all numbers little-endian: the index above which entries
- * without effect are known, and that of the last hosted entry (longs); the sections of the table
- * (int id, int length, bytes); and the id 0 with the length 0. A section may span chunks.
+ * without effect are known, and that of the last hosted entry (longs); the {@link Shape}, if any,
+ * and the sections of the table (int id, int length, bytes); and the id 0 with the length 0. A
+ * section may span chunks.
  */
 final class HostedSections {
   private static final int END = 0;
@@ -29,6 +31,9 @@ final class HostedSections {
             .putLong(view.knownAfter())
             .putLong(view.lastIndex())
             .array());
+    if (view.range() != null) {
+      writeSection(Shape.SECTION, Shape.write(view.range()), out);
+    }
     view.image().writeTo((id, bytes) -> writeSection(id, bytes, out));
     writeSection(END, new byte[0], out);
   }
@@ -48,7 +53,8 @@ final class HostedSections {
     SnapshotHeader header = frames.header();
     if (!frames.hasHostedState()) {
       return HostedState.empty(
-          header.partition(), keptResultsBytes, header.base().position().index());
+              header.partition(), keptResultsBytes, header.base().position().index())
+          .shaped(header.base().configuration().fence(), null);
     }
     try {
       return new HostedSections(frames)
@@ -61,11 +67,19 @@ final class HostedSections {
   private HostedState readInto(HostedRestore restore) throws IOException {
     ByteBuffer indexes = take(INDEXES_BYTES);
     ByteBuffer section = take(SECTION_HEADER_BYTES);
+    Span range = null;
+    if (section.getInt(0) == Shape.SECTION) {
+      range = Shape.read(take(section.getInt(4)));
+      section = take(SECTION_HEADER_BYTES);
+    }
     while (section.getInt(0) != END) {
       restore.section(section.getInt(0), take(section.getInt(4)).array());
       section = take(SECTION_HEADER_BYTES);
     }
-    return new HostedState(restore.finish(), indexes.getLong(0), indexes.getLong(8));
+    SnapshotHeader header = frames.header();
+    return new HostedState(
+            header.partition(), restore.finish(), indexes.getLong(0), indexes.getLong(8))
+        .shaped(header.base().configuration().fence(), range);
   }
 
   private ByteBuffer take(int length) throws IOException {

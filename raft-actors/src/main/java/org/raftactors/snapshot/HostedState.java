@@ -1,6 +1,9 @@
 package org.raftactors.snapshot;
 
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.hosted.HostedEntry;
@@ -9,20 +12,29 @@ import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.Span;
 
 /**
- * A replica's table of sessions, request ids, tickets and timers, and the part of the log for which
- * it knows the entries without effect. Belongs to the thread that applies. Durable in snapshots
- * only: after a crash it is made again from one, and from the entries behind it.
+ * A replica's table of sessions, request ids, tickets and timers, its key range, and the part of
+ * the log for which it knows the entries without effect. Belongs to the thread that applies.
+ * Durable in snapshots only: after a crash it is made again from one, and from the entries behind
+ * it.
  */
 public final class HostedState {
+  private final PartitionId partition;
   private final HostedTable table;
   private long knownAfter;
 
   /** Index of the last hosted entry that was applied, 0 if none is known. */
   private long lastIndex;
 
-  HostedState(HostedTable table, long knownAfter, long lastIndex) {
+  private Fence fence = Fence.INITIAL;
+  private @Nullable Span range;
+
+  HostedState(PartitionId partition, HostedTable table, long knownAfter, long lastIndex) {
+    this.partition = partition;
     this.table = table;
     this.knownAfter = knownAfter;
     this.lastIndex = lastIndex;
@@ -37,16 +49,70 @@ public final class HostedState {
    * @return the state
    */
   public static HostedState empty(PartitionId partition, long keptResultsBytes, long index) {
-    return new HostedState(new HostedTable(partition.value(), keptResultsBytes), index, 0);
+    return new HostedState(
+        partition, new HostedTable(partition.value(), keptResultsBytes), index, 0);
+  }
+
+  HostedState shaped(Fence present, @Nullable Span keys) {
+    fence = present;
+    range = keys;
+    return this;
+  }
+
+  /** {@return the key range; empty if no split or merge has changed it} */
+  public Optional<Span> range() {
+    return Optional.ofNullable(range);
+  }
+
+  /** {@return the fence at the last entry} */
+  public Fence fence() {
+    return fence;
   }
 
   /**
-   * Lets the time of an entry pass that is not hosted.
+   * Follows an entry that is not hosted. A new generation closes the lanes. Time stands still
+   * behind a seal, so all snapshots of a sealed partition hold the same state.
    *
    * @param entry the next entry
    */
   public void pass(LogEntry entry) {
-    table.pass(entry.timestampMillis());
+    if (!fence.sealed()) {
+      table.pass(entry.timestampMillis());
+    }
+    if (entry.kind() == EntryKind.CONFIGURATION && !entry.configuration().fence().equals(fence)) {
+      fence = entry.configuration().fence();
+      table.closeLanes();
+    }
+  }
+
+  /**
+   * Gives away all that belongs to the keys of a child.
+   *
+   * @param split of the entry that has just {@linkplain #pass passed}
+   * @param seedIndex index that the child's log begins with
+   * @return the child's state
+   */
+  public HostedState split(Attachment.Split split, long seedIndex) {
+    HostedTable moved = table.split(split.child(), KeyRange.of(split.moved())::contains);
+    range = split.kept();
+    return new HostedState(
+            new PartitionId(split.child()), moved, seedIndex, isUsed() ? seedIndex : 0)
+        .shaped(fence, split.moved());
+  }
+
+  /**
+   * Takes over the state of a sealed partition.
+   *
+   * @param entry the entry that has just {@linkplain #pass passed}
+   * @param absorb its attachment
+   * @param source from a snapshot of that partition
+   */
+  public void absorb(LogEntry entry, Attachment.Absorb absorb, HostedState source) {
+    table.merge(source.table, entry.timestampMillis());
+    range = Shape.widened(partition, range, absorb.absorbed());
+    if (source.isUsed()) {
+      lastIndex = entry.index();
+    }
   }
 
   /**
@@ -72,8 +138,10 @@ public final class HostedState {
   public void replay(LogEntry entry) {
     if (entry.kind() == EntryKind.HOSTED) {
       lastIndex = entry.index();
+      table.replay(entry);
+    } else {
+      pass(entry);
     }
-    table.replay(entry);
   }
 
   /**
@@ -130,7 +198,8 @@ public final class HostedState {
 
   /**
    * Adds this state, as it is now, to a view for {@link Snapshots#write}. Nothing is added if the
-   * table is empty and no hosted entry can be read from the log any more.
+   * table is empty, the range has never changed, and no hosted entry can be read from the log any
+   * more.
    *
    * @param machine the view of the state machine at the same index
    * @return a view that closes the given one
@@ -146,8 +215,8 @@ public final class HostedState {
   }
 
   private SnapshotView view(HostedImage image, SnapshotView machine) {
-    return image.isEmpty() && lastIndex <= knownAfter
+    return image.isEmpty() && lastIndex <= knownAfter && range == null
         ? machine
-        : new HostedView(image, knownAfter, lastIndex, machine);
+        : new HostedView(image, knownAfter, lastIndex, range, machine);
   }
 }

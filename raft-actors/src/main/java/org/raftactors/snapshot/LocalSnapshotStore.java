@@ -61,6 +61,20 @@ public final class LocalSnapshotStore implements SnapshotStore {
     return store;
   }
 
+  /**
+   * Opens a directory that belongs to no replica, and makes it if it is missing.
+   *
+   * @param directory holds the files
+   * @param minFreeDisk bytes on its disk that must stay free
+   * @return the store
+   * @throws IOException if the directory cannot be made
+   */
+  public static SnapshotStore in(Path directory, long minFreeDisk) throws IOException {
+    FileOperations files = new RealFiles();
+    files.createDirectories(directory);
+    return new LocalSnapshotStore(directory, files, minFreeDisk);
+  }
+
   /** Touches no file: the directory may be missing. */
   static LocalSnapshotStore at(
       Path root, ReplicaSpec spec, FileOperations files, long minFreeDisk) {

@@ -11,10 +11,10 @@ public final class RestoreFailedException extends RuntimeException {
   /**
    * The failure to restore a snapshot that is good.
    *
-   * @param snapshot which one
+   * @param name of the snapshot
    * @param cause exception of the state machine
    */
-  public RestoreFailedException(SnapshotInfo snapshot, Throwable cause) {
-    super("the state machine cannot restore snapshot " + snapshot.name() + ": " + cause, cause);
+  public RestoreFailedException(String name, Throwable cause) {
+    super("the state machine cannot restore snapshot " + name + ": " + cause, cause);
   }
 }

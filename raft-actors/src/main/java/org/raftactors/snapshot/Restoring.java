@@ -70,23 +70,27 @@ public final class Restoring {
     try (SnapshotStore.Content content = snapshots.content(info)) {
       FrameReader frames = new FrameReader(info.name(), content);
       HostedState hosted = snapshots.hostedState(frames);
-      SnapshotInput input = new SnapshotInput(frames, progress, abandoned);
-      Throwable thrown = null;
-      try {
-        machine.restore(input);
-      } catch (IOException
-          | RuntimeException
-          | AssertionError
-          | LinkageError
-          | StackOverflowError e) {
-        thrown = e;
-      }
-      throwFailure(input.failure()); // whatever the state machine made of it
-      input.drain(); // it need not have read to the end; what it has not read counts too
-      if (thrown != null) {
-        throw new RestoreFailedException(info, thrown);
-      }
+      feed(info.name(), new SnapshotInput(frames, progress, abandoned), machine);
       return hosted;
+    }
+  }
+
+  static void feed(String name, SnapshotInput input, StateMachine<?, ?, ?> machine)
+      throws IOException {
+    Throwable thrown = null;
+    try {
+      machine.restore(input);
+    } catch (IOException
+        | RuntimeException
+        | AssertionError
+        | LinkageError
+        | StackOverflowError e) {
+      thrown = e;
+    }
+    throwFailure(input.failure()); // whatever the state machine made of it
+    input.drain(); // it need not have read to the end; what it has not read counts too
+    if (thrown != null) {
+      throw new RestoreFailedException(name, thrown);
     }
   }
 

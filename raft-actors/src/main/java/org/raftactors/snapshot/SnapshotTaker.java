@@ -1,9 +1,6 @@
 package org.raftactors.snapshot;
 
-import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -19,7 +16,6 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
-import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -344,7 +340,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private Behavior<Command> write(Taken taken) {
     SnapshotView view = taken.view().take();
     if (view == null) {
-      return onFailure(new IllegalStateException("the state machine has stopped"));
+      return onFailure(new SnapshotPostponed("the state machine has withdrawn its view"));
     }
     state = State.WRITING;
     getContext().pipeToSelf(work.write(taken.header(), view), Written::new);
@@ -381,7 +377,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private Behavior<Command> onLooked(Looked looked) {
     SnapshotWork.Found found = looked.found();
     if (found == null) {
-      return onFailure(causeOf(looked.failure()));
+      return onFailure(TakerFailures.causeOf(looked.failure()));
     }
     SnapshotInfo info = found.info();
     if (info == null) { // of a state machine with storage of its own, or damaged
@@ -399,17 +395,11 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
         info.name(), position.index(), position.term(), info.sizeBytes(), info.hash());
   }
 
-  private static @Nullable Throwable causeOf(@Nullable Throwable failure) {
-    return failure instanceof CompletionException wrapped && wrapped.getCause() != null
-        ? wrapped.getCause()
-        : failure;
-  }
-
   private Behavior<Command> onWritten(Written written) {
     timers.cancel(Watch.INSTANCE);
     SnapshotWork.Written done = written.done();
     if (done == null) {
-      return onFailure(causeOf(written.failure()));
+      return onFailure(TakerFailures.causeOf(written.failure()));
     }
     SnapshotInfo info = done.info();
 
@@ -445,8 +435,17 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     }
     state = State.PAUSING;
     anyway |= askedAnyway;
+    String postponed = TakerFailures.postponement(failure);
+    if (postponed != null) {
+      requests.answerAll(notTaken(SnapshotResult.Reason.RESTORING, postponed));
+      timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause));
+      return this;
+    }
     repeated.error(
-        "{} could not take a snapshot; it is tried again in {}", label, pause, loggable(failure));
+        "{} could not take a snapshot; it is tried again in {}",
+        label,
+        pause,
+        TakerFailures.loggable(failure));
     shell.tell(new SnapshotEvent.SaveFailed(String.valueOf(failure), false));
     requests.answerAll(notTaken(SnapshotResult.Reason.FAILED, String.valueOf(failure)));
     timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause));
@@ -454,15 +453,6 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     Duration max = settings.restartBackoffMax();
     pause = doubled.compareTo(max) < 0 ? doubled : max;
     return this;
-  }
-
-  /** Errors of the disk keep their messages. Those of a view may quote the state. */
-  private static @Nullable Throwable loggable(@Nullable Throwable failure) {
-    return failure == null
-            || failure.getClass() == IOException.class
-            || failure instanceof FileSystemException
-        ? failure
-        : LogText.redact(failure);
   }
 
   private Behavior<Command> onPrune(Prune prune) {

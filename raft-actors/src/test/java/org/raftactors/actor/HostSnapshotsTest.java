@@ -130,7 +130,12 @@ class HostSnapshotsTest {
       RecoveredStateMachine<String, String, String> start, @Nullable SnapshotPolicy policy) {
     UnansweredRequests unanswered = new UnansweredRequests();
     ActorRef<HostMessage> host =
-        kit.spawn(StateMachineHost.create(start, unanswered.progress(), shell.ref()));
+        kit.spawn(
+            StateMachineHost.create(
+                start,
+                unanswered.progress(),
+                shell.ref(),
+                new StateMachineHost.Surroundings(() -> false, size -> {})));
     if (policy != null) {
       host.tell(new HostMessage.Attach(taker.ref(), policy));
     }

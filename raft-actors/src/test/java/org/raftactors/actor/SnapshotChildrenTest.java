@@ -125,7 +125,8 @@ class SnapshotChildrenTest {
                             new Tenancies().request(context.getSystem(), blueprint),
                             durable),
                         new UnansweredRequests().progress(),
-                        context.getSelf()),
+                        context.getSelf(),
+                        new StateMachineHost.Surroundings(() -> false, size -> {})),
                     "state-machine");
             SnapshotChildren children =
                 new SnapshotChildren(context, blueprint, snapshots, hostRef);

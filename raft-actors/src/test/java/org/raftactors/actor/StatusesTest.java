@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -45,7 +46,7 @@ class StatusesTest {
             true,
             List.of(),
             false);
-    return Statuses.running(SPEC, core, State.RUNNING, "", null);
+    return Statuses.running(SPEC, core, State.RUNNING, "", null, Optional.empty(), 0);
   }
 
   @Test

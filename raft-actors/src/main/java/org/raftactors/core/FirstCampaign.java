@@ -1,0 +1,51 @@
+package org.raftactors.core;
+
+/**
+ * Shortcut to the first election in the child of a split. Its replicas appear one by one, so the
+ * candidate asks for pre-votes at short intervals, for one election timeout. Nothing is durable.
+ */
+public final class FirstCampaign {
+
+  private static final long REPEAT_NANOS = 20_000_000;
+
+  private final RaftCore core;
+  private final long firstTerm;
+  private long until = ReplicaState.NEVER;
+
+  /**
+   * Begins with a core that has just been made.
+   *
+   * @param core of a founder of the child
+   * @param firstTerm term of the seed, in which nobody leads, and so nobody was promised a lease
+   * @param now monotonic nanoseconds
+   */
+  public FirstCampaign(RaftCore core, long firstTerm, long now) {
+    this.core = core;
+    this.firstTerm = firstTerm;
+    if (core.state.term() == firstTerm) {
+      core.state.promise.madeNoneSince(now - core.state.settings.electionTimeoutMin());
+    }
+  }
+
+  /**
+   * Brings the next pre-vote forward. Called at the candidate after each step.
+   *
+   * @param now monotonic nanoseconds
+   * @return true once elections go their usual way
+   */
+  public boolean hurry(long now) {
+    ReplicaState state = core.state;
+    if (until == ReplicaState.NEVER && state.term() == firstTerm && state.isReadyToLead()) {
+      until = now + state.settings.electionTimeoutMin();
+      state.campaignAt(now);
+      core.tick(now);
+    }
+    if (state.term() != firstTerm || now >= until) {
+      return true;
+    }
+    if (state.role() == Role.PRE_CANDIDATE) {
+      state.campaignAt(Math.min(state.electionDeadline(), now + REPEAT_NANOS));
+    }
+    return false;
+  }
+}
