@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RejectReason;
+import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +111,17 @@ public final class Monitor implements Extension {
    */
   public Optional<ReplicaSample> replica(PartitionId partition) {
     return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::sample);
+  }
+
+  /**
+   * Tells whether a partition is led from here, by the last sample.
+   *
+   * @param partition any partition
+   * @return false also if there is no such replica here
+   */
+  public boolean leads(PartitionId partition) {
+    ReplicaMonitor replica = replicas.get(partition);
+    return replica != null && replica.status().role() == Role.LEADER;
   }
 
   /**

@@ -17,7 +17,7 @@ class ArchitectureTest {
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
           + "|RecentRuns|FormationPolicy|ProposalPipeline|ReadPlan|BackOff|Roster"
           + "|BalancePlanner|Pacing|Leaderships|Fitness"
-          + "|system\\.(?!package-info).*)";
+          + "|(system|placement)\\.(?!package-info).*)";
 
   @ArchTest
   static final ArchRule onlyPublicPartsOfTheOtherModulesAreUsed =

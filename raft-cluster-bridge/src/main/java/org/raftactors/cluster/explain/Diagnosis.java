@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -21,6 +22,7 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.Plan;
 
 /** Turns the answers of nodes into an explanation. A pure function. */
 public final class Diagnosis {
@@ -46,18 +48,7 @@ public final class Diagnosis {
             .map(join)
             .toList();
     Group system = join.apply(survey.map().system());
-    Findings findings = new Findings();
-    // While partitions are started in the background, some are always in their first election.
-    boolean startsGoOn = groups.stream().anyMatch(Group::isDeferred);
-    for (Group group : groups) {
-      if (startsGoOn && group.isBeingStarted()) {
-        continue;
-      }
-      new LeaderRules(survey, group, findings).apply();
-      new WriteRules(survey, group, findings).apply();
-      new PlacementRules(survey, group, system, findings).apply();
-      group.members().forEach(member -> new ReplicaRules(survey, group, member, findings).apply());
-    }
+    Findings findings = ofPartitions(survey, groups, system);
     List<Group> counted =
         groups.stream().filter(group -> only.isPresent() || !group.isSystem()).toList();
     List<Explanation.Node> nodes =
@@ -76,6 +67,33 @@ public final class Diagnosis {
         nodes,
         groups.stream().sorted(Comparator.comparing(Group::id)).map(Diagnosis::partition).toList(),
         events(survey));
+  }
+
+  private static Findings ofPartitions(Survey survey, List<Group> groups, Group system) {
+    Findings findings = new Findings();
+    Map<PartitionId, List<PlacementFacts.Unbegun>> waits =
+        survey.placement().unbegun().stream()
+            .collect(Collectors.groupingBy(PlacementFacts.Unbegun::partition));
+    // While partitions are started in the background, some are always in their first election.
+    boolean startsGoOn = groups.stream().anyMatch(Group::isDeferred);
+    for (Group group : groups) {
+      if ((startsGoOn && group.isBeingStarted()) || group.mapped().isRetired()) {
+        continue;
+      }
+      new LeaderRules(survey, group, findings).apply();
+      new WriteRules(survey, group, findings).apply();
+      new PlacementRules(survey, group, system, waits.getOrDefault(group.id(), List.of()), findings)
+          .apply();
+      group.members().forEach(member -> new ReplicaRules(survey, group, member, findings).apply());
+    }
+    for (Plan plan : survey.map().plans()) {
+      List<Group> involved =
+          groups.stream().filter(group -> plan.partitions().contains(group.id())).toList();
+      if (!involved.isEmpty()) {
+        new ReshapeRules(survey, plan, involved, system, findings).apply();
+      }
+    }
+    return findings;
   }
 
   private static Map<PartitionId, List<Member>> answered(Survey survey) {

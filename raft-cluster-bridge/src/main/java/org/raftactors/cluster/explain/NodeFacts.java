@@ -16,6 +16,7 @@ import org.raftactors.cluster.NodeId;
  * @param tls state of its certificates and connections
  * @param replicas those that said how they are
  * @param events the last ones, the oldest first
+ * @param placement empty unless it leads the system partition
  */
 public record NodeFacts(
     NodeId node,
@@ -24,7 +25,8 @@ public record NodeFacts(
     Optional<Disk> disk,
     Tls tls,
     List<ReplicaFacts> replicas,
-    List<Event> events) {
+    List<Event> events,
+    Optional<PlacementFacts> placement) {
 
   /**
    * The node as a whole.
@@ -119,7 +121,8 @@ public record NodeFacts(
   /** Stands for a node that has told nothing itself; its replicas may have. */
   public static NodeFacts untold(NodeId node, List<ReplicaFacts> replicas) {
     Life life = new Life(false, false, "", false, -1, 0, 0);
-    return new NodeFacts(node, life, List.of(), Optional.empty(), Tls.NONE, replicas, List.of());
+    return new NodeFacts(
+        node, life, List.of(), Optional.empty(), Tls.NONE, replicas, List.of(), Optional.empty());
   }
 
   Optional<Peer> peer(NodeId other) {

@@ -4,12 +4,18 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 
 /** Finds out how far the move of a replica is, and what it waits for. */
-record PlacementRules(Survey survey, Group group, Group system, Findings findings) {
+record PlacementRules(
+    Survey survey,
+    Group group,
+    Group system,
+    List<PlacementFacts.Unbegun> waits,
+    Findings findings) {
 
   void apply() {
     describe(group).ifPresentOrElse(this::moving, this::atRest);
@@ -71,11 +77,23 @@ record PlacementRules(Survey survey, Group group, Group system, Findings finding
     } else if (group.leader().isEmpty()) {
       return Optional.of("the partition has no leader");
     }
-    return arriving(group).stream().flatMap(each -> group.delay(each).stream()).findFirst();
+    return arriving(group).stream()
+        .flatMap(each -> group.delay(each).stream())
+        .findFirst()
+        .or(() -> group.mapped().move().flatMap(move -> survey.placement().waitOf(move.id())));
+  }
+
+  private void atRest() {
+    boolean told = lacksNodes();
+    for (PlacementFacts.Unbegun wait : waits) {
+      if (!told || !wait.obstacle().equals(Intent.Obstacle.NO_NODE.name())) {
+        WaitRules.add(wait, findings);
+      }
+    }
   }
 
   /** A move that is needed does not begin without a node to move to. */
-  private void atRest() {
+  private boolean lacksNodes() {
     long staying =
         group.voters().stream()
             .map(voter -> survey.map().node(voter.node()))
@@ -83,7 +101,7 @@ record PlacementRules(Survey survey, Group group, Group system, Findings finding
             .count();
     int wanted = survey.map().factorOf(group.mapped());
     if (group.isSystem() || staying >= wanted) {
-      return;
+      return false;
     }
     boolean hasTarget =
         survey.nodes().stream()
@@ -91,7 +109,8 @@ record PlacementRules(Survey survey, Group group, Group system, Findings finding
                 node ->
                     node.standing() != NodeStanding.LEAVING
                         && survey.answer(node.id()).runs()
-                        && group.mapped().replicaOn(node.id()) == null);
+                        && group.voters().stream()
+                            .noneMatch(voter -> voter.node().equals(node.id())));
     if (!hasTarget) {
       findings
           .warning(
@@ -104,5 +123,6 @@ record PlacementRules(Survey survey, Group group, Group system, Findings finding
           .figure("votersWanted", wanted)
           .remedy("Start or add a node, or lower the number with the command `replicate`.");
     }
+    return !hasTarget;
   }
 }

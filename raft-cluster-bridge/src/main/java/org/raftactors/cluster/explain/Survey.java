@@ -1,6 +1,7 @@
 package org.raftactors.cluster.explain;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,16 @@ public record Survey(
 
   NodeFacts facts(NodeId node) {
     return answer(node).facts();
+  }
+
+  /** The reasons of the node that plans. Of two that believe so, the one with the newer map. */
+  PlacementFacts placement() {
+    return answers.values().stream()
+        .map(NodeAnswer::facts)
+        .filter(facts -> facts.placement().isPresent())
+        .max(Comparator.comparingLong(facts -> facts.life().mapVersion()))
+        .flatMap(NodeFacts::placement)
+        .orElse(new PlacementFacts(List.of(), Map.of()));
   }
 
   /** Tells whether a node that runs is not heard by another one. */

@@ -173,7 +173,7 @@ final class Admissions {
             request.store(),
             request.host(),
             request.port(),
-            "",
+            request.zone().orElse(""),
             request.level(),
             true,
             NodeStanding.JOINING,

@@ -231,7 +231,8 @@ final class Entering {
             own.port(),
             ClusterMap.NEWEST_LEVEL,
             entry.isSeeking() ? settings.join().replaces() : "",
-            entry.greeting().record().map(NodeRecord::clusterId)));
+            entry.greeting().record().map(NodeRecord::clusterId),
+            Optional.of(settings.zone()).filter(zone -> !zone.isEmpty())));
   }
 
   /** The cluster has taken the node in. */

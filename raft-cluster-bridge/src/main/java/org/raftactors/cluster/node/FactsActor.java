@@ -43,6 +43,8 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
 
   private record Tick() implements Command {}
 
+  private record Measure() implements Command {}
+
   /** Its name below {@code /system}. */
   static final String NAME = "raft-facts";
 
@@ -58,6 +60,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(FactsActor.class));
   private final OwnFacts own;
+  private final OwnReports reports;
   private final List<Request> waiting = new ArrayList<>();
   private final NavigableMap<Long, List<byte[]>> kept = new TreeMap<>();
   private final Deque<Long> overloaded = new ArrayDeque<>();
@@ -66,6 +69,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   private FactsActor(ActorContext<Command> context, OwnFacts own) {
     super(context);
     this.own = own;
+    this.reports = new OwnReports(own);
     overloaded.add(own.overloaded());
   }
 
@@ -82,6 +86,8 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
                 Behaviors.withTimers(
                     timers -> {
                       timers.startTimerWithFixedDelay(new Tick(), READ_EVERY);
+                      timers.startTimerWithFixedDelay(
+                          new Measure(), state.placement().reportInterval());
                       return new FactsActor(context, new OwnFacts(system, state, store));
                     }));
     system.systemActorOf(
@@ -94,6 +100,8 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
         .onMessage(Request.class, this::onRequest)
         .onMessage(Looked.class, this::onLooked)
         .onMessage(Tick.class, tick -> onTick())
+        .onMessage(Measure.class, measure -> onMeasure())
+        .onMessage(FactsMessage.Poll.class, this::onPoll)
         .build();
   }
 
@@ -139,6 +147,16 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
           .tell(
               new Part(look, parts.size(), System.currentTimeMillis(), parts.get(request.part())));
     }
+  }
+
+  private Behavior<Command> onPoll(FactsMessage.Poll poll) {
+    poll.replyTo().tell(new FactsMessage.Polled(reports.report(poll)));
+    return this;
+  }
+
+  private Behavior<Command> onMeasure() {
+    reports.measure();
+    return this;
   }
 
   private Behavior<Command> onTick() {

@@ -1,10 +1,12 @@
 package org.raftactors.cluster.node;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.placement.NodeReport;
 
-/** Messages by which one node fetches the facts of another, a part at a time. */
+/** Messages by which one node fetches the facts of another, a part at a time, or its report. */
 public sealed interface FactsMessage {
 
   /**
@@ -26,4 +28,17 @@ public sealed interface FactsMessage {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   record Part(long look, int parts, long clockMillis, byte[] bytes) implements FactsMessage {}
+
+  /**
+   * Asks for a report. Nodes below {@link org.raftactors.cluster.system.ClusterMap#RESHAPE_LEVEL}
+   * are sent none.
+   *
+   * @param partitions to be listed in any case
+   * @param outstanding true if the busiest and the largest are to be listed, too
+   */
+  record Poll(List<PartitionId> partitions, boolean outstanding, ActorRef<Polled> replyTo)
+      implements FactsMessage, FactsActor.Command {}
+
+  /** The answer to a poll. */
+  record Polled(NodeReport report) implements FactsMessage {}
 }

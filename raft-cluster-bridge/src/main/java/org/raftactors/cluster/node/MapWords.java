@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.MoveStep;
@@ -16,6 +17,10 @@ final class MapWords {
 
   private MapWords() {}
 
+  static String of(Intent.Step step, ClusterMap before) {
+    return "the cluster's map changes: " + of(step.command(), before) + ", since " + step.reason();
+  }
+
   static String of(SystemCommand command, ClusterMap before) {
     if (command instanceof SystemCommand.PutNode put) {
       return "node " + put.node().id() + " is " + lower(put.node().standing());
@@ -25,6 +30,12 @@ final class MapWords {
       assign.add().ifPresent(add -> parts.add("gets a " + lower(add.role()) + " on " + add.node()));
       assign.remove().ifPresent(replica -> parts.add("gives up " + name(partition, replica)));
       return assign.partition() + " " + String.join(" and ", parts);
+    } else if (command instanceof SystemCommand.PlanSplit split) {
+      return "%s is split at %016x".formatted(split.partition(), split.boundary());
+    } else if (command instanceof SystemCommand.PlanMerge merge) {
+      return merge.one() + " and " + merge.other() + " are merged";
+    } else if (command instanceof SystemCommand.RaiseLevel raise) {
+      return "formats of level " + raise.level() + " are allowed";
     }
     return command.toString();
   }

@@ -14,7 +14,8 @@ import org.raftactors.core.membership.ReplicaId;
  */
 final class MoveAttempt {
 
-  private static final int LONGEST_PAUSE = 16;
+  /** Short, since the next move waits for this one. */
+  private static final int LONGEST_PAUSE = 4;
 
   /** Longest wait for a replica that is silent, or knows no leader. */
   private static final int SEARCH_PAUSE = 2;

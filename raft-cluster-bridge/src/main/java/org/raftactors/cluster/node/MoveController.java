@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Describe;
 import org.raftactors.MembersResult;
@@ -30,17 +31,22 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.settings.AutoReshapeSettings;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.MoveStep;
 import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
@@ -60,6 +66,21 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     Optional<ActorRef<RaftPartition.Command>> find(PartitionId partition, MappedReplica replica);
   }
 
+  /** The planner with its view of the nodes. */
+  interface Planning {
+    /** Tells whether there may be a step. Costs little while nothing changes. */
+    boolean hasWork(ClusterMap map);
+
+    /** The step to take now. */
+    Optional<Intent.Step> step(ClusterMap map);
+
+    /** As {@link Planner.Sight#isLost}. */
+    boolean isLost(PartitionId partition, MappedReplica replica);
+
+    /** Notes the reason why a move waits; empty if it goes on. */
+    void waits(Move move, String reason);
+  }
+
   /** Message to the controller, from itself. */
   public sealed interface Event {}
 
@@ -71,10 +92,10 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   }
 
   /** The system partition is led from here, as far as its replica knows. */
-  private record Leads(ClusterMap map) implements Event {}
+  private record Leads(ClusterMap map, boolean plans) implements Event {}
 
   /** The map is the present one. */
-  private record Confirmed(ClusterMap map) implements Event {}
+  private record Confirmed(ClusterMap map, boolean plans) implements Event {}
 
   private record Described(PartitionStatus status) implements Event {}
 
@@ -83,13 +104,15 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       long version, MappedPartition partition, MappedReplica leader, MoveStep.Change change)
       implements Event {}
 
-  private record Refused(PartitionId partition, String reason) implements Event {}
+  private record Refused(MappedPartition partition, String reason) implements Event {}
 
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  /** Length of a tick. Each step of a move takes one at least. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** Ticks between two looks at a map that has not changed. */
-  private static final int LOOK_EVERY = 4;
+  /** Ticks between two looks at a map that has not changed. Without work, they pass at once. */
+  private static final int LOOK_EVERY = 5;
 
   /** Most changes of the map between two ticks. */
   private static final int MOST_COMMANDS = 8;
@@ -100,8 +123,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private final NodeId self;
   private final Supplier<ClusterMap> maps;
   private final Replicas replicas;
-  private final Planner.Sight sight;
-  private final Function<ClusterMap, Optional<SystemCommand>> nextChange;
+  private final Planning planning;
+  private final TimerScheduler<Event> timers;
   private final Map<PartitionId, MoveAttempt> attempts = new HashMap<>();
   private ClusterMap confirmed;
 
@@ -117,16 +140,22 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   /** Number of ticks so far. */
   private long now;
 
+  /** Tick of the next look. */
+  private long nextLook;
+
+  /** Tick up to which none is left out. */
+  private long busyUntil;
+
   private MoveController(
       ActorContext<Event> context,
       NodeId self,
       Supplier<ClusterMap> maps,
       Replicas replicas,
-      Planner.Sight sight,
-      Function<ClusterMap, Optional<SystemCommand>> nextChange) {
+      Planning planning,
+      TimerScheduler<Event> timers) {
     super(context);
-    this.nextChange = nextChange;
-    this.sight = sight;
+    this.planning = planning;
+    this.timers = timers;
     context.setLoggerName(MoveController.class);
     this.self = self;
     this.maps = maps;
@@ -143,18 +172,27 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
    */
   public static Behavior<Event> create(
       NodeSettings settings, NodeState state, Addresses addresses) {
-    return create(
-        settings.self(),
-        state::map,
+    Replicas replicas =
         (partition, replica) ->
             Optional.ofNullable(state.map().node(replica.node()))
                 .flatMap(
                     node ->
                         Optional.ofNullable(state.map().partition(partition))
-                            .map(found -> addresses.replica(node, found, replica.id()))),
-        state.presence().sight(settings.repairAfter()),
-        new NextChange(state.presence(), settings.repairAfter())::of,
-        state.stopped());
+                            .map(found -> addresses.replica(node, found, replica.id())));
+    return Behaviors.setup(
+        context -> {
+          ReportPolls polls = new ReportPolls(context.getSystem(), state, addresses);
+          AutoReshapeSettings automatic = settings.reshape().automatic();
+          if (automatic.split() || automatic.merge()) {
+            context.spawn(AutoReshaper.create(automatic, polls), "reshaper");
+          }
+          return create(
+              settings.self(),
+              state::map,
+              replicas,
+              new PolledPlanning(settings, polls),
+              state.stopped());
+        });
   }
 
   /** The same for any replicas. */
@@ -162,19 +200,19 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       NodeId self,
       Supplier<ClusterMap> maps,
       Replicas replicas,
-      Planner.Sight sight,
-      Function<ClusterMap, Optional<SystemCommand>> nextChange,
+      Planning planning,
       CompletionStage<Done> end) {
     Behavior<Event> controller =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(Signal.TICK, PAUSE);
+                      timers.startSingleTimer(Signal.TICK, PAUSE);
                       context.pipeToSelf(end, (done, failure) -> Signal.STOP);
-                      return new MoveController(context, self, maps, replicas, sight, nextChange);
+                      return new MoveController(context, self, maps, replicas, planning, timers);
                     }));
-    return Behaviors.supervise(controller).onFailure(SupervisorStrategy.restart());
+    return Behaviors.supervise(controller)
+        .onFailure(SupervisorStrategy.restart().withStopChildren(false));
   }
 
   @Override
@@ -192,7 +230,9 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   }
 
   private Behavior<Event> onTick() {
-    now++;
+    int ticks = now < busyUntil ? 1 : LOOK_EVERY;
+    timers.startSingleTimer(Signal.TICK, PAUSE.multipliedBy(ticks));
+    now += ticks;
     ClusterMap map = maps.get();
     if (map.version() < 1) {
       return this;
@@ -200,19 +240,22 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     List<MappedPartition> moving = moving(map);
     attempts.keySet().removeIf(id -> moving.stream().noneMatch(each -> each.id().equals(id)));
     // Nodes that come or fall silent are no matter of moments.
-    boolean looks = map.version() != planned || now % LOOK_EVERY == 0;
+    boolean looks = map.version() != planned || now >= nextLook;
     planned = map.version();
-    if (!moving.isEmpty() || (looks && nextChange.apply(map).isPresent())) {
+    nextLook = looks ? now + LOOK_EVERY : nextLook;
+    boolean plans = looks && planning.hasWork(map);
+    if (plans || moving.stream().anyMatch(each -> attempt(each.id()).isDue(now))) {
       askSystem(
           map,
           Describe::new,
           (PartitionStatus status) ->
-              status.role() == Role.LEADER ? new Leads(map) : Signal.NOTHING);
+              status.role() == Role.LEADER ? new Leads(map, plans) : Signal.NOTHING);
     }
     return this;
   }
 
-  private static List<MappedPartition> moving(ClusterMap map) {
+  /** The partitions with an open move, the system partition first. */
+  static List<MappedPartition> moving(ClusterMap map) {
     List<MappedPartition> moving = new ArrayList<>();
     if (map.system().move().isPresent()) {
       moving.add(map.system());
@@ -229,7 +272,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         (ReadResult<SystemAnswer> result) ->
             result instanceof ReadResult.Answered<SystemAnswer> answered
                     && answered.result() instanceof SystemAnswer.Done
-                ? new Confirmed(event.map())
+                ? new Confirmed(event.map(), event.plans())
                 : Signal.NOTHING);
     return this;
   }
@@ -237,7 +280,15 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private Behavior<Event> onConfirmed(Confirmed event) {
     confirmed = event.map();
     expected = confirmed.version();
-    plan();
+    if (event.plans()) {
+      plan();
+    }
+    if (expected > confirmed.version() || !moving(confirmed).isEmpty()) {
+      if (now >= busyUntil) {
+        timers.startSingleTimer(Signal.TICK, PAUSE);
+      }
+      busyUntil = now + LOOK_EVERY;
+    }
     moving(confirmed).stream()
         .filter(partition -> attempt(partition.id()).isDue(now))
         .limit(MOST)
@@ -257,14 +308,14 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     proposed = new ArrayList<>();
     ClusterMap map = confirmed;
     for (int i = 0; i < MOST_COMMANDS; i++) {
-      Optional<SystemCommand> next = Planner.next(map, sight);
+      Optional<Intent.Step> next = planning.step(map);
       if (next.isEmpty()) {
         return;
       }
-      SystemCommand command = next.get();
+      SystemCommand command = next.get().command();
       proposed.add(command);
       if (!before.contains(command)) {
-        report(Level.INFO, "the cluster's map changes: " + MapWords.of(command, map));
+        report(Level.INFO, MapWords.of(next.get(), map));
       }
       askSystem(
           confirmed,
@@ -293,9 +344,12 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     if (attempt.isLeader(status, now)) {
       MoveStep step =
           MoveStep.next(
-              confirmed, partition, status, replica -> sight.isLost(partition.id(), replica));
+              confirmed, partition, status, replica -> planning.isLost(partition.id(), replica));
       if (attempt.isNew(step, now)) {
         report(Level.INFO, "move of " + partition.id() + ": " + MapWords.of(step, partition));
+        planning.waits(
+            partition.move().get(),
+            step instanceof MoveStep.Wait wait && status.outgoing().isEmpty() ? wait.reason() : "");
       }
       take(partition, status, step);
     }
@@ -307,20 +361,34 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     if (step instanceof MoveStep.Change change && leader != null) {
       recheck(partition, leader, change);
     } else if (step instanceof MoveStep.Settle settle) {
+      SystemCommand.Settled command = settle.command(expected++, partition.id());
       askSystem(
           confirmed,
-          replyTo ->
-              Propose.of(
-                  SystemMachine.CODECS.command(),
-                  settle.command(expected, partition.id()),
-                  replyTo),
+          replyTo -> Propose.of(SystemMachine.CODECS.command(), command, replyTo),
           (ProposalResult<SystemAnswer> result) ->
               result instanceof ProposalResult.Committed<SystemAnswer> committed
-                      && committed.result() instanceof SystemAnswer.Refused refused
-                  ? new Refused(partition.id(), refused.text())
+                  ? settled(partition, command, committed.result())
                   : Signal.NOTHING);
-      expected++;
     }
+  }
+
+  private Event settled(
+      MappedPartition partition, SystemCommand.Settled command, SystemAnswer answer) {
+    if (answer instanceof SystemAnswer.Done done
+        && done.version() > command.expected()
+        && !partition.id().equals(ClusterMap.SYSTEM)) {
+      boolean arrived =
+          partition.replicas().stream()
+              .filter(each -> each.role() != ReplicaRole.LEAVING)
+              .allMatch(
+                  each ->
+                      command.voters().contains(each.id())
+                          || command.learners().contains(each.id()));
+      Monitor.get(getContext().getSystem()).count(arrived ? Counter.MOVES : Counter.MOVES_GIVEN_UP);
+    }
+    return answer instanceof SystemAnswer.Refused refused
+        ? new Refused(partition, refused.text())
+        : Signal.NOTHING;
   }
 
   /**
@@ -356,15 +424,16 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
                   change.expectedIndex(), change.voters(), change.learners(), replyTo),
           (MembersResult result) ->
               result instanceof MembersResult.Refused refused
-                  ? new Refused(partition.id(), refused.reason())
+                  ? new Refused(partition, refused.reason())
                   : Signal.NOTHING);
     }
     return this;
   }
 
   private Behavior<Event> onRefused(Refused event) {
-    if (attempt(event.partition()).isNew(event.reason())) {
-      report(Level.WARN, event.partition() + " cannot move: " + event.reason());
+    planning.waits(event.partition().move().orElseThrow(), event.reason());
+    if (attempt(event.partition().id()).isNew(event.reason())) {
+      report(Level.WARN, event.partition().id() + " cannot move: " + event.reason());
     }
     return this;
   }

@@ -1,12 +1,15 @@
 package org.raftactors.cluster.node;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Holds;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
@@ -30,26 +33,29 @@ final class NextChange {
     this.repairAfter = repairAfter;
   }
 
-  /** The command that the planner would give now. */
+  /** The command that the planner would give now, without limits. */
   @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
-  Optional<SystemCommand> of(ClusterMap map) {
-    List<?> before = fingerprint(map);
+  Optional<SystemCommand> of(ClusterMap map, Reports reports) {
+    List<?> before = fingerprint(map, reports);
     Known last = known;
     if (last != null && last.map() == map && last.sight().equals(before)) {
       return last.next();
     }
-    Optional<SystemCommand> next = Planner.next(map, presence.sight(repairAfter));
-    known = before.equals(fingerprint(map)) ? new Known(map, before, next) : null;
+    Optional<SystemCommand> next =
+        Planner.next(
+            map, new ReportedSight(presence, presence.sight(repairAfter), reports, node -> true));
+    known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
     return next;
   }
 
   /** All that the answers of a {@link Planner.Sight} depend on. */
-  private List<?> fingerprint(ClusterMap map) {
+  private List<?> fingerprint(ClusterMap map, Reports reports) {
     Planner.Sight sight = presence.sight(repairAfter);
-    List<Object> all = new ArrayList<>();
+    List<Object> all = new ArrayList<>(List.of(reports, Holds.of(map, Instant.now())));
     for (MappedNode node : map.nodes()) {
       NodeId id = node.id();
       all.add(new Seen(sight.isPresent(id), sight.isSuspected(id), isLong(presence.silence(id))));
+      all.add(presence.damaged(id));
       presence.damaged(id).stream()
           .filter(each -> isLong(presence.outage(each, id)))
           .forEach(all::add);

@@ -113,6 +113,7 @@ public sealed interface NodeCommand {
    * @param replaces the node whose place it is to take, empty if none
    * @param cluster id of the cluster that it belongs to already, if it only asks where the others
    *     are
+   * @param zone of the node, if it has one
    */
   record JoinRequest(
       int version,
@@ -122,13 +123,27 @@ public sealed interface NodeCommand {
       int port,
       int level,
       String replaces,
-      Optional<String> cluster)
+      Optional<String> cluster,
+      Optional<String> zone)
       implements NodeCommand, NodeMessage {
 
     /** Makes the request of a node that belongs to no cluster. */
     public JoinRequest(
         int version, String node, String store, String host, int port, int level, String replaces) {
       this(version, node, store, host, port, level, replaces, Optional.empty());
+    }
+
+    /** Makes the request of a node without a zone. */
+    public JoinRequest(
+        int version,
+        String node,
+        String store,
+        String host,
+        int port,
+        int level,
+        String replaces,
+        Optional<String> cluster) {
+      this(version, node, store, host, port, level, replaces, cluster, Optional.empty());
     }
   }
 

@@ -74,7 +74,7 @@ public final class NodeState {
   private final Presence presence;
   private final Releases releases;
   private final int eagerPartitions;
-  private final NextChange withoutRepairs;
+  private final NodePlacement placement;
   private final DeferredReplicas deferred = new DeferredReplicas(this);
   private final Sleepers sleepers;
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
@@ -106,7 +106,7 @@ public final class NodeState {
     this.sleepers = new Sleepers(settings.self(), settings.sleep(), this::map);
     this.releases = new Releases(settings.self());
     this.presence = new Presence(settings.self(), settings.helloInterval());
-    this.withoutRepairs = new NextChange(presence, Duration.ofDays(1_000));
+    this.placement = new NodePlacement(settings, presence, releases, this::map);
   }
 
   /**
@@ -295,7 +295,12 @@ public final class NodeState {
 
   /** The next change of a map, unless it is a repair. */
   Optional<SystemCommand> nextChange(ClusterMap map) {
-    return withoutRepairs.of(map);
+    return placement.nextChange(map);
+  }
+
+  /** The planner as this node sees it. */
+  public NodePlacement placement() {
+    return placement;
   }
 
   Sleepers sleepers() {

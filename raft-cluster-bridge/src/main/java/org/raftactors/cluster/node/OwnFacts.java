@@ -72,7 +72,10 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
                     Optional.ofNullable(store.get()).map(OwnFacts::disk),
                     tls(),
                     replicas.stream().map(this::withInner).toList(),
-                    events(only)));
+                    events(only),
+                    Monitor.get(system).leads(ClusterMap.SYSTEM)
+                        ? Optional.of(state.placement().facts())
+                        : Optional.empty()));
   }
 
   /**

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Describe;
+import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
@@ -27,9 +28,9 @@ import org.raftactors.monitoring.Monitor;
 
 /**
  * Duties of a running node at each interval, as part of the node's actor: looks for damaged
- * replicas, a few at a time; tells the cluster its address and release; gives away leaderships
- * while it may have none; and has the map written down as a snapshot, so that the next start knows
- * it before any other node is there. Each is repeated until it is done.
+ * replicas, a few at a time; tells the cluster its address, zone and release; gives away
+ * leaderships while it may have none; and has the map written down as a snapshot, so that the next
+ * start knows it before any other node is there. Each is repeated until it is done.
  */
 final class Upkeep {
 
@@ -140,6 +141,7 @@ final class Upkeep {
     if (setup.store().mayLackItsEnd()) {
       setup.state().deferred().needAll(); // until they have caught up, no other node can be spared
     }
+    damaged.removeIf(id -> !setup.state().replicas().containsKey(new PartitionId(id)));
     setup.state().presence().heard(self, List.copyOf(damaged));
     ClusterMap map = setup.state().map();
     MappedNode own = map.node(self);
@@ -191,25 +193,22 @@ final class Upkeep {
     }
   }
 
+  /** Zone and level enter the map together, and nothing moves before all levels are there. */
   private void introduce(MappedNode own) {
-    RosterNode address = setup.addresses().self(self);
-    MappedNode present = own.at(address.host(), address.port(), ClusterMap.NEWEST_LEVEL);
-    if (!present.equals(own) && own.store().equals(setup.store().storeId().toString())) {
-      var unused =
-          setup
-              .changes()
-              .change(
-                  map -> {
-                    MappedNode known = map.node(self);
-                    return known == null
-                        ? Optional.empty()
-                        : Optional.of(
-                                known.at(address.host(), address.port(), ClusterMap.NEWEST_LEVEL))
-                            .filter(node -> !node.equals(known))
-                            .map(node -> new SystemCommand.PutNode(map.version(), node));
-                  },
-                  PATIENCE);
+    if (introduction(setup.state().map()).isPresent()
+        && own.store().equals(setup.store().storeId().toString())) {
+      var unused = setup.changes().change(this::introduction, PATIENCE);
     }
+  }
+
+  private Optional<SystemCommand> introduction(ClusterMap map) {
+    RosterNode address = setup.addresses().self(self);
+    MappedNode known = map.node(self);
+    return Optional.ofNullable(known)
+        .map(node -> node.at(address.host(), address.port(), ClusterMap.NEWEST_LEVEL))
+        .map(node -> node.in(setup.settings().zone()))
+        .filter(node -> !node.equals(known))
+        .map(node -> new SystemCommand.PutNode(map.version(), node));
   }
 
   private void keep(ClusterMap map) {

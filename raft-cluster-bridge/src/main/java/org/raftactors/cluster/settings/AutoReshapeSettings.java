@@ -32,8 +32,7 @@ public record AutoReshapeSettings(
     Optional<Integer> minPartitions,
     int maxPartitions) {
 
-  /** Path of the section. */
-  public static final String PATH = "raft-actors.reshaping.automatic";
+  private static final String PATH = "raft-actors.reshaping.automatic";
 
   /** Least ratio of the thresholds, so that a merge undoes no split, nor a split a merge. */
   private static final int GAP = 8;

@@ -28,7 +28,7 @@ import org.raftactors.cluster.NodeId;
  * @param sleep of idle partitions
  * @param zone names what fails together with this node, empty if nothing does
  * @param placement of replicas on nodes
- * @param autoReshape of splits and merges by load and size
+ * @param reshape of splits and merges
  */
 public record NodeSettings(
     NodeId self,
@@ -50,7 +50,7 @@ public record NodeSettings(
     SleepSettings sleep,
     String zone,
     PlacementSettings placement,
-    AutoReshapeSettings autoReshape) {
+    ReshapeSettings reshape) {
 
   private static final String PATH = "raft-actors.node";
 
@@ -126,7 +126,7 @@ public record NodeSettings(
         SleepSettings.read(config),
         reader.label("zone", 255),
         PlacementSettings.read(config),
-        AutoReshapeSettings.read(config));
+        ReshapeSettings.read(config));
   }
 
   private static void checkRoster(

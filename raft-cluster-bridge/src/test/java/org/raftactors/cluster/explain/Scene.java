@@ -43,6 +43,7 @@ final class Scene {
     Optional<NodeFacts.Disk> disk = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;
+    Optional<PlacementFacts> placement = Optional.empty();
     final Map<Integer, String> objections = new HashMap<>();
     final Map<Integer, Long> silenceMillis = new HashMap<>();
   }
@@ -50,7 +51,7 @@ final class Scene {
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
   final List<Node> nodes = List.of(new Node(), new Node(), new Node());
-  private final ClusterMap map;
+  ClusterMap map;
 
   Scene(int partitions) {
     map =
@@ -99,7 +100,8 @@ final class Scene {
     return new NodeAnswer(
         node.kind,
         "host:1",
-        new NodeFacts(id(number), node.life, peers, node.disk, node.tls, replicas, List.of()),
+        new NodeFacts(
+            id(number), node.life, peers, node.disk, node.tls, replicas, List.of(), node.placement),
         node.clockAheadMillis);
   }
 

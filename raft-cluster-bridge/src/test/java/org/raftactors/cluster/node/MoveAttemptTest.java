@@ -74,7 +74,7 @@ class MoveAttemptTest {
     List<Long> asked = new ArrayList<>();
     MoveStep step = new MoveStep.Wait("the same");
     long now = 0;
-    for (; now < 60; now++) {
+    for (; now < 20; now++) {
       if (attempt.isDue(now)) {
         asked.add(now);
         choose(now);
@@ -82,7 +82,7 @@ class MoveAttemptTest {
         attempt.isNew(step, now);
       }
     }
-    assertThat(asked).containsExactly(0L, 1L, 2L, 4L, 8L, 16L, 32L, 48L);
+    assertThat(asked).containsExactly(0L, 1L, 2L, 4L, 8L, 12L, 16L);
 
     assertThat(attempt.isNew(new MoveStep.Wait("another"), now)).isTrue();
     assertThat(attempt.isDue(now + 1)).isTrue();

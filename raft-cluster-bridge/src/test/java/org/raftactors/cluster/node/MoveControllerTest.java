@@ -30,11 +30,12 @@ import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
@@ -63,12 +64,20 @@ class MoveControllerTest {
       }
       """;
 
-  private static final Planner.Sight ALL_WELL =
-      new Planner.Sight() {
+  private static final MoveController.Planning NO_PLANS =
+      new MoveController.Planning() {
         @Override
-        public boolean isPresent(NodeId node) {
-          return true;
+        public boolean hasWork(ClusterMap map) {
+          return false;
         }
+
+        @Override
+        public Optional<Intent.Step> step(ClusterMap map) {
+          return Optional.empty();
+        }
+
+        @Override
+        public void waits(Move move, String reason) {}
 
         @Override
         public boolean isLost(PartitionId partition, MappedReplica replica) {
@@ -99,12 +108,7 @@ class MoveControllerTest {
       NodeId self = new NodeId("n" + node);
       kit.spawn(
           MoveController.create(
-              self,
-              this::newestMap,
-              this::find,
-              ALL_WELL,
-              map -> Planner.next(map, ALL_WELL),
-              new CompletableFuture<>()));
+              self, this::newestMap, this::find, NO_PLANS, new CompletableFuture<>()));
     }
     host();
     await()

@@ -1,0 +1,48 @@
+package org.raftactors.cluster.placement;
+
+import java.util.List;
+import java.util.Optional;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.monitoring.StateSize;
+
+/**
+ * Disk room of a node, and load and size of some partitions as it sees them. It fits any frame of
+ * remoting, however many partitions there are.
+ *
+ * @param started true once its replicas have started
+ * @param room bytes that its disk can take; 0 if it is short of room, the highest value if unknown
+ * @param measured false before it has counted requests for a whole interval
+ * @param partitions those that were asked for, and the busiest and largest if these were
+ * @param otherBytes upper bound of the size of all others that it leads
+ */
+public record NodeReport(
+    NodeId node,
+    boolean started,
+    long room,
+    boolean measured,
+    List<Figures> partitions,
+    long otherBytes) {
+
+  /** Most partitions that a poll asks for. */
+  public static final int MOST_ASKED = 96;
+
+  /** Number of the busiest partitions in a report. */
+  public static final int BUSIEST = 32;
+
+  /** Number of the largest partitions in a report. */
+  public static final int LARGEST = 16;
+
+  /** Most quantiles of a partition. */
+  static final int QUANTILES = 32;
+
+  /**
+   * A partition as one node sees it.
+   *
+   * @param requests per second, of the clients on that node
+   * @param quantiles positions that each stand for an equal share of these; only of the busiest
+   * @param size empty unless the node leads the partition
+   */
+  public record Figures(
+      PartitionId partition, double requests, List<Long> quantiles, Optional<StateSize> size) {}
+}
