@@ -44,6 +44,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   private boolean snapshotRoundTrip;
   private @Nullable Function<? super M, ?> digest;
   private @Nullable SequentialModel<?, Operation<C, Q>, R> model;
+  private Plan.@Nullable Keys<C, Q> keys;
   private Plan.Prefix first = Plan.Prefix.ALL;
   private long firstSeed = 1;
   private long seeds = 100;
@@ -266,6 +267,23 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   }
 
   /**
+   * Checks {@link StateMachine#split} and {@link StateMachine#merge}. At the end of a run its log
+   * is applied once more, while the state is split and merged at random points and boundaries. Each
+   * command goes to the part that owns its key, and must have the result that it had. Each part
+   * must have the answers and the digest of an instance that has applied the commands of its keys
+   * alone.
+   *
+   * @param keyOfCommand gives the key that a command is proposed with
+   * @param keyOfQuery gives the key that a query is read with
+   * @return this
+   */
+  public StateMachineSimulation<C, Q, R, M> splitsAndMerges(
+      Function<? super C, String> keyOfCommand, Function<? super Q, String> keyOfQuery) {
+    keys = new Plan.Keys<>(keyOfCommand, keyOfQuery);
+    return this;
+  }
+
+  /**
    * Runs a single seed: to see a failure again.
    *
    * @param seed of the run
@@ -319,7 +337,8 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
             digest,
             model,
             first,
-            features);
+            features,
+            keys);
     SimulationReport sum = SimulationReport.EMPTY;
     try (SimulatedSystem system = SimulatedSystem.start()) {
       Run.RunResult last = null;

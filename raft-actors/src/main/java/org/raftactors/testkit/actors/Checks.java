@@ -23,6 +23,7 @@ final class Checks {
   static final String REPLICAS_AGREE = "replicasAgree";
   static final String DETERMINISTIC_APPLY = "deterministicApply";
   static final String SNAPSHOT_ROUND_TRIP = "snapshotRoundTrip";
+  static final String SPLITS_AND_MERGES = "splitsAndMerges";
 
   private Checks() {}
 }

@@ -31,6 +31,7 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * @param model specification that the answers to clients must fit, null for none
  * @param first the part of a run that is done at all
  * @param features that the clients use
+ * @param keys of the operations if the state is split and merged at the end, else null
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -51,7 +52,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
     @Nullable Function<? super M, ?> digest,
     @Nullable SequentialModel<?, Operation<C, Q>, R> model,
     Prefix first,
-    Set<Feature> features) {
+    Set<Feature> features,
+    @Nullable Keys<C, Q> keys) {
 
   /**
    * A plan with plain proposals and reads alone.
@@ -103,8 +105,20 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         digest,
         model,
         first,
-        Set.of());
+        Set.of(),
+        null);
   }
+
+  /**
+   * The keys by which a client would route the operations.
+   *
+   * @param ofCommand gives the key of a command
+   * @param ofQuery gives the key of a query
+   * @param <C> commands
+   * @param <Q> queries
+   */
+  public record Keys<C, Q>(
+      Function<? super C, String> ofCommand, Function<? super Q, String> ofQuery) {}
 
   /**
    * The beginning of a run. The pace, and what is drawn, are those of the whole run.
@@ -142,7 +156,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         digest,
         model,
         prefix,
-        features);
+        features,
+        keys);
   }
 
   boolean uses(Feature feature) {

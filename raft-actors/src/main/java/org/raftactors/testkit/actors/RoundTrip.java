@@ -19,7 +19,7 @@ import org.raftactors.StateMachine;
 final class RoundTrip<M extends StateMachine<?, ?, ?>> {
 
   /** A snapshot in memory. */
-  private record Kept(long index, long term, InputStream state) implements SnapshotReader {}
+  record Kept(long index, long term, InputStream state) implements SnapshotReader {}
 
   private final Supplier<M> machines;
   private final List<AppliedLog.Entry> log;

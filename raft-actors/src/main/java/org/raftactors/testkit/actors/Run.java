@@ -180,7 +180,19 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     history.checkOccurrences();
     new FinalChecks<>(plan, cluster, history, findings).check();
     failIfViolated();
+    splitAndMerge();
     return result(injected);
+  }
+
+  private void splitAndMerge() {
+    Plan.Keys<C, Q> keys = plan.keys();
+    if (keys != null) {
+      Shares<C, Q, R, M> shares =
+          new Shares<>(plan, keys, load.questions(), cluster.states(), findings);
+      new Reshapes<>(shares, new Randoms(seed).of("reshapes"), trace, findings)
+          .replay(cluster.log().entries());
+      failIfViolated();
+    }
   }
 
   private void comeToRest() {

@@ -64,7 +64,7 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
-  byte[] answer(M machine, Q query) {
+  byte[] answer(StateMachine<C, Q, R> machine, Q query) {
     return plan.codecs().result().encode(machine.query(query));
   }
 
@@ -97,8 +97,8 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
-  /** Applies an entry, whose result must be what it was. */
-  void apply(String check, M machine, AppliedLog.Entry entry) {
+  /** Applies an entry, and returns its encoded result. */
+  byte[] resultOf(StateMachine<C, Q, R> machine, AppliedLog.Entry entry) {
     byte[] bytes = entry.command();
     LogEntry logEntry =
         new LogEntry(
@@ -109,13 +109,18 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
             Payload.of(bytes));
     C command = plan.codecs().command().decode(bytes, 0, bytes.length);
     R result = machine.apply(new EntryContext(PARTITION, logEntry), command);
-    byte[] encoded = plan.codecs().result().encode(result);
+    return plan.codecs().result().encode(result);
+  }
+
+  /** Applies an entry, whose result must be what it was. */
+  void apply(String check, M machine, AppliedLog.Entry entry) {
+    byte[] encoded = resultOf(machine, entry);
     if (!Arrays.equals(encoded, entry.result())) {
       findings.violated(
           check,
           "the command %s at index %d had the result %s at %s, and has %s in a fresh instance"
               .formatted(
-                  ReadableBytes.text(bytes),
+                  ReadableBytes.text(entry.command()),
                   entry.index(),
                   ReadableBytes.text(entry.result()),
                   entry.by(),

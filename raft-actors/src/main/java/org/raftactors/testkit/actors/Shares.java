@@ -1,0 +1,154 @@
+package org.raftactors.testkit.actors;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyRange;
+import org.raftactors.StateMachine;
+
+/**
+ * Judges the parts of a state that is split and merged. The share of a key range is what a fresh
+ * instance makes of the commands of these keys alone.
+ */
+final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
+
+  /** The last thing that was done to a part, with the blame for too little and for too much. */
+  enum Origin {
+    PARENT("the parent", "split loses state that should stay", "split keeps state that has moved"),
+    CHILD("the child", "split forgets state that should move", "split duplicates state that stays"),
+    SURVIVOR("the survivor", "merge loses or changes state", "merge adds state of other keys"),
+    RESTORED("a restored part", "the snapshot lacks state", "the snapshot has state of other keys"),
+    IN_USE("a part", "an earlier split or merge has lost or shared state", "parts share state");
+
+    private final String who;
+    private final String tooLittle;
+    private final String tooMuch;
+
+    Origin(String who, String tooLittle, String tooMuch) {
+      this.who = who;
+      this.tooLittle = tooLittle;
+      this.tooMuch = tooMuch;
+    }
+  }
+
+  private record Keyed(String key, AppliedLog.Entry entry) {}
+
+  private final Plan<C, Q, R, M> plan;
+  private final Plan.Keys<C, Q> keys;
+  private final Collection<Q> questions;
+  private final States<C, Q, R, M> states;
+  private final Findings findings;
+  private final List<Keyed> applied = new ArrayList<>();
+
+  Shares(
+      Plan<C, Q, R, M> plan,
+      Plan.Keys<C, Q> keys,
+      Collection<Q> questions,
+      States<C, Q, R, M> states,
+      Findings findings) {
+    this.plan = plan;
+    this.keys = keys;
+    this.questions = questions;
+    this.states = states;
+    this.findings = findings;
+  }
+
+  /** An empty instance over empty storage, which the caller closes. */
+  M fresh() {
+    return plan.machines().get().get();
+  }
+
+  String keyOf(AppliedLog.Entry entry) {
+    byte[] bytes = entry.command();
+    return keys.ofCommand().apply(plan.codecs().command().decode(bytes, 0, bytes.length));
+  }
+
+  /** Applies the next entry of the log at the part that owns its key. */
+  void apply(StateMachine<C, Q, R> part, KeyRange range, AppliedLog.Entry entry) {
+    Keyed command = new Keyed(keyOf(entry), entry);
+    applied.add(command);
+    String difference = difference(part, command);
+    part.endBatch(entry.index());
+    if (difference != null) {
+      States.close(shareOf(range)); // the command itself may be to blame
+      violated("a split or merge has lost or duplicated state that no query shows: " + difference);
+    }
+  }
+
+  private @Nullable String difference(StateMachine<C, Q, R> machine, Keyed command) {
+    AppliedLog.Entry entry = command.entry();
+    byte[] result = states.resultOf(machine, entry);
+    return Arrays.equals(result, entry.result())
+        ? null
+        : "the command %s of key \"%s\" at index %d has the result %s instead of %s"
+            .formatted(
+                ReadableBytes.text(entry.command()),
+                command.key(),
+                entry.index(),
+                ReadableBytes.text(result),
+                ReadableBytes.text(entry.result()));
+  }
+
+  private M shareOf(KeyRange range) {
+    M share = fresh();
+    for (Keyed command : applied) {
+      String difference = range.contains(command.key()) ? difference(share, command) : null;
+      if (difference != null) {
+        violated("a result depends on the commands of other keys: without them, " + difference);
+      }
+    }
+    if (!applied.isEmpty()) {
+      share.endBatch(applied.get(applied.size() - 1).entry().index());
+    }
+    return share;
+  }
+
+  /** Compares a part with its share, by all queries of the load and by the digest. */
+  void check(StateMachine<C, Q, R> part, KeyRange range, Origin origin) {
+    M share = shareOf(range);
+    try {
+      for (Q query : questions) {
+        byte[] answer = states.answer(part, query);
+        byte[] expected = states.answer(share, query);
+        if (!Arrays.equals(answer, expected)) {
+          String key = keys.ofQuery().apply(query);
+          violated(
+              "%s: %s answers the query %s of key \"%s\" with %s instead of %s"
+                  .formatted(
+                      range.contains(key) ? origin.tooLittle : origin.tooMuch,
+                      origin.who,
+                      ReadableBytes.text(plan.codecs().query().encode(query)),
+                      key,
+                      ReadableBytes.text(answer),
+                      ReadableBytes.text(expected)));
+        }
+      }
+      checkDigest(part, share, origin);
+    } finally {
+      States.close(share);
+    }
+  }
+
+  /** A child of another class has no digest before it is restored. */
+  @SuppressWarnings("unchecked") // of the class of an M
+  private void checkDigest(StateMachine<C, Q, R> part, M share, Origin origin) {
+    Function<? super M, ?> digest = plan.digest();
+    if (digest != null && share.getClass().isInstance(part)) {
+      Object found = digest.apply((M) part);
+      Object expected = digest.apply(share);
+      if (!Objects.equals(found, expected)) {
+        violated(
+            "%s, or %s: %s has the digest %s instead of %s"
+                .formatted(origin.tooLittle, origin.tooMuch, origin.who, found, expected));
+      }
+    }
+  }
+
+  private void violated(String what) {
+    findings.violated(Checks.SPLITS_AND_MERGES, what);
+  }
+}
