@@ -52,6 +52,7 @@ class DamagedBytesTest {
     messages.addAll(Samples.refusals());
     messages.addAll(Samples.parts(kit.createTestProbe().getRef()));
     messages.addAll(Samples.hosted(kit.createTestProbe().getRef()));
+    messages.addAll(Samples.fenced(kit.createTestProbe().getRef()));
     messages.addAll(Samples.results());
     samples = messages.stream().map(DamagedBytesTest::sample).toList();
   }

@@ -68,6 +68,7 @@ class FuzzedFormatsTest {
     all.addAll(Samples.refusals());
     all.addAll(Samples.parts(kit.createTestProbe().getRef()));
     all.addAll(Samples.hosted(kit.createTestProbe().getRef()));
+    all.addAll(Samples.fenced(kit.createTestProbe().getRef()));
     all.addAll(Samples.results());
     Map<String, List<Object>> byManifest = new LinkedHashMap<>();
     for (Object sample : all) {

@@ -64,6 +64,7 @@ class RaftSerializerTest {
     all.addAll(Samples.refusals());
     all.addAll(Samples.parts(kit.createTestProbe().getRef()));
     all.addAll(Samples.hosted(replyTo));
+    all.addAll(Samples.fenced(replyTo));
     all.addAll(Samples.results());
     return all;
   }

@@ -21,8 +21,10 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.Reshape;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.WrongGeneration;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
@@ -52,6 +54,8 @@ import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.message.Wake;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.Span;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
@@ -208,6 +212,28 @@ final class Samples {
             List.of(
                 new ProposalResult.Committed<>(Outcome.of(Outcome.Kind.NEVER).encode(), token()),
                 new ProposalResult.Unknown<>(UnknownReason.STOPPED))));
+  }
+
+  static List<Attachment> attachments() {
+    Span upper = new Span(3, Long.MIN_VALUE, -1);
+    return List.of(
+        new Attachment.Split(
+            5, 6, new Span(3, 7, Long.MAX_VALUE), upper, List.of(ONE), List.of(TWO)),
+        new Attachment.Seal(5, 6),
+        new Attachment.Absorb(5, 6, 8, upper, 9));
+  }
+
+  static List<Object> fenced(ActorRef<Object> replyTo) {
+    Payload payload = entries(1, 2).get(1).payload();
+    List<Object> all = new ArrayList<>();
+    all.add(new Propose(payload, true, replyTo, 1));
+    all.add(new ProposeBatch(-5, List.of(payload), replyTo.narrow(), 2));
+    all.add(new ProposeHosted(-5, List.of(payload), replyTo.narrow(), 3));
+    all.add(new Read(payload, ReadLevel.LINEARIZABLE, true, replyTo, Long.MAX_VALUE));
+    all.add(new WrongGeneration(new PartitionId(4), -5, 2, 3, true));
+    all.add(new Reshape(1, 3, Optional.empty(), replyTo.narrow()));
+    attachments().forEach(each -> all.add(new Reshape(1, 2, Optional.of(each), replyTo.narrow())));
+    return all;
   }
 
   static List<Object> refusals() {

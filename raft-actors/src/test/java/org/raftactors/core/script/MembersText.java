@@ -9,7 +9,8 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Configurations as text without blanks: {@code r1+r2+r3} are voters, {@code |r4} behind them
- * learners, and {@code <r1+r2} at the end the outgoing voters of a joint one.
+ * learners, and {@code <r1+r2} at the end the outgoing voters of a joint one. A generation above
+ * the first follows as {@code #2}, or {@code #2-sealed}.
  */
 final class MembersText {
 
@@ -18,7 +19,9 @@ final class MembersText {
   static String format(Configuration configuration) {
     return format(configuration.voters())
         + (configuration.learners().isEmpty() ? "" : "|" + format(configuration.learners()))
-        + (configuration.isJoint() ? "<" + format(configuration.outgoing()) : "");
+        + (configuration.isJoint() ? "<" + format(configuration.outgoing()) : "")
+        + (configuration.fence().generation() > 1 ? "#" + configuration.fence().generation() : "")
+        + (configuration.fence().sealed() ? "-sealed" : "");
   }
 
   private static String format(List<ReplicaId> replicas) {

@@ -14,6 +14,7 @@ import org.raftactors.core.CoreSettings;
 import org.raftactors.core.Effect;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
+import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
@@ -323,7 +324,11 @@ final class ScriptCluster {
 
   private Proposal proposal(ScriptReplica replica, String text) {
     String name = EntryText.name(EntryText.payload(text));
-    return new Proposal(EntryText.payload(text), waiter(name, Waiter.Kind.PROPOSAL, replica));
+    return new Proposal(
+        EntryText.payload(text),
+        waiter(name, Waiter.Kind.PROPOSAL, replica),
+        EntryKind.COMMAND,
+        ScriptFences.generationOf(name));
   }
 
   void read(ScriptReplica replica, List<String> names) {

@@ -73,6 +73,9 @@ import org.raftactors.core.write.HardState;
  * restart R [cold] [without-state] [machine-later]
  * change R INDEX MEMBERS        asks for voters and learners, e.g. r1+r2|r3, knowing the configuration at
  *                               INDEX
+ * reshape R 1 2 split|seal|absorb|give-up   from generation 1 to 2, which a proposal names as a@2
+ * apply R lacks|resumes         the source of the absorption that comes next is missing; it has come
+ * without-seed R                R starts over with an empty log and no members
  * members [R]                   the configurations of the log, of which the last one counts
  * state [R] | log [R] | messages [LINK] | outcomes | durable [R] | staleness [R]
  * quiet COMMAND                 prints nothing;  brief COMMAND  only roles, commits, outcomes
@@ -180,6 +183,8 @@ public final class ScriptCommands {
         ScriptReplica replica = one(arguments.get(0));
         ScriptSnapshots.take(cluster(), replica, arguments.subList(1, arguments.size()));
       }
+      case "reshape" -> ScriptFences.reshape(cluster(), one(arguments.get(0)), arguments);
+      case "without-seed" -> some(arguments.get(0)).forEach(ScriptFences::withoutSeed);
       case "ship" -> ship(arguments);
       case "disk", "apply", "fetch", "drain" ->
           some(arguments.get(0)).forEach(r -> control(command, r, arguments.get(1)));
@@ -373,6 +378,8 @@ public final class ScriptCommands {
       case "apply manual" -> replica.machine().automatic(false);
       case "apply next" -> replica.applyNext();
       case "apply blocked" -> replica.blockMachine();
+      case "apply lacks" -> replica.lackSource();
+      case "apply resumes" -> replica.resumeMachine();
       case "apply begins" -> replica.machineBegins();
       case "fetch auto" -> {
         replica.automaticFetch(true);

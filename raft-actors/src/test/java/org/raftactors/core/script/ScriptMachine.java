@@ -78,6 +78,10 @@ final class ScriptMachine {
     blocked = true;
   }
 
+  void unblock() {
+    blocked = false;
+  }
+
   boolean isInstallNext() {
     Item next = queue.peek();
     return next != null && next.snapshot() != null;
@@ -162,6 +166,7 @@ final class ScriptMachine {
         "%s applies %s, which is not durable here",
         owner.id(),
         entry.position());
+    ScriptFences.check(entry, members.fence());
     appliedIndex = entry.index();
     applied.add(entry);
     if (entry.kind() == EntryKind.CONFIGURATION) {

@@ -373,6 +373,17 @@ final class ScriptReplica {
     step(running -> running.machineBlocked(cluster.now()));
   }
 
+  /** The next entry absorbs a source whose state is not here. */
+  void lackSource() {
+    machine.block(cluster.transcript());
+    step(running -> running.machineLacks(machine.appliedIndex() + 1, cluster.now()));
+  }
+
+  void resumeMachine() {
+    machine.unblock();
+    step(running -> running.machineResumes(cluster.now()));
+  }
+
   void answerFetch(boolean found) {
     Effect.Fetch fetch = fetches.remove();
     answer(
