@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param <C> commands
  */
 public record Committed<C>(
-    Token token, Instant timestamp, List<C> commands, List<Optional<String>> typeNames) {
+    Token token, Instant timestamp, List<C> commands, List<Optional<String>> typeNames)
+    implements LogEvent<C> {
 
   /**
    * Copies the lists.

@@ -17,7 +17,8 @@ import org.raftactors.stream.LogSource;
  * <p>A stream never completes. It reads from one replica, moves to another if that one fails or is
  * cut off, and waits while none serves. It keeps one page in memory, and its replica keeps the rest
  * of the log for it, up to {@code raft-actors.partition.log-kept-for-readers-bytes}. It fails with
- * a {@link LogStreamException}, or with what the codec throws.
+ * a {@link LogStreamException}, or with what the codec throws. So it does at a split or a merge,
+ * which only {@link #eventsAfter} passes.
  *
  * @param <C> commands
  */
@@ -56,10 +57,32 @@ public final class RaftStreams<C> {
   }
 
   /**
+   * Streams everything behind a position, and goes on at splits and merges, which are elements,
+   * too. The consumer must act on each of them: the stream stays with its partition.
+   *
+   * @param token as for {@link #after}, or {@link RangeChange#childStart}
+   * @return a source that can be run many times
+   */
+  public Source<LogEvent<C>, NotUsed> eventsAfter(Token token) {
+    return events(token.partition(), Optional.of(token), true);
+  }
+
+  /**
+   * Streams a partition from its first entry, as {@link #eventsAfter} does.
+   *
+   * @param partition the partition
+   * @return a source that fails as that of {@link #fromStart}
+   */
+  public Source<LogEvent<C>, NotUsed> eventsFromStart(PartitionId partition) {
+    return eventsAfter(LogFeed.start(partition));
+  }
+
+  /**
    * Streams a partition from its first entry.
    *
    * @param partition the partition
-   * @return a source that fails with {@link LogCompactedException} if that entry is gone
+   * @return a source that fails with {@link LogCompactedException} if that entry is gone, or if the
+   *     partition began with the state of a parent
    */
   public Source<Committed<C>, NotUsed> fromStart(PartitionId partition) {
     return after(LogFeed.start(partition));
@@ -78,7 +101,12 @@ public final class RaftStreams<C> {
   }
 
   private Source<Committed<C>, NotUsed> source(PartitionId partition, Optional<Token> after) {
+    return events(partition, after, false).map(event -> (Committed<C>) event);
+  }
+
+  private Source<LogEvent<C>, NotUsed> events(
+      PartitionId partition, Optional<Token> after, boolean withChanges) {
     return Source.fromGraph(
-        new LogSource<>(partition, after, () -> replicas.apply(partition), codec));
+        new LogSource<>(partition, after, () -> replicas.apply(partition), codec, withChanges));
   }
 }

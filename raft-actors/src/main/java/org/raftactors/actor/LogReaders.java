@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Queue;
 import org.raftactors.LogPage;
 import org.raftactors.LoggedCommand;
+import org.raftactors.RangeChange;
 import org.raftactors.ReadLog;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.stream.AppliedRange;
@@ -122,23 +123,34 @@ final class LogReaders {
       readFrom(request, range.end().index() + 1);
     } else {
       waiting.remove(request.reader());
-      log.send(
-          request,
-          new LogPage(
-              LogPage.Outcome.READ, commandsOf(range), range.end().index() + 1, log.commitIndex()));
+      log.send(request, pageOf(range));
     }
   }
 
-  private static List<LoggedCommand> commandsOf(AppliedRange range) {
+  /** The commands before the first change of the key range, or that change if it comes first. */
+  private LogPage pageOf(AppliedRange range) {
     List<LoggedCommand> commands = new ArrayList<>();
     for (FollowedEntry entry : range.effects()) {
+      if (entry.change().isPresent()) {
+        return commands.isEmpty()
+            ? pageOf(entry.change().get())
+            : new LogPage(LogPage.Outcome.READ, commands, entry.index(), log.commitIndex());
+      }
       Iterator<Optional<String>> types = entry.typeNames().iterator();
       for (byte[] command : entry.commands()) {
         commands.add(
             new LoggedCommand(entry.index(), entry.term(), entry.millis(), command, types.next()));
       }
     }
-    return commands;
+    return new LogPage(LogPage.Outcome.READ, commands, range.end().index() + 1, log.commitIndex());
+  }
+
+  /** Keys that move count as a gap, which stops also a reader that does not look for changes. */
+  private LogPage pageOf(RangeChange change) {
+    LogPage.Outcome outcome =
+        change.kind() == RangeChange.Kind.SEALED ? LogPage.Outcome.READ : LogPage.Outcome.COMPACTED;
+    return new LogPage(
+        outcome, List.of(), change.token().index() + 1, log.commitIndex(), Optional.of(change));
   }
 
   private void answer(ReadLog request, LogPage.Outcome outcome, long nextIndex) {

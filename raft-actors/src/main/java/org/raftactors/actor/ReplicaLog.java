@@ -23,6 +23,7 @@ import org.raftactors.stream.FollowLog;
 import org.raftactors.stream.FollowedEntry;
 import org.raftactors.stream.FollowedLog;
 import org.raftactors.stream.FollowedPage;
+import org.raftactors.stream.RangeChanges;
 
 /**
  * The applied log of one incarnation, for its readers: the tail comes from memory, and older
@@ -33,7 +34,10 @@ final class ReplicaLog implements FollowedLog {
   private static final int CBOR_GROWTH = 3;
 
   /** Bound on the names and numbers of one record of a page, as CBOR. */
-  private static final int RECORD_BYTES = 80;
+  private static final int RECORD_BYTES = 112;
+
+  /** The same for a change of the key range. */
+  private static final int CHANGE_BYTES = 256;
 
   /** Election timeouts without news of a leader, after which streams look for another replica. */
   private static final int TIMEOUTS_UNTIL_STALE = 4;
@@ -67,6 +71,11 @@ final class ReplicaLog implements FollowedLog {
   @Override
   public TermRanges terms() {
     return core.terms();
+  }
+
+  @Override
+  public long generationAt(long index) {
+    return core.fenceAt(index).generation();
   }
 
   @Override
@@ -104,14 +113,21 @@ final class ReplicaLog implements FollowedLog {
       commands.add(command.toArray());
       types.add(command.type());
     }
-    return new FollowedEntry(entry.index(), entry.term(), entry.timestampMillis(), types, commands);
+    return new FollowedEntry(
+        entry.index(),
+        entry.term(),
+        entry.timestampMillis(),
+        types,
+        commands,
+        generationAt(entry.index()),
+        RangeChanges.of(blueprint.spec().partition(), entry));
   }
 
   @Override
   public void send(FollowLog request, FollowedPage page) {
     long bytes = 0;
     for (FollowedEntry entry : page.entries()) {
-      bytes += RECORD_BYTES;
+      bytes += RECORD_BYTES + (entry.change().isPresent() ? CHANGE_BYTES : 0);
       for (int i = 0; i < entry.commands().size(); i++) {
         bytes += sizeOf(entry.commands().get(i), entry.types().get(i));
       }

@@ -66,6 +66,16 @@ public abstract class CoreQueries {
     return state.log.configurations().at(state.commitIndex());
   }
 
+  /**
+   * Looks a fence up.
+   *
+   * @param index any; one below the base counts as the base
+   * @return the fence in force there
+   */
+  public Fence fenceAt(long index) {
+    return state.log.configurations().at(Math.max(index, terms().baseIndex())).fence();
+  }
+
   /** {@return the fence that proposals are held against, committed or not} */
   public Fence latestFence() {
     return state.configuration().fence();

@@ -10,7 +10,7 @@ import org.raftactors.core.log.LogPosition;
  * The effects of contiguous entries.
  *
  * @param end position of the last entry, with or without effect
- * @param effects the entries that gave commands to the state machine
+ * @param effects the entries that gave commands to the state machine, or changed the key range
  */
 public record AppliedRange(LogPosition end, List<FollowedEntry> effects) {
 
@@ -29,7 +29,7 @@ public record AppliedRange(LogPosition end, List<FollowedEntry> effects) {
       if (effect == null) {
         break;
       }
-      if (!effect.commands().isEmpty()) {
+      if (!effect.commands().isEmpty() || effect.change().isPresent()) {
         effects.add(effect);
       }
       last = entry;

@@ -2,6 +2,7 @@ package org.raftactors.stream;
 
 import java.util.List;
 import java.util.Optional;
+import org.raftactors.RangeChange;
 
 /**
  * The effect of an entry, with its commands still encoded.
@@ -11,9 +12,23 @@ import java.util.Optional;
  * @param millis time of the entry, since 1970
  * @param types type name of each command, the empty text for none
  * @param commands in the order in which they were applied
+ * @param generation in force from the entry on
+ * @param change of the key range; such an entry has no commands
  */
 public record FollowedEntry(
-    long index, long term, long millis, List<String> types, List<byte[]> commands) {
+    long index,
+    long term,
+    long millis,
+    List<String> types,
+    List<byte[]> commands,
+    long generation,
+    Optional<RangeChange> change) {
+
+  /** {@return the generation; a replica that tells none knows only the first} */
+  @Override
+  public long generation() {
+    return Math.max(generation, 1);
+  }
 
   /** {@return for each command its type name, if it has one} */
   public List<Optional<String>> typeNames() {

@@ -12,6 +12,14 @@ public interface FollowedLog {
   /** {@return the term of each index, from the base to the end of the log} */
   TermRanges terms();
 
+  /**
+   * Looks a generation up.
+   *
+   * @param index any; one below the base counts as the base
+   * @return the generation of the key range in force there
+   */
+  long generationAt(long index);
+
   /** {@return the highest index known to be committed} */
   long commitIndex();
 

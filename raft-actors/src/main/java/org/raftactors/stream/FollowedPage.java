@@ -12,9 +12,15 @@ import org.raftactors.codec.JacksonMessage;
  * @param index of the entry to go on after, if the log was read or is compacted
  * @param term of that entry
  * @param entries all entries with an effect behind the request's position, up to the index
+ * @param generation in force at the index; 0 from a replica that knows only the first
  */
 public record FollowedPage(
-    long number, Outcome outcome, long index, long term, List<FollowedEntry> entries)
+    long number,
+    Outcome outcome,
+    long index,
+    long term,
+    List<FollowedEntry> entries,
+    long generation)
     implements JacksonMessage, DeadLetterSuppression {
 
   /** Outcome of a request. */
@@ -38,6 +44,6 @@ public record FollowedPage(
    * @return a page without entries
    */
   public static FollowedPage unavailable(long number) {
-    return new FollowedPage(number, Outcome.UNAVAILABLE, 0, 0, List.of());
+    return new FollowedPage(number, Outcome.UNAVAILABLE, 0, 0, List.of(), 0);
   }
 }

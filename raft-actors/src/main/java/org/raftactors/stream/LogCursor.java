@@ -218,7 +218,8 @@ public final class LogCursor<A> {
   }
 
   private Token endOf(FollowedPage answer) {
-    return LogFeed.token(partition, answer.term(), answer.index());
+    long generation = Math.max(answer.generation(), 1);
+    return new Token(partition, generation, answer.term(), answer.index());
   }
 
   /** Releases the log. A hold that this does not reach expires. */

@@ -10,6 +10,7 @@ import org.raftactors.Token;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.TermRanges;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.stream.FollowedPage.Outcome;
 
 /**
@@ -20,8 +21,6 @@ import org.raftactors.stream.FollowedPage.Outcome;
 public final class LogFeed {
   /** Time for which a request holds the log. A cursor asks several times within it. */
   static final long HOLD = 6 * LogCursor.PATIENCE;
-
-  private static final long GENERATION = 1;
 
   private static final class Reader {
     @Nullable FollowLog open;
@@ -56,11 +55,7 @@ public final class LogFeed {
    * @return its token
    */
   public static Token start(PartitionId partition) {
-    return token(partition, 0, 0);
-  }
-
-  static Token token(PartitionId partition, long term, long index) {
-    return new Token(partition, GENERATION, term, index);
+    return new Token(partition, Fence.INITIAL.generation(), 0, 0);
   }
 
   /**
@@ -160,7 +155,10 @@ public final class LogFeed {
 
   /** Judges a token up to the commit index. Below the base, only the order of terms is known. */
   private boolean isForeign(Token token) {
-    if (token.index() < 0 || !token.equals(token(partition, token.term(), token.index()))) {
+    if (token.index() < 0
+        || !token.partition().equals(partition)
+        || token.generation() < 1
+        || token.generation() > log.generationAt(token.index())) {
       return true;
     }
     TermRanges terms = log.terms();
@@ -213,8 +211,11 @@ public final class LogFeed {
   private void reply(
       FollowLog request, Outcome outcome, LogPosition end, List<FollowedEntry> entries) {
     if (request.wantsAnswer()) {
+      long generation = log.generationAt(end.index());
       log.send(
-          request, new FollowedPage(request.number(), outcome, end.index(), end.term(), entries));
+          request,
+          new FollowedPage(
+              request.number(), outcome, end.index(), end.term(), entries, generation));
     }
   }
 

@@ -15,10 +15,14 @@ import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.Committed;
+import org.raftactors.LogEvent;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.RangeChange;
+import org.raftactors.RangeChangedException;
 import org.raftactors.Token;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,16 +34,17 @@ import scala.runtime.BoxedUnit;
  *
  * @param <C> commands
  */
-public final class LogSource<C> extends GraphStage<SourceShape<Committed<C>>> {
+public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
   private static final Logger LOG = LoggerFactory.getLogger(LogSource.class);
   private static final String TIMER = "deadline";
 
-  private final Outlet<Committed<C>> out = Outlet.create("RaftLog.out");
-  private final SourceShape<Committed<C>> shape = SourceShape.of(out);
+  private final Outlet<LogEvent<C>> out = Outlet.create("RaftLog.out");
+  private final SourceShape<LogEvent<C>> shape = SourceShape.of(out);
   private final PartitionId partition;
   private final Optional<Token> start;
   private final Supplier<List<ActorRef<RaftPartition.Command>>> replicas;
   private final Codec<C> codec;
+  private final boolean withChanges;
 
   /**
    * A stage that can be run many times.
@@ -48,20 +53,23 @@ public final class LogSource<C> extends GraphStage<SourceShape<Committed<C>>> {
    * @param start position to begin behind; empty for the end of the committed log
    * @param replicas gives the present replicas, the preferred one first
    * @param codec of the commands
+   * @param withChanges true to emit changes of the key range; false to fail where keys move
    */
   public LogSource(
       PartitionId partition,
       Optional<Token> start,
       Supplier<List<ActorRef<RaftPartition.Command>>> replicas,
-      Codec<C> codec) {
+      Codec<C> codec,
+      boolean withChanges) {
     this.partition = partition;
     this.start = start;
     this.replicas = replicas;
     this.codec = codec;
+    this.withChanges = withChanges;
   }
 
   @Override
-  public SourceShape<Committed<C>> shape() {
+  public SourceShape<LogEvent<C>> shape() {
     return shape;
   }
 
@@ -70,9 +78,9 @@ public final class LogSource<C> extends GraphStage<SourceShape<Committed<C>>> {
     return new Logic();
   }
 
-  private Committed<C> decode(FollowedEntry entry) {
+  private LogEvent<C> decode(FollowedEntry entry) {
     return new Committed<>(
-        LogFeed.token(partition, entry.term(), entry.index()),
+        new Token(partition, entry.generation(), entry.term(), entry.index()),
         Instant.ofEpochMilli(entry.millis()),
         entry.commands().stream().map(bytes -> codec.decode(bytes, 0, bytes.length)).toList(),
         entry.typeNames());
@@ -119,11 +127,26 @@ public final class LogSource<C> extends GraphStage<SourceShape<Committed<C>>> {
       cursor.close();
     }
 
+    /** A seal moves no key yet: commands follow it, or the partition goes. */
+    private @Nullable LogEvent<C> next(long now) {
+      for (FollowedEntry entry = cursor.poll(now); entry != null; entry = cursor.poll(now)) {
+        RangeChange change = entry.change().orElse(null);
+        if (change == null) {
+          return decode(entry);
+        } else if (withChanges) {
+          return new LogEvent.RangeChanged<>(change);
+        } else if (change.kind() != RangeChange.Kind.SEALED) {
+          throw new RangeChangedException(change);
+        }
+      }
+      return null;
+    }
+
     private void step() {
       long now = System.nanoTime();
-      FollowedEntry entry = isAvailable(out) ? cursor.poll(now) : null;
-      if (entry != null) {
-        push(out, decode(entry));
+      LogEvent<C> event = isAvailable(out) ? next(now) : null;
+      if (event != null) {
+        push(out, event);
       }
       cursor.advance(now);
       if (cursor.isStalled() && !stalled) {

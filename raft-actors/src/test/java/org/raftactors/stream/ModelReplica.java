@@ -2,6 +2,7 @@ package org.raftactors.stream;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,11 @@ final class ModelReplica implements FollowedLog {
   }
 
   @Override
+  public long generationAt(long index) {
+    return 1;
+  }
+
+  @Override
   public long commitIndex() {
     return commit;
   }
@@ -85,7 +91,13 @@ final class ModelReplica implements FollowedLog {
     return index <= unknownUpTo
         ? null
         : new FollowedEntry(
-            index, entry.term(), 0, Collections.nCopies(commands.size(), ""), commands);
+            index,
+            entry.term(),
+            0,
+            Collections.nCopies(commands.size(), ""),
+            commands,
+            generationAt(index),
+            Optional.empty());
   }
 
   @Override

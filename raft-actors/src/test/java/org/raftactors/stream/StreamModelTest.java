@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ForeignTokenException;
 import org.raftactors.LogCompactedException;
+import org.raftactors.Token;
 import org.raftactors.TooManyReadersException;
 import org.raftactors.stream.StreamWorld.Follower;
 
@@ -86,7 +87,7 @@ class StreamModelTest {
     near.base = 10;
     far.base = 10;
     for (long index : new long[] {5, 10, 20, 31}) {
-      Follower follower = world.follow(LogFeed.token(StreamWorld.PARTITION, 4, index));
+      Follower follower = world.follow(new Token(StreamWorld.PARTITION, 1, 4, index));
       world.run(1);
       assertThat(follower.failure).isInstanceOf(ForeignTokenException.class);
     }

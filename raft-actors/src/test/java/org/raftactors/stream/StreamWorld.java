@@ -139,7 +139,7 @@ final class StreamWorld {
   }
 
   static Token token(long index) {
-    return LogFeed.token(PARTITION, term(index), index);
+    return new Token(PARTITION, 1, term(index), index);
   }
 
   Follower follow(Token after) {

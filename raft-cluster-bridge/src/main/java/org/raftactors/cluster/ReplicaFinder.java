@@ -4,11 +4,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.Presence;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 
@@ -34,6 +36,14 @@ final class ReplicaFinder {
 
   /** The replicas that serve streams: this node's first, then those on nodes that are heard. */
   List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition) {
+    if (state.isMapped() && !state.stopped().isDone()) {
+      ClusterMap map = state.map();
+      if (map.isGone(partition)) {
+        throw new PartitionGoneException(partition);
+      } else if (map.partition(partition) == null && partition.value() <= map.lastPartition()) {
+        return List.of(); // a stream learns of a child before the map has it
+      }
+    }
     return find(partition, node -> !state.releases().isFirstRelease(node));
   }
 

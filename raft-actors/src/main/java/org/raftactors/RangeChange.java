@@ -1,0 +1,55 @@
+package org.raftactors;
+
+import java.util.Optional;
+import org.raftactors.core.reshape.Span;
+
+/**
+ * A log entry at which keys leave a partition or come to it.
+ *
+ * @param kind kind of change
+ * @param token position of the entry, with the generation that begins there
+ * @param other the child, the survivor or the source, by kind; empty for the seal of a removal
+ * @param span positions of the {@link #keys}; empty for a seal, which is of all keys
+ * @param sourceGeneration the generation in which an absorbed partition was sealed, else 0
+ */
+public record RangeChange(
+    Kind kind,
+    Token token,
+    Optional<PartitionId> other,
+    Optional<Span> span,
+    long sourceGeneration) {
+
+  /** Kind of a change. */
+  public enum Kind {
+    /** Some keys go on in the log of a child, after {@link RangeChange#childStart}. */
+    SPLIT,
+    /** The partition is to be merged or removed. No command follows unless that is given up. */
+    SEALED,
+    /** The keys of a sealed partition go on in this log. Their earlier commands are in its log. */
+    ABSORBED
+  }
+
+  /** {@return the keys that change their owner; empty for a seal} */
+  public Optional<KeyRange> keys() {
+    return span.map(keys -> new KeyRange(new KeySpace(keys.keySpace()), keys.first(), keys.last()));
+  }
+
+  /** {@return the position before the first command of the child; empty unless this is a split} */
+  public Optional<Token> childStart() {
+    return kind == Kind.SPLIT
+        ? other.map(child -> new Token(child, token.generation(), 1, 1))
+        : Optional.empty();
+  }
+
+  /**
+   * Tells whether a consumer has all commands of the partition that is absorbed here.
+   *
+   * @param reached its last token of that partition
+   * @return true from the final seal on; false for other kinds of changes
+   */
+  public boolean follows(Token reached) {
+    return kind == Kind.ABSORBED
+        && other.equals(Optional.of(reached.partition()))
+        && reached.generation() == sourceGeneration;
+  }
+}
