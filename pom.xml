@@ -346,10 +346,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm.options}</argLine>
-            <systemPropertyVariables>
-              <test.fork>${surefire.forkNumber}</test.fork>
-            </systemPropertyVariables>
+            <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -357,10 +354,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm.options}</argLine>
-            <systemPropertyVariables>
-              <test.fork>${surefire.forkNumber}</test.fork>
-            </systemPropertyVariables>
+            <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           </configuration>
         </plugin>
         <plugin>

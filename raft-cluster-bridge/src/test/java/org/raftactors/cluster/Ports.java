@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Rosters on ports of this machine that nobody uses: below the range from which systems take the
@@ -15,17 +16,22 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Ports {
 
   private static final int FIRST = 15_000;
-  private static final int FOR_EACH_JVM = 2_000;
-  private static final int FROM = FIRST + Integer.getInteger("test.fork", 0) % 8 * FOR_EACH_JVM;
+  private static final int FORK = Integer.parseInt(System.getProperty("test.fork", "0"));
+  private static final int FOR_EACH_JVM = 1_000;
+  private static final int FROM = FIRST + FORK % 16 * FOR_EACH_JVM;
+
+  /** Ports are given in turn: one that looks free may belong to a node that is down. */
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(FOR_EACH_JVM));
 
   private Ports() {}
 
   /** Node ids with free ports. */
   public static List<String> roster(String... ids) {
     List<Integer> ports = new ArrayList<>();
-    for (int attempt = 0; attempt < 1000 && ports.size() < ids.length; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(FROM, FROM + FOR_EACH_JVM);
-      if (!ports.contains(port) && isFree(port)) {
+    for (int attempt = 0; attempt < FOR_EACH_JVM && ports.size() < ids.length; attempt++) {
+      int port = FROM + NEXT.getAndIncrement() % FOR_EACH_JVM;
+      if (isFree(port)) {
         ports.add(port);
       }
     }

@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -15,9 +16,14 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
 
-  private static final int FOR_EACH_JVM = 2_000;
-  private static final int FROM = 15_000 + Integer.getInteger("test.fork", 0) % 8 * FOR_EACH_JVM;
+  private static final int FORK = Integer.parseInt(System.getProperty("test.fork", "0"));
+  private static final int FOR_EACH_JVM = 1_000;
+  private static final int FROM = 15_000 + FORK % 16 * FOR_EACH_JVM;
   private static final int TO = FROM + FOR_EACH_JVM;
+
+  /** Ports are given in turn: one that looks free may belong to a node that is down. */
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(FOR_EACH_JVM));
 
   private FreePorts() {}
 
@@ -29,9 +35,9 @@ public final class FreePorts {
    */
   public static List<Integer> find(int count) {
     List<Integer> found = new ArrayList<>();
-    for (int attempt = 0; attempt < 1000 && found.size() < count; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(FROM, TO);
-      if (!found.contains(port) && isFree(port)) {
+    for (int attempt = 0; attempt < FOR_EACH_JVM && found.size() < count; attempt++) {
+      int port = FROM + NEXT.getAndIncrement() % FOR_EACH_JVM;
+      if (isFree(port)) {
         found.add(port);
       }
     }
