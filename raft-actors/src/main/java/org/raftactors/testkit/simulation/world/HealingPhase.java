@@ -95,7 +95,7 @@ final class HealingPhase {
 
   /**
    * Generous: an election may need some attempts, a log may be sent entry by entry, and a leader
-   * whose disk hangs leads on until its write counts as stalled.
+   * whose disk hangs leads on for up to twice the time in which a write counts as stalled.
    */
   private long patience() {
     long entries = 0;
@@ -104,7 +104,7 @@ final class HealingPhase {
     }
     long snapshots = parameters.snapshots().every() > 0 ? SNAPSHOT_WAIT * step : 0;
     return (100 + entries) * parameters.settings().electionTimeoutMax()
-        + parameters.settings().writeStallTimeout()
+        + 2 * parameters.settings().writeStallTimeout()
         + snapshots;
   }
 

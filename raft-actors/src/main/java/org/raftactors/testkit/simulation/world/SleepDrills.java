@@ -42,6 +42,7 @@ final class SleepDrills {
     if (world.safety().committedMembers().voters().size() < 3) {
       return;
     }
+    world.cancelRestarts(); // a drill decides how long its victim is down
     List<Consumer<Node>> drills =
         List.of(
             this::nodeDies,

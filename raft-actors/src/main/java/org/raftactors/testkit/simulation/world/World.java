@@ -46,6 +46,7 @@ public final class World {
   private final Controllers controllers;
   private final LeaseChecks leases = new LeaseChecks(this);
   private final boolean machinesAreLate;
+  private int startEpoch;
   private long now;
   private long inputs;
   private long taken;
@@ -155,7 +156,11 @@ public final class World {
       traceEvent(event);
     }
     switch (event.kind) {
-      case START -> nodes.get(event.node).start();
+      case START -> {
+        if (event.number == startEpoch) {
+          nodes.get(event.node).start();
+        }
+      }
       case RESUME -> nodes.get(event.node).resume();
       case CLIENT -> clients.turn(event.node, event.number);
       case ANSWER -> clients.heard(event);
@@ -192,7 +197,12 @@ public final class World {
 
   /** Starts a replica later. */
   void restart(Node node, long at) {
-    queue.add(at, Event.Kind.START, node.index(), 0, 0, null);
+    queue.add(at, Event.Kind.START, node.index(), 0, startEpoch, null);
+  }
+
+  /** Cancels the restarts that earlier faults have planned. */
+  void cancelRestarts() {
+    startEpoch++;
   }
 
   /** Returns whether requests and answers of clients may still be lost. */
