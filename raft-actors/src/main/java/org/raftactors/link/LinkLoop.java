@@ -76,6 +76,7 @@ final class LinkLoop implements Runnable {
   private static final String CHANNEL = "link";
   private static final int MAX_GUESTS = 256;
   private static final long GREETING_NANOS = 5_000_000_000L;
+  private static final Duration LINGER = Duration.ofMillis(2);
 
   private final Selector selector;
   private final ServerSocketChannel server;
@@ -90,6 +91,8 @@ final class LinkLoop implements Runnable {
   private final Set<OutboundLink> connected = new HashSet<>();
   private final Set<Guest> guests = new HashSet<>();
   private final ByteBuffer pongs = ByteBuffer.allocateDirect(64);
+  private final List<Runnable> lingering = new ArrayList<>();
+  private long lingerEnd;
 
   /** Set when a connection could not be taken: the next one is tried a while later. */
   private boolean acceptsLater;
@@ -151,6 +154,17 @@ final class LinkLoop implements Runnable {
         });
   }
 
+  /** Runs a task after a few milliseconds at most. Called by anybody. */
+  void afterLinger(Runnable task) {
+    submit(
+        () -> {
+          if (lingering.isEmpty()) {
+            lingerEnd = System.nanoTime() + LINGER.toNanos();
+          }
+          lingering.add(task);
+        });
+  }
+
   /** A socket failed. Called by anybody. */
   void close(OutboundLink link, Connection connection, Throwable cause) {
     submit(() -> end(link, connection, cause));
@@ -177,12 +191,16 @@ final class LinkLoop implements Runnable {
     try {
       while (!stopped) {
         if (tasks.isEmpty()) {
-          selector.select(isIdle() ? 0 : beat);
+          selector.select(!lingering.isEmpty() ? LINGER.toMillis() : isIdle() ? 0 : beat);
         } else { // taking a guest in may have used up their wake-up call
           selector.selectNow();
         }
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           task.run();
+        }
+        if (!lingering.isEmpty() && System.nanoTime() - lingerEnd >= 0) {
+          lingering.forEach(Runnable::run);
+          lingering.clear();
         }
         List<SelectionKey> ready = List.copyOf(selector.selectedKeys());
         selector.selectedKeys().clear();

@@ -6,6 +6,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The sending side of a link. Whoever sends writes to the socket itself, with all that others have
  * put behind meanwhile; only what the socket does not take at once is left to the {@link LinkLoop}.
+ * A sender on a dispatcher with a backlog leaves its message to a later sender, or to the loop.
  *
  * <p>States: closed, opening, open. The loop alone changes them. Who holds {@code writing} owns the
  * connection's buffers; a connection that failed is never given back. Nothing is durable: what is
@@ -32,6 +35,7 @@ final class OutboundLink implements ReplicaLinks.Link {
     private final Queue<ByteBuffer> pending = new ConcurrentLinkedQueue<>();
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicBoolean writing = new AtomicBoolean();
+    private final AtomicBoolean lingers = new AtomicBoolean();
     private volatile boolean used;
 
     /** Rest of a frame that did not fit into the buffer; of the one who writes. */
@@ -64,6 +68,11 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int MAX_ROUNDS = 8;
+
+  /** Waiting tasks of a dispatcher from which its senders share writes. */
+  static final int BACKLOG = 16;
+
+  private static final int BATCH_BYTES = 32 << 10;
 
   /** Most bytes that may wait before an urgent message: about 2 ms at 1 Gbit/s. */
   private static final long PROMPT_BYTES = 256 << 10;
@@ -141,8 +150,23 @@ final class OutboundLink implements ReplicaLinks.Link {
       return true; // lost: the receiver is too slow, and would be with remoting
     }
     connection.pending.add(frame);
-    write(connection);
+    if (waiting >= BATCH_BYTES || !hasBacklog()) {
+      write(connection);
+    } else if (!connection.lingers.get() && connection.lingers.compareAndSet(false, true)) {
+      loop.afterLinger(
+          () -> {
+            connection.lingers.set(false);
+            write(connection);
+          });
+    }
     return true;
+  }
+
+  /** Tells whether many actors wait for the caller's dispatcher: they are about to send, too. */
+  private static boolean hasBacklog() {
+    ForkJoinPool pool = ForkJoinTask.getPool();
+    return pool != null
+        && ForkJoinTask.getQueuedTaskCount() + pool.getQueuedSubmissionCount() >= BACKLOG;
   }
 
   @Override
@@ -273,7 +297,7 @@ final class OutboundLink implements ReplicaLinks.Link {
     if (connection.awaitsPong) {
       return now - connection.pingedAt > timeout;
     }
-    if (connection == open && (connection.used || now - connection.pingedAt > QUIET)) {
+    if (connection == open && now - connection.pingedAt > (connection.used ? patience : QUIET)) {
       connection.used = false;
       ping(connection, now);
     }

@@ -14,8 +14,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +98,33 @@ class TcpLinksTest {
               return all.size() >= count;
             });
     return all;
+  }
+
+  @Test
+  void messages_arrive_whileTheSendersDispatcherStandsWithABacklog() throws Exception {
+    TcpLinks to = links(Duration.ofHours(1));
+    to.attach(GROUP, TWO, inbox.getRef());
+    ReplicaLinks.Link link = links(Duration.ofHours(1)).to(to.address());
+    awaitOpen(() -> link.send(small(0)));
+    received(inbox, 1);
+    ForkJoinPool dispatcher = new ForkJoinPool(1);
+    resources.add(dispatcher::shutdownNow);
+
+    Supplier<List<RaftPartition.Command>> sender =
+        () -> {
+          for (int i = 0; i < OutboundLink.BACKLOG; i++) {
+            dispatcher.execute(() -> {});
+          }
+          List<RaftPartition.Command> arrived = new ArrayList<>();
+          for (int i = 1; i <= 5; i++) {
+            link.send(small(i));
+            arrived.addAll(received(inbox, 1));
+          }
+          return arrived;
+        };
+
+    assertThat(CompletableFuture.supplyAsync(sender, dispatcher).get())
+        .containsExactly(small(1), small(2), small(3), small(4), small(5));
   }
 
   @Test
