@@ -184,7 +184,9 @@ final class Sleep {
     Replication leading = replica.replication();
     Asleep ended = asleep;
     if (ended == null) {
-      replica.heartbeats.endRest();
+      if (watch == null || !watch.isCrowded()) {
+        replica.heartbeats.endRest();
+      }
       return false;
     }
     asleep = null;

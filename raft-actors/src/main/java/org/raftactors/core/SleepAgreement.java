@@ -21,7 +21,7 @@ final class SleepAgreement {
 
   private static final long NOT_ASKING = Long.MAX_VALUE;
 
-  /** Heartbeats of a leader at rest within the shortest election timeout. */
+  /** Heartbeats of a leader at rest, or on a crowded node, within the shortest election timeout. */
   private static final int BEATS_AT_REST = 4;
 
   private final Replica replica;
@@ -60,7 +60,7 @@ final class SleepAgreement {
     if (!rests || state.now() - idleSince < watch.sleepAfter()) {
       cancel();
       leading.heartbeat();
-      return rests ? Math.max(interval, timeout / BEATS_AT_REST) : interval;
+      return rests || watch.isCrowded() ? Math.max(interval, timeout / BEATS_AT_REST) : interval;
     }
     SleepRequest request =
         new SleepRequest(state.term(), state.log.lastIndex(), leading.nextRound());

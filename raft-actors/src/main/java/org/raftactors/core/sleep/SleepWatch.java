@@ -28,6 +28,9 @@ public interface SleepWatch {
    */
   boolean isAbsent(ReplicaId member);
 
+  /** {@return true if so many replicas are awake on the node that their heartbeats are a load} */
+  boolean isCrowded();
+
   /**
    * Learns that the replica sleeps, or does not any more. The watch has to wake it when {@link
    * WakeRules} say so, and when one of its partners does not sleep at the same term and index.

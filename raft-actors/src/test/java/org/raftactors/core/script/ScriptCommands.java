@@ -45,6 +45,7 @@ import org.raftactors.core.write.HardState;
  * send LINK MESSAGE             puts a message on its way that nobody sent, e.g. from a past life
  * avoid-leading R                  its node is drained
  * sleep-after R 500ms           R may sleep, also after a restart
+ * crowded R                     many replicas are awake on the node of R
  * absent R r3 | older R r3      the node of R takes that of r3 for silent; for a release without sleep
  * wake R CAUSE                  its node wakes R, see WakeCause
  * sleep [R] | silence R         says who sleeps; for how many ns a leader's followers count as silent
@@ -150,6 +151,7 @@ public final class ScriptCommands {
       case "absent" ->
           some(arguments.get(0)).forEach(r -> r.watch.absent.add(id(arguments.get(1))));
       case "older" -> some(arguments.get(0)).forEach(r -> r.watch.older.add(id(arguments.get(1))));
+      case "crowded" -> some(arguments.get(0)).forEach(r -> r.watch.crowded = true);
       case "wake" -> some(arguments.get(0)).forEach(r -> r.wake(arguments.get(1)));
       case "heal" -> cluster().network().heal();
       case "stabilize" -> stabilize(arguments);

@@ -11,6 +11,7 @@ import org.raftactors.core.sleep.SleepWatch;
 final class ScriptWatch implements SleepWatch {
   final Set<ReplicaId> absent = new TreeSet<>();
   final Set<ReplicaId> older = new TreeSet<>();
+  boolean crowded;
   private long sleepAfter;
 
   void allow(long idleNanos) {
@@ -34,6 +35,11 @@ final class ScriptWatch implements SleepWatch {
   @Override
   public boolean isAbsent(ReplicaId member) {
     return absent.contains(member);
+  }
+
+  @Override
+  public boolean isCrowded() {
+    return crowded;
   }
 
   @Override

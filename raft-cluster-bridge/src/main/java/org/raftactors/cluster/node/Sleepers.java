@@ -49,12 +49,16 @@ final class Sleepers {
 
   private record Sleeper(Watch watch, Asleep asleep, Map<ReplicaId, Run> partners) {}
 
+  /** Awake replicas above which leaders send heartbeats as seldom as at rest. */
+  private static final int CROWD = 64;
+
   private final NodeId self;
   private final SleepSettings settings;
   private final Supplier<ClusterMap> map;
   private final Map<NodeId, Run> runs = new ConcurrentHashMap<>();
   private final Map<PartitionId, Sleeper> sleepers = new HashMap<>();
   private final WakeQueue queue = new WakeQueue();
+  private volatile boolean crowded;
 
   /** Makes the watch of a node that has heard nobody yet. */
   Sleepers(NodeId self, SleepSettings settings, Supplier<ClusterMap> map) {
@@ -132,6 +136,10 @@ final class Sleepers {
     if (changed) {
       judgeAll();
     }
+  }
+
+  void countAwake(int replicas) {
+    crowded = replicas > CROWD;
   }
 
   /** Queues those that have given up looking for a leader, if a majority could elect one. */
@@ -253,6 +261,11 @@ final class Sleepers {
     public boolean isAbsent(ReplicaId member) {
       Run run = runOf(member);
       return run != null && run.absent;
+    }
+
+    @Override
+    public boolean isCrowded() {
+      return crowded;
     }
 
     @Override

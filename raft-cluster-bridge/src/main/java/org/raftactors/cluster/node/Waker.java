@@ -33,6 +33,7 @@ final class Waker {
   private boolean pausing;
   private boolean hadRoom = true;
   private long ticks;
+  private long wokeAt = System.nanoTime();
 
   Waker(ActorContext<NodeCommand> context, NodeSetup setup) {
     this.context = context;
@@ -68,6 +69,7 @@ final class Waker {
 
   void tick() {
     sleepers.look(setup.state().presence()::isPresent);
+    sleepers.countAwake(Monitor.get(context.getSystem()).active().size());
     if (++ticks % RETRY_EVERY == 0) {
       sleepers.retryElections();
     }
@@ -96,8 +98,12 @@ final class Waker {
       return;
     }
     List<PartitionStatus> awake = Monitor.get(context.getSystem()).active();
+    long now = System.nanoTime();
+    // Timers are late by up to two ticks of the scheduler: the pace counts the time that passed.
+    Duration slice = Duration.ofNanos(Math.min(now - wokeAt, 2 * SLICE.toNanos()));
+    wokeAt = now;
     sleepers
-        .take(SLICE.dividedBy(slowdown(awake.stream().map(PartitionStatus::role))))
+        .take(slice.dividedBy(slowdown(awake.stream().map(PartitionStatus::role))))
         .forEach(
             (partition, cause) ->
                 setup

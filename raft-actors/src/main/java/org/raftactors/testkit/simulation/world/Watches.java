@@ -23,6 +23,8 @@ final class Watches {
   /** Looks after which a replica without a leader tries again. */
   private static final int LOOKS_UNTIL_RETRY = 20;
 
+  private static final int CROWDED_ONE_IN = 4;
+
   private final World world;
   private final SplittableRandom random;
   private final List<Watch> watches = new ArrayList<>();
@@ -125,6 +127,11 @@ final class Watches {
     @Override
     public boolean isAbsent(ReplicaId member) {
       return absent[index(member)];
+    }
+
+    @Override
+    public boolean isCrowded() {
+      return (sleepAfter + node.index()) % CROWDED_ONE_IN == 0;
     }
 
     @Override
