@@ -2,6 +2,7 @@ package org.raftactors;
 
 import java.util.Optional;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.reshape.Birth;
 
 /**
  * A log entry at which keys leave a partition or come to it.
@@ -31,13 +32,14 @@ public record RangeChange(
 
   /** {@return the keys that change their owner; empty for a seal} */
   public Optional<KeyRange> keys() {
-    return span.map(keys -> new KeyRange(new KeySpace(keys.keySpace()), keys.first(), keys.last()));
+    return span.map(KeyRange::of);
   }
 
   /** {@return the position before the first command of the child; empty unless this is a split} */
   public Optional<Token> childStart() {
     return kind == Kind.SPLIT
-        ? other.map(child -> new Token(child, token.generation(), 1, 1))
+        ? other.map(
+            child -> new Token(child, token.generation(), Birth.SEED.term(), Birth.SEED.index()))
         : Optional.empty();
   }
 

@@ -10,7 +10,7 @@ import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.AppendAccepted;
@@ -23,6 +23,7 @@ import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
 import org.raftactors.core.message.SleepRequest;
 import org.raftactors.core.message.SleepResponse;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.sleep.SleepWatch;
 import org.raftactors.link.ReplicaLinks;
 
@@ -165,13 +166,14 @@ final class Peers {
     }
     return peer.level >= PeerMessage.LEVEL
         || !(message instanceof AppendRequest append)
-        || append.entries().stream().allMatch(entry -> canRead(peer, entry.kind()));
+        || append.entries().stream().allMatch(entry -> canRead(peer, entry));
   }
 
-  private static boolean canRead(Peer peer, EntryKind kind) {
-    return switch (kind) {
+  private static boolean canRead(Peer peer, LogEntry entry) {
+    return switch (entry.kind()) {
       case NO_OP, COMMAND -> true;
-      case CONFIGURATION -> peer.level > 0;
+      case CONFIGURATION ->
+          peer.level >= (Attachment.of(entry) == null ? 1 : PeerMessage.RESHAPE_LEVEL);
       case HOSTED -> peer.level >= PeerMessage.HOSTED_LEVEL;
     };
   }

@@ -41,8 +41,11 @@ public record PeerMessage(
   /** The level from which hosted entries, and snapshots with their state, can be read. */
   public static final int HOSTED_LEVEL = 3;
 
+  /** The level from which splits, seals and absorptions can be read. */
+  public static final int RESHAPE_LEVEL = 4;
+
   /** The level of this release. */
-  public static final int LEVEL = HOSTED_LEVEL;
+  public static final int LEVEL = RESHAPE_LEVEL;
 
   /**
    * A message that does not tell the sender's level.

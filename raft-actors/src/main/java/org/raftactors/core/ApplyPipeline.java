@@ -240,6 +240,9 @@ final class ApplyPipeline {
 
   void fetched(List<LogEntry> entries) {
     fetching = false;
+    if (state.machine.isBlocked()) {
+      return; // it would drop them, and they would count as handed over
+    }
     if (!entries.isEmpty() && entries.get(0).index() == handedIndex + 1) {
       handInBatches(entries);
       advance();

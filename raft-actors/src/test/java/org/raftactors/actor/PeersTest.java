@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -29,6 +30,8 @@ import org.raftactors.core.message.Heartbeat;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.TimeoutNow;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.AttachmentFormat;
 import org.raftactors.link.ReplicaLinks;
 
 /** Which way messages go, and which are not for this replica. */
@@ -373,6 +376,24 @@ class PeersTest {
       peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
       assertThat(stable.getAllReceived()).hasSize(level > 1 ? 1 : 0);
       assertThat(peers.readsHosted(TWO)).isEqualTo(level > 1);
+    }
+  }
+
+  @Test
+  @DisplayName("114: an attachment is sent only to a release that can execute it")
+  void attachments_goToThoseWhoCanReadThem() {
+    byte[] seal =
+        ConfigurationFormat.writeEntry(
+            Configuration.ofVoters(List.of(ONE, TWO)),
+            AttachmentFormat.write(new Attachment.Seal(1, 2)));
+    LogEntry entry = new LogEntry(1, 1, 0, EntryKind.CONFIGURATION, Payload.of(seal));
+    for (int level : new int[] {0, PeerMessage.RESHAPE_LEVEL, PeerMessage.HOSTED_LEVEL}) {
+      peers.accepts(
+          new PeerMessage(
+              PeerMessage.group(spec), TWO, ONE, null, null, new HeartbeatAck(1, 7), level),
+          0);
+      peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
+      assertThat(stable.getAllReceived()).hasSize(level == PeerMessage.RESHAPE_LEVEL ? 1 : 0);
     }
   }
 }
