@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param replicas number of partitions that have, or are to have, a replica on it
  * @param silence time since its last sign of life, zero if there was one a moment ago
  * @param report statement of the node about its replicas; empty if it did not answer
+ * @param zone names what fails together with it; empty if it names none
  */
 public record ClusterNode(
     NodeId node,
@@ -28,7 +29,8 @@ public record ClusterNode(
     Optional<NodeId> replaces,
     int replicas,
     Duration silence,
-    Optional<Report> report) {
+    Optional<Report> report,
+    Optional<String> zone) {
 
   /** Relation of a node to the cluster. */
   public enum State {

@@ -20,6 +20,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.node.ClusterReports;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -42,16 +43,42 @@ public final class RaftCluster {
   private final ClusterReports reports;
   private final Supplier<Optional<MapChanges>> changes;
   private final Supplier<CompletionStage<Boolean>> ready;
+  private final ClusterPartitions partitions;
 
   RaftCluster(
       NodeState state,
       ClusterReports reports,
       Supplier<Optional<MapChanges>> changes,
-      Supplier<CompletionStage<Boolean>> ready) {
+      Supplier<CompletionStage<Boolean>> ready,
+      ClusterPartitions partitions) {
     this.state = state;
     this.reports = reports;
     this.changes = changes;
     this.ready = ready;
+    this.partitions = partitions;
+  }
+
+  /** {@return the partitions of the cluster, and requests to split, merge and move them} */
+  public ClusterPartitions partitions() {
+    return partitions;
+  }
+
+  /**
+   * {@return the number of voters that a partition is to have, unless it has a number of its own}
+   */
+  public int replicationFactor() {
+    return state.map().replicationFactor();
+  }
+
+  /** {@return the zone of each node that names one and is not gone} Asks no other node. */
+  public Map<NodeId, String> zones() {
+    Map<NodeId, String> zones = new TreeMap<>();
+    for (MappedNode node : state.map().nodes()) {
+      if (node.standing() != NodeStanding.GONE && !node.zone().isEmpty()) {
+        zones.put(node.id(), node.zone());
+      }
+    }
+    return zones;
   }
 
   /**
@@ -86,9 +113,7 @@ public final class RaftCluster {
   public CompletionStage<Explanation> explain(PartitionId partition) {
     return state.map().partition(partition) == null
         ? CompletableFuture.failedStage(
-            new IllegalArgumentException(
-                "there is no partition %s: the highest is p%d"
-                    .formatted(partition, state.map().lastPartition())))
+            new IllegalArgumentException(PartitionViews.absence(state.map(), partition)))
         : reports.explain(Optional.of(partition));
   }
 
@@ -321,8 +346,8 @@ public final class RaftCluster {
   }
 
   /**
-   * Changes the number of replicas of each partition. More are made as soon as there are nodes for
-   * them, and some are removed if there are too many.
+   * Changes the number of replicas of each partition that has no number of its own. More are made
+   * as soon as there are nodes for them, and some are removed if there are too many.
    *
    * @param factor from 1
    * @return the decision

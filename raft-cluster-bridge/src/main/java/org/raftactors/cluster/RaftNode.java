@@ -151,6 +151,7 @@ public final class RaftNode implements Extension {
   private final NodeRoutes routes;
   private final NodeLifecycle lifecycle;
   private final RaftLeaders leaders;
+  private final RaftCluster cluster;
 
   private RaftNode(ActorSystem<?> system) {
     RefusedStart.nodeIsMade();
@@ -165,6 +166,13 @@ public final class RaftNode implements Extension {
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
     this.leaders = new RaftLeaders(system, partitionSettings, new ReplicaFinder(state, routes));
+    this.cluster =
+        new RaftCluster(
+            state,
+            new ClusterReports(system, state, addresses),
+            lifecycle::changes,
+            this::ready,
+            new ClusterPartitions(system, settings, state, routes, addresses, lifecycle::changes));
     Monitor.get(system)
         .nameNodes(
             id().value(), (partition, replica) -> nodeOf(partition, replica).map(NodeId::value));
@@ -263,13 +271,12 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * The nodes of the cluster, and requests to change them.
+   * The nodes and partitions of the cluster, and requests to change them.
    *
    * @return works from the start of this node on
    */
   public RaftCluster cluster() {
-    return new RaftCluster(
-        state, new ClusterReports(system, state, addresses), lifecycle::changes, this::ready);
+    return cluster;
   }
 
   /**
@@ -282,9 +289,9 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * The partitions that keys are spread over.
+   * The partitions that keys are spread over now; {@link ClusterPartitions#subscribe} follows them.
    *
-   * @return their ids, from 1
+   * @return their ids, ascending from 1; splits add ids, and merges leave gaps
    */
   public List<PartitionId> partitionIds() {
     return state.keyedPartitions();
@@ -296,7 +303,7 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * The partition of a key, by its place in the {@link KeySpace}. It is the same in every version.
+   * The partition of a key, by its place in the {@link KeySpace}. Splits and merges change it.
    *
    * @param key any text
    * @return one of {@link #partitionIds()}

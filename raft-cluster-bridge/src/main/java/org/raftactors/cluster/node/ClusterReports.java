@@ -141,7 +141,8 @@ public final class ClusterReports {
         node.replaces(),
         replicas,
         silence,
-        report);
+        report,
+        Optional.of(node.zone()).filter(zone -> !zone.isEmpty()));
   }
 
   /** Does not wait for a node that has been silent, has left, or cannot read the question. */

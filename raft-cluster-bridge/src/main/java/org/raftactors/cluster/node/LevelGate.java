@@ -110,15 +110,20 @@ public final class LevelGate implements HostedGate {
    * level of a node that said hello and went down before it wrote to the map is written for it.
    */
   Optional<SystemCommand> next(ClusterMap map) {
-    if (map.level() >= LEVEL || older(map).findAny().isPresent()) {
+    return next(map, LEVEL);
+  }
+
+  /** The same for any level. */
+  public Optional<SystemCommand> next(ClusterMap map, int level) {
+    if (map.level() >= level || older(map, level).findAny().isPresent()) {
       return Optional.empty();
     }
     return members(map)
-        .filter(each -> each.level() < LEVEL)
+        .filter(each -> each.level() < level)
         .findFirst()
         .map(each -> each.at(each.host(), each.port(), releases.level(each)))
         .<SystemCommand>map(each -> new SystemCommand.PutNode(map.version(), each))
-        .or(() -> Optional.of(new SystemCommand.RaiseLevel(map.version(), LEVEL)));
+        .or(() -> Optional.of(new SystemCommand.RaiseLevel(map.version(), level)));
   }
 
   /**
@@ -127,16 +132,21 @@ public final class LevelGate implements HostedGate {
    * @param waited true if those that have not said hello count too
    */
   Optional<String> refusal(ClusterMap map, boolean waited) {
+    return refusal(map, waited, LEVEL, "sessions, request ids, tickets, timers and typed entries");
+  }
+
+  /** The same for any level, and the features that need it. */
+  public Optional<String> refusal(ClusterMap map, boolean waited, int level, String features) {
     List<String> reasons =
-        older(map)
+        older(map, level)
             .filter(each -> waited || releases.wasHeard(each.id()))
             .map(this::reason)
             .toList();
-    return reasons.isEmpty() || map.level() >= LEVEL
+    return reasons.isEmpty() || map.level() >= level
         ? Optional.empty()
         : Optional.of(
-            "sessions, request ids, tickets, timers and typed entries need level %d on all nodes, and %s"
-                .formatted(LEVEL, String.join("; ", reasons)));
+            "%s need level %d on all nodes, and %s"
+                .formatted(features, level, String.join("; ", reasons)));
   }
 
   private String reason(MappedNode older) {
@@ -146,8 +156,8 @@ public final class LevelGate implements HostedGate {
             .formatted(older.id());
   }
 
-  private Stream<MappedNode> older(ClusterMap map) {
-    return members(map).filter(each -> releases.level(each) < LEVEL);
+  private Stream<MappedNode> older(ClusterMap map, int level) {
+    return members(map).filter(each -> releases.level(each) < level);
   }
 
   private static Stream<MappedNode> members(ClusterMap map) {

@@ -77,6 +77,30 @@ public final class MapChanges {
     return change(map -> Optional.empty(), within).thenApply(confirmed -> state.map());
   }
 
+  /**
+   * Raises the level of the cluster, unless it is that high. Fails as {@link #change} does.
+   *
+   * @param features those that need it, for the refusal that names older nodes
+   */
+  public CompletionStage<SystemAnswer> raise(int level, String features, Duration within) {
+    ClusterMap map = state.map();
+    LevelGate gate = state.releases().gate();
+    Optional<String> refusal = gate.refusal(map, map.version() > 0, level, features);
+    if (map.level() >= level) {
+      return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
+    } else if (refusal.isPresent()) {
+      return CompletableFuture.completedStage(
+          new SystemAnswer.Refused(SystemAnswer.Reason.LEVEL_TOO_LOW, refusal.get()));
+    }
+    long began = System.nanoTime();
+    return change(present -> gate.next(present, level), within)
+        .thenCompose(
+            step ->
+                step instanceof SystemAnswer.Done
+                    ? raise(level, features, within.minusNanos(System.nanoTime() - began))
+                    : CompletableFuture.completedStage(step));
+  }
+
   /** One change, with one attempt at a time. */
   private final class Request {
     private final Function<ClusterMap, Optional<SystemCommand>> change;

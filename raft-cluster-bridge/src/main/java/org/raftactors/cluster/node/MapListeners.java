@@ -1,10 +1,12 @@
 package org.raftactors.cluster.node;
 
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.raftactors.cluster.system.ClusterMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * the map of its last call and a newer one: it misses no change, but one that is slow gets several
  * in one step. For any thread.
  */
-final class MapListeners {
+public final class MapListeners {
 
   private static final Logger logger = LoggerFactory.getLogger(MapListeners.class);
 
@@ -34,6 +36,29 @@ final class MapListeners {
    */
   synchronized void add(Executor executor, BiConsumer<ClusterMap, ClusterMap> action) {
     listeners.add(new Listener(executor, action, newest));
+  }
+
+  /**
+   * Adds a listener that gets the present map first.
+   *
+   * @param executor runs it
+   * @param until removes it on completion
+   */
+  public synchronized void follow(
+      Executor executor, Consumer<ClusterMap> action, CompletionStage<?> until) {
+    Listener listener =
+        new Listener(
+            executor, (old, map) -> action.accept(map), newest.withVersion(Long.MIN_VALUE));
+    listeners.add(listener);
+    var unused = until.whenComplete((ended, failure) -> listeners.remove(listener));
+    listener.wake();
+  }
+
+  /** Returns further listeners for the maps of a node that has not started yet. */
+  public static MapListeners of(NodeState state) {
+    MapListeners more = new MapListeners(state.map());
+    state.listen(Runnable::run, (old, map) -> more.changed(map));
+    return more;
   }
 
   /** There is another map, unless it is no newer one. */

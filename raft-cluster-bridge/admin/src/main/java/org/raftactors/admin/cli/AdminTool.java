@@ -9,9 +9,9 @@ import java.util.function.Function;
 import org.raftactors.cluster.RaftApplication;
 
 /**
- * The operators' command line: shows the nodes and partitions of a cluster, lets nodes go, has them
- * take snapshots, makes, verifies and restores backups. Nodes are asked by way of their {@link
- * org.raftactors.admin.http.AdminRoutes}.
+ * The operators' command line: shows the nodes and partitions of a cluster, splits, merges and
+ * moves partitions, lets nodes go, has them take snapshots, makes, verifies and restores backups.
+ * Nodes are asked by way of their {@link org.raftactors.admin.http.AdminRoutes}.
  *
  * <p>Runs as a program of its own, {@code raft-admin}, or within another one that has a name and
  * nodes of its own.
@@ -54,9 +54,12 @@ public final class AdminTool {
                   initial nodes. More are made as soon as there are nodes for them.
 
       MORE_HELP
-        NODE is a node id, such as n1. Commands for the cluster ask the first node that can answer.
+        NODE is a node id, such as n1, and PARTITION a number, such as 3 or p3. Commands for the
+        cluster ask the first node that can answer.
 
         --json         prints the answer as JSON
+        --watch        goes on until the change has ended, and prints what is new; with --json, an
+                       object a line. Ctrl-C ends only the watching
         --nodes LIST   http://HOST:PORT,...; VARIABLE in the environment sets the default, now
                        NODES
         --help         prints this
@@ -66,13 +69,23 @@ public final class AdminTool {
 
       Exit status, with a line on stderr for each but 0:
          0  done
-         1  not done: refused, damaged, or no node could
+         1  not done: refused, given up, damaged, or no node could; or not known, as the line says
          2  bad command line
       """;
 
   private static final List<Subcommand> SUBCOMMANDS =
       List.of(
           new ExplainCommand(),
+          new PartitionsCommand(),
+          ChangeCommand.SPLIT,
+          ChangeCommand.MERGE,
+          ChangeCommand.MOVE,
+          ChangeCommand.CREATE,
+          ChangeCommand.REMOVE,
+          ChangeCommand.CANCEL,
+          new PlanCommand(),
+          new BalanceCommand(),
+          new FactorCommand(),
           new DrainCommand(),
           new ReadyCommand(),
           new RecoverCommand(),
@@ -230,7 +243,8 @@ public final class AdminTool {
     StringBuilder help = new StringBuilder();
     for (Subcommand command : subcommands) {
       command.usage().lines().forEach(form -> forms.append("       PROGRAM " + form + "\n"));
-      help.append("  %-9s %s".formatted(command.name(), command.help().indent(12).stripLeading()));
+      String name = command.name() + (command.name().length() > 9 ? "\n" + " ".repeat(11) : "");
+      help.append("  %-9s %s".formatted(name, command.help().indent(12).stripLeading()));
     }
     return USAGE.replace("MORE_USAGE", forms).replace("MORE_HELP", help);
   }
@@ -239,7 +253,7 @@ public final class AdminTool {
   private static List<String> commandFirst(List<String> arguments) {
     int first = 0;
     while (first < arguments.size()
-        && Set.of("--json", "--force", "--nodes").contains(arguments.get(first))) {
+        && Set.of("--json", "--force", "--watch", "--nodes").contains(arguments.get(first))) {
       first += arguments.get(first).equals("--nodes") ? 2 : 1;
     }
     if (first >= arguments.size()) {

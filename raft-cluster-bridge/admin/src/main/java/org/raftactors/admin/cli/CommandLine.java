@@ -3,6 +3,7 @@ package org.raftactors.admin.cli;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -13,13 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The arguments of a command in any order: names with a value, names alone, and one without name.
+ * The arguments of a command in any order: names with a value, names alone, and some without name.
  */
 final class CommandLine {
 
   private final Map<String, String> given = new HashMap<>();
   private final Set<String> flags = new HashSet<>();
-  private String operand = "";
+  private final List<String> operands = new ArrayList<>();
 
   /** Reads the arguments of a command that takes those of some names. */
   CommandLine(String command, List<String> arguments, Set<String> names) {
@@ -38,10 +39,28 @@ final class CommandLine {
       Set<String> names,
       Set<String> switches,
       String needed) {
+    this(command, arguments, names, switches, needed, needed.isEmpty() ? 0 : 1);
+    if (!needed.isEmpty() && operand().isEmpty()) {
+      throw new BadArgumentException(command + " needs " + needed);
+    }
+  }
+
+  /**
+   * The same with any number of arguments without a name, up to a limit.
+   *
+   * @param needed description of these
+   */
+  CommandLine(
+      String command,
+      List<String> arguments,
+      Set<String> names,
+      Set<String> switches,
+      String needed,
+      int most) {
     for (Iterator<String> left = arguments.iterator(); left.hasNext(); ) {
       String argument = left.next();
-      if (argument.equals("--") && !needed.isEmpty() && operand.isEmpty() && left.hasNext()) {
-        operand = left.next();
+      if (argument.equals("--") && operands.size() < most && left.hasNext()) {
+        operands.add(left.next());
       } else if (switches.contains(argument)) {
         flags.add(argument);
       } else if (names.contains(argument)) {
@@ -52,22 +71,28 @@ final class CommandLine {
         }
       } else if (needed.isEmpty() || argument.startsWith("-")) {
         throw new BadArgumentException("'" + argument + "' is not an argument of " + command);
-      } else if (!operand.isEmpty()) {
+      } else if (operands.size() == most) {
         throw new BadArgumentException(
             "%s takes %s, but there are '%s' and '%s'"
-                .formatted(command, needed, operand, argument));
+                .formatted(command, needed, String.join("', '", operands), argument));
       } else {
-        operand = argument;
+        operands.add(argument);
       }
-    }
-    if (!needed.isEmpty() && operand.isEmpty()) {
-      throw new BadArgumentException(command + " needs " + needed);
     }
   }
 
   /** The argument without a name. */
   String operand() {
-    return operand;
+    return operands.isEmpty() ? "" : operands.get(0);
+  }
+
+  List<String> operands() {
+    return operands;
+  }
+
+  /** Reads a partition, such as 3 or p3. */
+  static long partition(String value) {
+    return number("the partition", value.replaceFirst("^p(?=[0-9]+$)", ""));
   }
 
   boolean has(String name) {

@@ -19,7 +19,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 /**
  * Says what is wrong with a cluster or a partition. It asks all given nodes at once, since any of
@@ -57,27 +56,12 @@ final class ExplainCommand implements Subcommand {
 
   @Override
   public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    boolean ofPartition =
-        IntStream.range(0, arguments.size())
-            .anyMatch(
-                i ->
-                    !arguments.get(i).startsWith("-")
-                        && (i == 0
-                            || !arguments.get(i - 1).startsWith("-")
-                            || arguments.get(i - 1).equals("--json")));
     CommandLine line =
-        new CommandLine(
-            name(),
-            arguments,
-            Set.of("--nodes"),
-            Set.of("--json"),
-            ofPartition ? "one partition" : "");
+        new CommandLine(name(), arguments, Set.of("--nodes"), Set.of("--json"), "one partition", 1);
+    boolean ofPartition = !line.operands().isEmpty();
     String path =
         ofPartition
-            ? "/raft/partitions/"
-                + CommandLine.number(
-                    "the partition", line.operand().replaceFirst("^p(?=[0-9]+$)", ""))
-                + "/explain"
+            ? "/raft/partitions/" + CommandLine.partition(line.operand()) + "/explain"
             : "/cluster/explain";
     List<View> views = askAll(new NodeClient(), context.nodes().apply(line), path);
     List<JsonNode> answers = views.stream().flatMap(view -> view.explanation().stream()).toList();

@@ -3,7 +3,6 @@ package org.raftactors.admin.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** The answer of {@code /cluster/nodes} as lines for people: a row for each node of the cluster. */
 final class NodeTable {
@@ -33,7 +32,7 @@ final class NodeTable {
         rows.add(row(node, newest));
       }
     }
-    List<String> lines = new ArrayList<>(aligned(rows));
+    List<String> lines = new ArrayList<>(Columns.aligned(rows, FIRST_NUMBER, LAST_NUMBER));
     if (!gone.isEmpty()) {
       lines.add("gone for good: " + String.join(", ", gone));
     }
@@ -56,6 +55,9 @@ final class NodeTable {
 
   private static String remark(JsonNode node, int newest) {
     List<String> remarks = new ArrayList<>();
+    if (node.has("zone")) {
+      remarks.add("in zone " + node.path("zone").asText());
+    }
     if (node.has("unreachableSince")) {
       remarks.add("unreachable since " + node.path("unreachableSince").asText());
     } else if (!node.has("leaders") && node.path("level").asInt() > 0) {
@@ -71,24 +73,5 @@ final class NodeTable {
       remarks.add("runs an older release");
     }
     return String.join(", ", remarks);
-  }
-
-  private static List<String> aligned(List<List<String>> rows) {
-    List<Integer> widths =
-        IntStream.range(0, HEAD.size())
-            .mapToObj(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
-            .toList();
-    return rows.stream()
-        .map(
-            row -> {
-              StringBuilder line = new StringBuilder();
-              for (int i = 0; i < row.size(); i++) {
-                String blanks = " ".repeat(widths.get(i) - row.get(i).length());
-                boolean number = i >= FIRST_NUMBER && i <= LAST_NUMBER;
-                line.append(number ? blanks + row.get(i) : row.get(i) + blanks).append("  ");
-              }
-              return line.toString().stripTrailing();
-            })
-        .toList();
   }
 }

@@ -33,6 +33,11 @@ final class TextOutput {
     out.println(line);
   }
 
+  /** Tells whether results still arrive: the reader of a pipe may have ended. */
+  boolean isRead() {
+    return !out.checkError();
+  }
+
   void complain(String problem) {
     err.println(program + ": " + problem);
   }

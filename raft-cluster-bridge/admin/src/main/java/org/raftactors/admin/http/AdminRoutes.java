@@ -13,6 +13,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTime
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.InputStream;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,15 +32,16 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.NodeHealth;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Routes for operators: a node's partitions, data, health and view of the cluster, a snapshot of a
- * replica, a backup, and the nodes of the cluster. They check no caller, the backup holds all data,
- * and nodes can be told to leave: serve them where only operators can reach them, or behind a
- * {@link org.raftactors.admin.auth.TokenGuard}.
+ * replica, a backup, and the nodes and partitions of the cluster. They check no caller, the backup
+ * holds all data, and nodes and partitions can be removed: serve them where only operators can
+ * reach them, or behind a {@link org.raftactors.admin.auth.TokenGuard}.
  *
  * <p>Answers are JSON, but for the backup. Errors have the fields {@code error} and {@code message}
  * or {@code reason}; status 503 says that nothing was done, 504 that nobody knows.
@@ -64,7 +66,10 @@ public final class AdminRoutes {
    *     requests, for the application's own routes to take
    */
   public static Route of(ActorSystem<?> system) {
-    return concat(of(new RunningNode(system)), new ReadinessRoutes(system).create());
+    return concat(
+        of(new RunningNode(system)),
+        new ReadinessRoutes(system).create(),
+        new PartitionRoutes(RaftNode.get(system)).create());
   }
 
   /**
@@ -113,7 +118,12 @@ public final class AdminRoutes {
 
   private static String inWords(List<PartitionId> partitionIds) {
     List<Long> ids = partitionIds.stream().map(PartitionId::value).toList();
-    return ids.size() <= 32 ? ids.toString() : ids.get(0) + " to " + ids.get(ids.size() - 1);
+    if (ids.size() <= 32) {
+      return ids.toString();
+    }
+    long first = Collections.min(ids);
+    long last = Collections.max(ids);
+    return first + " to " + last + (last - first < ids.size() ? "" : ", with gaps");
   }
 
   private Route create() {

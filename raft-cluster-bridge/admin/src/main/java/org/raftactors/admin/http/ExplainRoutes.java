@@ -51,7 +51,10 @@ record ExplainRoutes(OperatedNode node) {
                                 explanation ->
                                     AdminRoutes.json(
                                             StatusCodes.OK,
-                                            ExplanationJson.of(explanation, partition.isPresent()))
+                                            PartitionJson.complete(
+                                                ExplanationJson.of(
+                                                    explanation, partition.isPresent()),
+                                                node))
                                         .addHeader(RawHeader.create("Cache-Control", "no-store")))
                             .exceptionally(ExplainRoutes::failed))));
   }

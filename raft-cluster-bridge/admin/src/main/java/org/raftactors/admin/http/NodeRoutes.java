@@ -55,16 +55,12 @@ final class NodeRoutes {
   }
 
   private Route replicate() {
-    return parameterOptional(
-        "factor",
-        given -> {
-          String factor = given.orElse("");
-          return factor.matches("[0-9]{1,9}")
-              ? decided(
-                  Reports.object().put("factor", Integer.parseInt(factor)),
-                  () -> node.replicate(Integer.parseInt(factor)))
-              : bad("parameter factor is '" + factor + "', but must be a number of replicas");
-        });
+    return Parameters.answer(
+        List.of("factor"),
+        given ->
+            node.replicate(given.factor())
+                .thenApply(
+                    change -> answer(Reports.object().put("factor", given.factor()), change)));
   }
 
   private Route nodes() {
@@ -94,6 +90,7 @@ final class NodeRoutes {
               .put("mayLead", each.mayLead())
               .put("level", each.level())
               .put("replicas", each.replicas());
+      each.zone().ifPresent(zone -> one.put("zone", zone));
       each.replaces().ifPresent(old -> one.put("replaces", old.value()));
       each.report()
           .ifPresent(
@@ -135,7 +132,7 @@ final class NodeRoutes {
   }
 
   /** A refusal is the cluster's, with 409, or only that of the node that was asked. */
-  private static HttpResponse answer(ObjectNode subject, ClusterChange change) {
+  static HttpResponse answer(ObjectNode subject, ClusterChange change) {
     if (change instanceof ClusterChange.Refused refused) {
       return AdminRoutes.json(
           refused.reason() == ClusterChange.Reason.OTHER

@@ -2,6 +2,7 @@ package org.raftactors.admin.http;
 
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
@@ -9,6 +10,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
@@ -24,6 +26,12 @@ interface OperatedNode {
 
   /** The partitions that there are. */
   List<PartitionId> partitionIds();
+
+  /** The same with their ranges, replicas and plans. */
+  List<ClusterPartition> layout();
+
+  /** The zones of the nodes that name one. */
+  Map<NodeId, String> zones();
 
   /** Status of the replicas on this node. */
   CompletionStage<List<PartitionStatus>> partitions();

@@ -54,7 +54,10 @@ final class ReadinessRoutes {
         path(segment("cluster").slash("ready"), () -> get(() -> parameterMultiMap(this::ready))),
         path(
             segment("health").slash("leader"),
-            () -> get(() -> AdminRoutes.ofPartition(node.partitionIds(), this::leader))));
+            () ->
+                get(
+                    () ->
+                        AdminRoutes.ofPartition(node.cluster().partitions().ids(), this::leader))));
   }
 
   /** Refuses unknown parameters: a misspelt one would allow a stop that is not safe. */

@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
@@ -54,7 +56,17 @@ final class RunningNode implements OperatedNode {
 
   @Override
   public List<PartitionId> partitionIds() {
-    return node.partitionIds();
+    return node.cluster().partitions().ids();
+  }
+
+  @Override
+  public List<ClusterPartition> layout() {
+    return node.cluster().partitions().list();
+  }
+
+  @Override
+  public Map<NodeId, String> zones() {
+    return node.cluster().zones();
   }
 
   @Override

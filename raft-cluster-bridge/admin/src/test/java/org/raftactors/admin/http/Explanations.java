@@ -9,12 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.PartitionPlan;
 
 /** Explanations for a {@link FakeNode}. */
 public final class Explanations {
@@ -61,6 +65,41 @@ public final class Explanations {
                     List.of(
                         new Explanation.Event(
                             Instant.EPOCH, N2, Optional.of(last), "failure", message))));
+  }
+
+  /** Four ranges, of which two merge, and a partition with a name. */
+  static List<ClusterPartition> layout(String name) {
+    Optional<PartitionPlan> merge =
+        Optional.of(
+            new PartitionPlan(
+                7,
+                PartitionPlan.Kind.MERGE,
+                PartitionPlan.Stage.COPYING,
+                new PartitionId(3),
+                Optional.of(new PartitionId(2)),
+                "merge p3 into p2 (on request)",
+                Optional.empty(),
+                Optional.empty()));
+    return List.of(
+        eighths(1, 0, 1, Optional.empty()),
+        eighths(4, 1, 2, Optional.empty()),
+        eighths(2, 2, 4, merge),
+        eighths(3, 4, 8, merge),
+        new ClusterPartition(
+            new PartitionId(5),
+            Optional.empty(),
+            Optional.of(name),
+            1,
+            3,
+            List.of(),
+            Optional.empty()));
+  }
+
+  private static ClusterPartition eighths(
+      long id, long from, long until, Optional<PartitionPlan> plan) {
+    KeyRange range = new KeyRange(new KeySpace(1), from << 61, (until << 61) - 1);
+    return new ClusterPartition(
+        new PartitionId(id), Optional.of(range), Optional.empty(), 1, 3, List.of(), plan);
   }
 
   /** As n3 sees the same cluster. */

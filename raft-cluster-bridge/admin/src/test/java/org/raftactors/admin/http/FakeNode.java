@@ -21,6 +21,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
@@ -65,6 +66,8 @@ public final class FakeNode implements OperatedNode {
   /** These requests. */
   public final List<String> changes = new CopyOnWriteArrayList<>();
 
+  volatile List<ClusterPartition> layout = List.of();
+  volatile Map<NodeId, String> zones = Map.of();
   volatile boolean ready = true;
   volatile boolean started = true;
   volatile boolean silent;
@@ -110,7 +113,8 @@ public final class FakeNode implements OperatedNode {
         Optional.empty(),
         replicas,
         silence,
-        Optional.ofNullable(report));
+        Optional.ofNullable(report),
+        Optional.empty());
   }
 
   /**
@@ -268,5 +272,15 @@ public final class FakeNode implements OperatedNode {
   private CompletionStage<ClusterChange> changed(String request) {
     changes.add(request);
     return CompletableFuture.completedFuture(nextChange);
+  }
+
+  @Override
+  public List<ClusterPartition> layout() {
+    return layout;
+  }
+
+  @Override
+  public Map<NodeId, String> zones() {
+    return zones;
   }
 }

@@ -37,6 +37,7 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.raftactors.cluster.NodeId;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -85,6 +86,8 @@ class StatusPageTest {
   @BeforeEach
   void reset() {
     node.explanations = Explanations.troubled(1_000, MARKUP);
+    node.layout = Explanations.layout(MARKUP);
+    node.zones = Map.of(new NodeId("n1"), "eu-1a", new NodeId("n2"), "eu-1b");
   }
 
   @AfterAll
@@ -113,7 +116,7 @@ class StatusPageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1280, 900", "375, 800"})
+  @CsvSource({"1280, 1200", "375, 1400"})
   void page_fitsTheScreenAndKeepsTextAsText(int width, int height) throws IOException {
     browser.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
@@ -125,7 +128,16 @@ class StatusPageTest {
     shows("#findings", MARKUP);
     shows("#events", MARKUP);
     shows("#nodes", "unreachable");
-    shows("#moves", "from n3 to n2");
+    shows("#plans", "from n3 to n2");
+    shows("#plans", "merge p3 into p2");
+    shows("#nodes", "eu-1b");
+    shows("#partitions", MARKUP);
+    assertThat(browser.findElements(By.cssSelector("#plans tbody tr"))).hasSize(2);
+    assertThat(browser.findElements(By.cssSelector("#ranges a")))
+        .extracting(WebElement::getText)
+        .containsExactly("p1", "p4", "p2", "p3");
+    assertThat(find("#ranges a[href='#p3']").getSize().width)
+        .isGreaterThan(3 * find("#ranges a").getSize().width);
     picture("cluster-" + width);
     assertThat(browser.findElements(By.cssSelector("main img, main script"))).isEmpty();
     assertThat(browser.getTitle()).startsWith("Needs action now");

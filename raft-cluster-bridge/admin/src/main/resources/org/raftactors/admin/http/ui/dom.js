@@ -1,7 +1,8 @@
 // Builds and updates elements. Strings become text nodes, never markup.
 
-export function element(tag, attributes, ...children) {
+export function element(tag, {style, ...attributes}, ...children) {
   const made = document.createElement(tag);
+  Object.assign(made.style, style); // the page's policy refuses the attribute
   for (const [name, value] of Object.entries(attributes)) {
     made.setAttribute(name, value);
   }

@@ -7,6 +7,7 @@ const VERDICTS = {critical: 'Needs action now', warning: 'Needs attention', ok: 
 const CONDITIONS = {running: 'ok', 'older-release': 'info', unreachable: 'critical', stopped: 'critical'};
 const ROLES = {leader: 'leader', follower: '', deferred: '', learner: 'info', failed: 'critical', unknown: 'critical'};
 const MOST_LINKS = 4;
+const MOST_SEGMENTS = 100;
 const UNKNOWN = '–';
 
 const number = value => value?.toLocaleString('en') ?? UNKNOWN;
@@ -32,7 +33,15 @@ export function verdict(data, partition) {
   return [element('div', {class: `verdict ${worst(data)}`},
     single && element('a', {href: '#'}, '← Whole cluster'),
     element('h1', {}, single && `p${partition}: `, verdictWords(data)),
-    element('p', {}, data.summary))];
+    element('p', {}, data.summary),
+    single && shape(data.partitions[0]))];
+}
+
+function shape(partition) {
+  const {first, name, generation, replicationFactor} = partition;
+  return generation && element('p', {class: 'muted'},
+    first ? `Holds ${bounds(partition)}, ${percent(partition)} of all keys.` : `Has the name ${name}.`,
+    ` Generation ${generation}, replication factor ${replicationFactor}.`);
 }
 
 export function findings(data) {
@@ -55,6 +64,7 @@ export function nodes(data) {
   return [heading('Nodes'), table([
     ['Node', node => element('strong', {}, node.id)],
     ['State', state],
+    ...data.nodes.some(node => node.zone) ? [['Zone', node => node.zone ?? UNKNOWN, 'wraps']] : [],
     ['Address', node => node.address, 'wide'],
     ['Replicas', node => number(node.replicas), 'number wide'],
     ['Leads', node => number(node.leaders), 'number'],
@@ -68,13 +78,41 @@ function replicaTag({node, role, lag}) {
   return tag(ROLES[role] ?? 'warning', node, !usual && ` ${role}`, lag > 0 && ` −${number(lag)}`);
 }
 
-export function moves(data) {
-  const moving = data.partitions.filter(partition => partition.move);
-  return moving.length === 0 ? [] : [heading('Moves'), table([
-    ['Partition', partition => link(partition.id)],
-    ['A replica moves', partition => partition.move],
-    ['Replicas', partition => partition.replicas.map(replicaTag)],
-  ], moving)];
+// Part of the key space that a range holds, from 0 to 1.
+const share = ({first, last}) => Number(BigInt(`0x${last}`) - BigInt(`0x${first}`) + 1n) / 2 ** 64;
+const percent = range => share(range) < 0.00005 ? '<0.01%' : `${Number((100 * share(range)).toFixed(2))}%`;
+const bounds = ({first, last}) => `${first}..${last}`;
+
+// Positions have equal lengths, so they sort as texts. Partitions without a range come last.
+const byRange = ({first: one = 'z'}, {first: other = 'z'}) => (one > other) - (one < other);
+
+// The key space as a bar, if its ranges can be told apart.
+export function ranges(data) {
+  const all = partitionRows(data, '', 'range').filter(row => row.first);
+  const segment = row => element('a', {
+    href: `#p${Number(row.id)}`,
+    class: row.finding?.severity ?? (row.plan ? 'info' : 'ok'),
+    title: `p${row.id}: ${bounds(row)}, ${percent(row)}`,
+    style: {flexGrow: 1000 * share(row)},
+  }, element('span', {}, `p${row.id}`));
+  return all.length < 2 || all.length > MOST_SEGMENTS ? [] : [heading('Key space'), element('div', {class: 'ranges'}, all.map(segment))];
+}
+
+// Both partitions of a split or merge carry its plan.
+export function plans(data) {
+  const open = new Map(data.partitions.filter(each => each.plan || each.move).map(each => [each.plan?.id ?? `p${each.id}`, each]));
+  return open.size === 0 ? [] : [heading('Open plans'), table([
+    ['Plan', ({plan}) => plan?.id ?? UNKNOWN],
+    ['Partition', ({id}) => link(id)],
+    ['Stage', ({plan}) => tag(plan?.failure ? 'warning' : 'info', plan?.stage ?? 'copying')],
+    ['Change', ({plan, move}) => move ? `move a replica ${move}` : [plan.text, plan.failure && `; ${plan.failure}`], 'wraps'],
+    ['Replicas', ({replicas}) => replicas.map(replicaTag), 'wide'],
+  ], [...open.values()])];
+}
+
+function keys(row) {
+  return row.first === undefined ? row.name ?? UNKNOWN : element('span', {title: bounds(row)},
+    element('span', {class: 'position wide'}, `${row.first.slice(0, 6)}..${row.last.slice(0, 6)} `), percent(row));
 }
 
 // The partitions that match a filter, each with its most urgent finding and its largest lag.
@@ -90,14 +128,15 @@ export function partitionRows(data, filter, order) {
   }[order];
   const wanted = filter.trim().toLowerCase();
   return data.partitions
-    .filter(({id, leader = 'none'}) => [`${id}`, `p${id}`, leader].some(name => name.toLowerCase().startsWith(wanted)))
+    .filter(({id, name = '', leader = 'none'}) => [`${id}`, `p${id}`, name, leader].some(word => word.toLowerCase().startsWith(wanted)))
     .map(each => ({...each, finding: found.get(each.id), lag: Math.max(0, ...each.replicas.map(one => one.lag ?? 0))}))
-    .sort((one, other) => rank(one) - rank(other));
+    .sort(order === 'range' ? byRange : (one, other) => rank(one) - rank(other));
 }
 
 export function partitions(rows) {
   return rows.length === 0 ? [element('p', {class: 'muted'}, 'No partition matches.')] : [table([
     ['Partition', row => [link(row.id), row.id === 0 && element('span', {class: 'muted'}, ' system')]],
+    ['Keys', keys, 'wraps'],
     ['State', row => tag(row.finding?.severity ?? 'ok', row.finding?.code ?? 'ok')],
     ['Leader', row => row.leader ?? 'none'],
     ['Replicas', row => row.replicas.map(replicaTag), 'wide'],

@@ -1,0 +1,129 @@
+package org.raftactors.admin.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Shows or changes the replication factor of a cluster or of one partition. */
+final class FactorCommand implements Subcommand {
+
+  private static final String LIST = "/cluster/partitions";
+
+  @Override
+  public String name() {
+    return "replication-factor";
+  }
+
+  @Override
+  public String usage() {
+    return "replication-factor [N] [--partition PARTITION] [--watch] [--json] [--nodes LIST]";
+  }
+
+  @Override
+  public String help() {
+    return """
+    shows the number of voters of each partition, or changes it as 'replicate' does.
+    With --partition for that one alone; N = 0 gives it the cluster's number again.
+    """;
+  }
+
+  @Override
+  public boolean run(List<String> arguments, Context context) throws InterruptedException {
+    CommandLine line =
+        Conversation.parse(
+            name(), arguments, Set.of("--partition"), Set.of(), "one number of replicas", 1);
+    Optional<Long> only =
+        line.has("--partition")
+            ? Optional.of(CommandLine.partition(line.text("--partition")))
+            : Optional.empty();
+    Conversation cluster = new Conversation(context, line);
+    boolean done =
+        line.operands().isEmpty()
+            ? show(cluster, only)
+            : change(cluster, only, CommandLine.number("the number of replicas", line.operand()));
+    return done
+        && (!line.has("--watch")
+            || BalanceCommand.follow(cluster, placement -> isReached(cluster.get(LIST), only)));
+  }
+
+  private static boolean change(Conversation cluster, Optional<Long> only, long factor)
+      throws InterruptedException {
+    String path =
+        only.map(id -> "/cluster/replicate-partition?partition=" + id + "&")
+                .orElse("/cluster/replicate?")
+            + "factor="
+            + factor;
+    String sentence =
+        "the replication factor of %s is %s"
+            .formatted(
+                only.map(id -> "p" + id).orElse("the cluster"),
+                factor == 0 ? "that of the cluster" : factor);
+    boolean done = cluster.show(cluster.post(path), body -> List.of(sentence));
+    if (done && factor > 0 && (factor < 3 || factor % 2 == 0)) {
+      cluster.remark(
+          factor < 3
+              ? "With fewer than 3, a partition stops when one of its nodes does."
+              : "%d voters bear no more failures than %d.".formatted(factor, factor - 1));
+    }
+    return done;
+  }
+
+  private static boolean show(Conversation cluster, Optional<Long> only)
+      throws InterruptedException {
+    Conversation.Reply reply = cluster.get(LIST);
+    if (reply.isSuccess() && reply.body() instanceof ObjectNode report) {
+      int usual = report.path("replicationFactor").asInt();
+      List<JsonNode> listed =
+          selected(report, only)
+              .filter(each -> only.isPresent() || factor(each) != usual || voters(each) != usual)
+              .toList();
+      if (only.isPresent() && listed.isEmpty()) {
+        return cluster.fail("there is no partition p" + only.get() + ": 'partitions' lists them");
+      }
+      report.putArray("partitions").addAll(listed);
+    }
+    return cluster.show(reply, FactorCommand::words);
+  }
+
+  private static List<String> words(JsonNode report) {
+    List<String> lines = new ArrayList<>();
+    lines.add("the replication factor of the cluster is " + report.path("replicationFactor"));
+    report
+        .path("partitions")
+        .forEach(
+            each ->
+                lines.add(
+                    "p%s: factor %d, voters %d"
+                        .formatted(each.path("id"), factor(each), voters(each))));
+    lines.addAll(PartitionText.doubt(report));
+    return lines;
+  }
+
+  private static boolean isReached(Conversation.Reply list, Optional<Long> only) {
+    return list.isSuccess()
+        && selected(list.body(), only)
+            .allMatch(
+                each ->
+                    voters(each) == factor(each) && !each.at("/plan/kind").asText().equals("move"));
+  }
+
+  private static Stream<JsonNode> selected(JsonNode report, Optional<Long> only) {
+    return report
+        .path("partitions")
+        .valueStream()
+        .filter(each -> only.isEmpty() || only.get() == each.path("id").asLong());
+  }
+
+  private static int factor(JsonNode partition) {
+    return partition.path("replicationFactor").asInt();
+  }
+
+  private static int voters(JsonNode partition) {
+    return Collections.frequency(partition.findValuesAsText("role"), "voter");
+  }
+}

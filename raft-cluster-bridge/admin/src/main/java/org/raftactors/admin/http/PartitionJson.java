@@ -1,0 +1,136 @@
+package org.raftactors.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.Placement;
+
+/**
+ * Partitions and their plans as JSON. Positions are texts, since numbers of JSON lose their last
+ * bits.
+ */
+final class PartitionJson {
+
+  private PartitionJson() {}
+
+  static ObjectNode partition(ClusterPartition partition, Map<NodeId, String> zones) {
+    ObjectNode json = shape(Reports.object().put("id", partition.id().value()), partition);
+    ArrayNode replicas = json.putArray("replicas");
+    for (ClusterPartition.Replica replica : partition.replicas()) {
+      ObjectNode one =
+          replicas
+              .addObject()
+              .put("node", replica.node().value())
+              .put("role", Reports.word(replica.role()));
+      Optional.ofNullable(zones.get(replica.node())).ifPresent(zone -> one.put("zone", zone));
+    }
+    return json;
+  }
+
+  private static ObjectNode shape(ObjectNode json, ClusterPartition partition) {
+    HexFormat hex = HexFormat.of();
+    partition
+        .range()
+        .ifPresent(
+            range ->
+                json.put("first", hex.toHexDigits(range.first()))
+                    .put("last", hex.toHexDigits(range.last())));
+    partition.name().ifPresent(name -> json.put("name", name));
+    json.put("generation", partition.generation())
+        .put("replicationFactor", partition.replicationFactor());
+    partition.plan().ifPresent(plan -> json.set("plan", plan(plan)));
+    return json;
+  }
+
+  /** Adds ranges, plans and zones to an explanation. */
+  static ObjectNode complete(ObjectNode explanation, OperatedNode node) {
+    Map<Long, ClusterPartition> byId = new HashMap<>();
+    node.layout().forEach(each -> byId.put(each.id().value(), each));
+    for (JsonNode each : explanation.path("partitions")) {
+      Optional.ofNullable(byId.get(each.path("id").asLong()))
+          .ifPresent(found -> shape((ObjectNode) each, found));
+    }
+    Map<NodeId, String> zones = node.zones();
+    for (JsonNode each : explanation.path("nodes")) {
+      Optional.ofNullable(zones.get(new NodeId(each.path("id").asText())))
+          .ifPresent(zone -> ((ObjectNode) each).put("zone", zone));
+    }
+    return explanation;
+  }
+
+  static ObjectNode plan(PartitionPlan plan) {
+    ObjectNode json =
+        Reports.object()
+            .put("id", plan.id())
+            .put("kind", Reports.word(plan.kind()))
+            .put("stage", Reports.word(plan.stage()))
+            .put("partition", plan.partition().value());
+    plan.target().ifPresent(target -> json.put("target", target.value()));
+    plan.failure().ifPresent(failure -> json.put("failure", failure));
+    plan.transfer()
+        .ifPresent(
+            sent ->
+                json.put("receivedBytes", sent.receivedBytes())
+                    .put("totalBytes", sent.totalBytes()));
+    return json.put("text", plan.text());
+  }
+
+  static ObjectNode placement(Placement placement) {
+    ObjectNode json = Reports.object().put("balancing", placement.balancing());
+    placement.plans().stream().map(PartitionJson::plan).forEach(json.putArray("plans")::add);
+    ArrayNode steps = json.putArray("steps");
+    for (Placement.Step step : placement.steps()) {
+      ObjectNode one = steps.addObject().put("partition", step.partition().value());
+      step.from().ifPresent(node -> one.put("from", node.value()));
+      step.to().ifPresent(node -> one.put("to", node.value()));
+      one.put("reason", step.reason());
+    }
+    ArrayNode waits = json.put("more", placement.more()).putArray("waits");
+    placement
+        .waits()
+        .forEach(
+            each ->
+                waits
+                    .addObject()
+                    .put("partition", each.partition().value())
+                    .put("text", each.text())
+                    .put("passing", each.passing()));
+    return json;
+  }
+
+  /** A refusal is the cluster's, with 409, or only that of the node that was asked, with 503. */
+  static HttpResponse answer(PartitionChange change) {
+    if (change instanceof PartitionChange.Begun begun) {
+      return AdminRoutes.json(
+          StatusCodes.ACCEPTED,
+          Reports.object().put("outcome", "begun").set("plan", plan(begun.plan())));
+    } else if (change instanceof PartitionChange.Done done) {
+      return AdminRoutes.json(
+          StatusCodes.OK,
+          Reports.object().put("outcome", "done").put("partition", done.partition().value()));
+    } else if (change instanceof PartitionChange.Refused refused) {
+      return AdminRoutes.json(
+          refused.reason() == PartitionChange.Reason.UNAVAILABLE
+              ? StatusCodes.SERVICE_UNAVAILABLE
+              : StatusCodes.CONFLICT,
+          Reports.object()
+              .put("error", "refused")
+              .put("reason", Reports.word(refused.reason()))
+              .put("message", refused.text()));
+    }
+    return change instanceof PartitionChange.GivenUp givenUp
+        ? AdminRoutes.error(StatusCodes.CONFLICT, "given-up", givenUp.text())
+        : AdminRoutes.error(
+            StatusCodes.GATEWAY_TIMEOUT, "unknown", ((PartitionChange.Unknown) change).text());
+  }
+}

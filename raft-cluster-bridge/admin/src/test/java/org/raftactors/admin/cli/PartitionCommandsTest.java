@@ -1,0 +1,135 @@
+package org.raftactors.admin.cli;
+
+import java.net.InetAddress;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands about partitions, against nodes that give the answers of a script. */
+class PartitionCommandsTest {
+
+  private static final String HANGS_UP = "";
+  private static final String BEGUN =
+      "202 {'plan':{'id':7,'stage':'copying','partition':2,'text':'merge p2 into p1'}}";
+  private static final String GIVEN_UP = "409 {'error':'given-up','message':'plan 7 was given up'}";
+  private static final String DONE = "200 {'outcome':'done','partition':1}";
+
+  private final List<HttpServer> nodes = new ArrayList<>();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(node -> node.stop(0));
+  }
+
+  /** Adds a node, which hangs up once it has given its answers. */
+  private void node(String... answers) throws IOException {
+    Iterator<String> script = List.of(answers).iterator();
+    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+          String answer = script.hasNext() ? script.next() : HANGS_UP;
+          if (!answer.equals(HANGS_UP)) {
+            exchange.sendResponseHeaders(Integer.parseInt(answer.substring(0, 3)), 0);
+            exchange
+                .getResponseBody()
+                .write(answer.substring(4).replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+          }
+          exchange.close();
+        });
+    server.start();
+    nodes.add(server);
+  }
+
+  private String admin(int status, String line) throws InterruptedException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    String all =
+        nodes.stream()
+            .map(node -> "http://127.0.0.1:" + node.getAddress().getPort())
+            .collect(Collectors.joining(","));
+    int ended =
+        new AdminTool("raft-admin", "RAFT_NODES", all).run(List.of(line.split(" ")), out, out);
+    String text = bytes.toString(StandardCharsets.UTF_8);
+    assertThat(ended).as(text).isEqualTo(status);
+    return text;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        HANGS_UP,
+        "502 Bad Gateway",
+        "504 {'error':'unknown','message':'list the partitions'}"
+      })
+  void split_goesToNoFurtherNode_onceItMayHaveBegun(String answer) throws Exception {
+    node("404 older release");
+    node("503 {'error':'refused','message':'it has not started'}");
+    node(answer);
+    node(DONE);
+    assertThat(admin(1, "split p1")).contains("list the partitions");
+    assertThat(requests).hasSize(3).containsOnly("POST /cluster/split?partition=1");
+  }
+
+  @Test
+  void watch_goesOnAtAnotherNodeAndFails_whenThePlanIsGivenUp() throws Exception {
+    node(BEGUN);
+    node("404 {'error':'no-plan','message':'not heard yet'}", BEGUN, GIVEN_UP);
+    assertThat(admin(1, "merge 1 2 --watch").lines())
+        .containsExactly("plan 7, copying: merge p2 into p1", "raft-admin: plan 7 was given up");
+  }
+
+  @Test
+  void cancel_succeedsOnly_ifThePlanIsGivenUp() throws Exception {
+    node(BEGUN, GIVEN_UP, BEGUN, DONE);
+    assertThat(admin(0, "cancel 7 --watch")).contains("the plan is given up");
+    assertThat(admin(1, "cancel 7 --watch")).contains("it was too late");
+  }
+
+  @Test
+  void watchOfAFactor_fails_whenNodesAreLacking() throws Exception {
+    node(
+        "200 {}",
+        "200 {'balancing':true,'waits':[{'text':'no node is left','passing':false}]}",
+        "200 {'partitions':[{'id':1,'replicationFactor':5,'replicas':[{'role':'voter'}]}]}");
+    assertThat(admin(1, "replication-factor 5 --watch")).contains("waits: no node is left");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          split                 | needs one partition, or --key alone
+          split 1 --key a       | needs one partition, or --key alone
+          split 1 --at 8        | 16 hexadecimal digits
+          merge 1               | needs two partitions
+          merge 1 2 3           | takes two partitions
+          move 1 --to n4        | --from is missing
+          remove orders         | deletes all data
+          balance off --dry-run | give one of them
+          replication-factor x  | must be a number
+          """)
+  void badLine_asksNoNode(String line, String complaint) throws Exception {
+    node();
+    assertThat(admin(2, line)).contains(complaint);
+    assertThat(requests).isEmpty();
+  }
+}

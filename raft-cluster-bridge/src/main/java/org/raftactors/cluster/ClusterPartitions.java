@@ -1,0 +1,416 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.MapChanges;
+import org.raftactors.cluster.node.MapListeners;
+import org.raftactors.cluster.node.NodeRoutes;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.node.ReportPolls;
+import org.raftactors.cluster.partitions.PartitionFeed;
+import org.raftactors.cluster.partitions.PartitionRequest;
+import org.raftactors.cluster.partitions.PartitionViews;
+import org.raftactors.cluster.partitions.PlanViews;
+import org.raftactors.cluster.partitions.PlanWatch;
+import org.raftactors.cluster.partitions.Preflight;
+import org.raftactors.cluster.partitions.ReplicaQuestions;
+import org.raftactors.cluster.partitions.Wish;
+import org.raftactors.cluster.partitions.Wishes;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.Outlook;
+import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * The partitions of the cluster, and requests to change them, which any node takes. Obtained from
+ * {@link RaftCluster#partitions()}. Thread-safe.
+ *
+ * <p>A request is answered as soon as the cluster has decided on it, within half a minute. The plan
+ * goes on by itself, also if the node that took the request stops; {@link #whenDone} follows it.
+ * Each request but {@link #split(PartitionId)} may be repeated without a further effect. The first
+ * one that is granted raises the {@linkplain RaftCluster#level level} of the cluster.
+ */
+public final class ClusterPartitions {
+
+  /** A listener's hold on the events. */
+  public interface Subscription extends AutoCloseable {
+    /** Ends the events. One that is on its way may still arrive. */
+    @Override
+    void close();
+  }
+
+  private static final String NOT_RUNNING =
+      "the node that was asked has not started, or has stopped: ask another one";
+
+  private final NodeState state;
+  private final Supplier<Optional<MapChanges>> changes;
+  private final ReportPolls reports;
+  private final MapListeners maps;
+  private final PlanWatch plans;
+  private final Preflight preflight;
+
+  ClusterPartitions(
+      ActorSystem<?> system,
+      NodeSettings settings,
+      NodeState state,
+      NodeRoutes routes,
+      Addresses addresses,
+      Supplier<Optional<MapChanges>> changes) {
+    ReplicaQuestions replicas = new ReplicaQuestions(system, routes);
+    this.state = state;
+    this.changes = changes;
+    this.reports = new ReportPolls(system, state, addresses);
+    this.maps = MapListeners.of(state);
+    this.plans = new PlanWatch(state, replicas);
+    this.preflight =
+        new Preflight(state, replicas, this::usage, settings.reshape().mergeMaxBytes());
+    maps.follow(Runnable::run, plans::note, state.stopped());
+  }
+
+  /**
+   * Lists the partitions as this node knows them. Asks no other node, so the list is an old one
+   * while this node starts or is cut off.
+   *
+   * @return the ranges by position, so that neighbours follow each other; then the named partitions
+   */
+  public List<ClusterPartition> list() {
+    return PartitionViews.all(state.map());
+  }
+
+  /**
+   * The same with all changes that were decided before this call.
+   *
+   * @return fails with a {@link java.util.concurrent.TimeoutException} while the system partition
+   *     has no leader, and with an {@link IllegalStateException} before this node's start
+   */
+  public CompletionStage<List<ClusterPartition>> latest() {
+    return latestMap().thenApply(PartitionViews::all);
+  }
+
+  /** {@return the ids of {@link #list}, ascending} */
+  public List<PartitionId> ids() {
+    return state.map().partitions().all().stream()
+        .filter(each -> !each.isRetired())
+        .map(MappedPartition::id)
+        .toList();
+  }
+
+  /**
+   * {@return the partition of an id, if {@link #list} has it}
+   *
+   * @param id any id
+   */
+  public Optional<ClusterPartition> get(PartitionId id) {
+    ClusterMap map = state.map();
+    return PartitionViews.find(map, id).map(found -> PartitionViews.of(map, found));
+  }
+
+  /**
+   * {@return the partition of a name, if {@link #list} has it}
+   *
+   * @param name any text
+   */
+  public Optional<ClusterPartition> named(String name) {
+    ClusterMap map = state.map();
+    return PartitionViews.find(map, name).map(found -> PartitionViews.of(map, found));
+  }
+
+  /**
+   * {@return the partition of {@link #list} that holds a key}
+   *
+   * @param key any text
+   */
+  public ClusterPartition ownerOf(String key) {
+    ClusterMap map = state.map();
+    return PartitionViews.of(
+        map, map.partitions().at(new KeySpace(map.initialPartitions()).position(key)));
+  }
+
+  /**
+   * Asks the nodes for load and size of the partitions.
+   *
+   * @return within seconds; wakes no partition
+   */
+  public CompletionStage<Map<PartitionId, PartitionUsage>> usage() {
+    return reports
+        .usage()
+        .thenApply(
+            all -> {
+              Map<PartitionId, PartitionUsage> usage = new TreeMap<>();
+              all.forEach(
+                  (id, each) ->
+                      usage.put(id, new PartitionUsage(each.requestsPerSecond(), each.bytes())));
+              return usage;
+            });
+  }
+
+  /**
+   * Splits a range in the middle. The upper half becomes a new partition on the same nodes. Asking
+   * again afterwards splits the lower half.
+   *
+   * @param partition one with a range, whose state machine is divisible
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> split(PartitionId partition) {
+    return request(wishes -> wishes.split(partition));
+  }
+
+  /**
+   * Splits a range at a position.
+   *
+   * @param partition one with a range, whose state machine is divisible
+   * @param boundary first position of the new partition, unsigned
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> split(PartitionId partition, long boundary) {
+    return request(wishes -> wishes.split(partition, boundary));
+  }
+
+  /**
+   * Splits the range of a key at that key's position.
+   *
+   * @param key becomes the first one of the new partition
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> splitAt(String key) {
+    return request(wishes -> wishes.splitAt(key));
+  }
+
+  /**
+   * Merges two neighbours, wherever their replicas are. The one with the lower id survives.
+   * Requests for keys of the other one wait while its state is copied.
+   *
+   * @param one a partition with a range
+   * @param other the one before or behind it in {@link #list}
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> merge(PartitionId one, PartitionId other) {
+    return request(wishes -> wishes.merge(one, other));
+  }
+
+  /**
+   * Moves a replica. The old one serves until the new one has caught up. Balancing then leaves the
+   * partition alone for {@code raft-actors.placement.manual-move-hold}.
+   *
+   * @param partition any partition of the application
+   * @param from a node with a replica of it, which need not run
+   * @param to a node without one
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> move(PartitionId partition, NodeId from, NodeId to) {
+    return request(wishes -> wishes.move(partition, from, to));
+  }
+
+  /**
+   * Creates an empty partition that holds no range of keys. Requests reach it by its id.
+   *
+   * @param name 1 to 255 characters
+   * @return the decision, with the id of the new partition or of the one that has the name already
+   */
+  public CompletionStage<PartitionChange> create(String name) {
+    return create(name, 0);
+  }
+
+  /**
+   * The same with a replication factor of its own.
+   *
+   * @param name 1 to 255 characters
+   * @param factor number of voters; 0 for that of the cluster
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> create(String name, int factor) {
+    return reports
+        .refresh()
+        .thenCompose(
+            fresh ->
+                request(
+                    wishes ->
+                        wishes.create(
+                            name,
+                            factor,
+                            map -> state.placement().place(map, 1, Math.max(0, factor)).get(0))));
+  }
+
+  /**
+   * Removes a named partition and deletes its data on all nodes.
+   *
+   * @param name as it was created
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> remove(String name) {
+    return request(wishes -> wishes.remove(name));
+  }
+
+  /**
+   * Gives a partition a replication factor of its own. Replicas are added or removed afterwards, as
+   * {@link #placement} shows.
+   *
+   * @param partition any partition of the application
+   * @param factor number of voters; 0 for that of the cluster, see {@link RaftCluster#replicate}
+   * @return the decision
+   */
+  public CompletionStage<PartitionChange> replicate(PartitionId partition, int factor) {
+    return request(wishes -> wishes.replicate(partition, factor));
+  }
+
+  /**
+   * Has the cluster give up a split, merge or removal, if it still can.
+   *
+   * @param plan its id
+   * @return the state of the plan then, or a refusal; {@link #whenDone} tells how it ends
+   */
+  public CompletionStage<PartitionChange> cancel(long plan) {
+    return request(wishes -> wishes.cancel(plan));
+  }
+
+  /**
+   * Tells how far a plan is, as this node knows it.
+   *
+   * @param plan its id
+   * @return empty if this node has not heard of it; {@code Unknown} if it has ended long ago
+   */
+  public CompletionStage<Optional<PartitionChange>> progress(long plan) {
+    return plan < 1 ? CompletableFuture.completedStage(Optional.empty()) : plans.look(plan);
+  }
+
+  /**
+   * Waits for the end of a change, without a deadline.
+   *
+   * @param change the answer to a request, of any node
+   * @return that answer itself unless it is {@code Begun}; else {@code Done}, {@code GivenUp}, or
+   *     {@code Unknown} if this node stops before. Cancelling it ends only the wait
+   */
+  public CompletionStage<PartitionChange> whenDone(PartitionChange change) {
+    return whenDone(change, stage -> {});
+  }
+
+  /**
+   * The same with progress.
+   *
+   * @param change the answer to a request, of any node
+   * @param progress gets the open plan at once and then as it changes, one call at a time; must not
+   *     block
+   * @return as {@link #whenDone(PartitionChange)}
+   */
+  public CompletionStage<PartitionChange> whenDone(
+      PartitionChange change, Consumer<PartitionPlan> progress) {
+    return change instanceof PartitionChange.Begun begun
+        ? plans.follow(begun.plan(), progress)
+        : CompletableFuture.completedStage(change);
+  }
+
+  /**
+   * Tells which replicas are to move, and why. Changes nothing.
+   *
+   * @return fails as {@link #latest} does
+   */
+  public CompletionStage<Placement> placement() {
+    return latestMap()
+        .thenCompose(confirmed -> reports.refresh())
+        .thenApplyAsync(fresh -> placement(state.map()));
+  }
+
+  private Placement placement(ClusterMap map) {
+    Outlook outlook = state.placement().outlook(map);
+    return new Placement(
+        map.isBalancing(),
+        PlanViews.open(map),
+        outlook.steps().stream()
+            .map(
+                each -> new Placement.Step(each.partition(), each.from(), each.to(), each.reason()))
+            .toList(),
+        outlook.more(),
+        outlook.waits().stream()
+            .map(
+                each ->
+                    new Placement.Wait(
+                        each.partition(),
+                        each.text(),
+                        each.obstacle() == Intent.Obstacle.TURN
+                            || each.obstacle() == Intent.Obstacle.UNSETTLED))
+            .toList());
+  }
+
+  /**
+   * Switches moves for balance on or off. They are on in a new cluster. Repairs and departures go
+   * on in any case.
+   *
+   * @param on true also lets replicas move again that {@link #move} has placed
+   * @return the decision
+   */
+  public CompletionStage<ClusterChange> balance(boolean on) {
+    Duration within = ChangeOutcomes.PATIENCE.dividedBy(2);
+    Function<ClusterMap, Optional<SystemCommand>> setting =
+        map ->
+            map.isBalancing() == on
+                ? Optional.empty()
+                : Optional.of(
+                    new SystemCommand.PutSetting(
+                        map.version(), ClusterMap.BALANCE, on ? "" : "off"));
+    return ChangeOutcomes.of(
+        changes.get(),
+        started ->
+            (on
+                    ? started.change(state.placement()::balance, within)
+                    : started.raise(ClusterMap.RESHAPE_LEVEL, PartitionRequest.FEATURES, within))
+                .thenCompose(
+                    first ->
+                        first instanceof SystemAnswer.Done
+                            ? started.change(setting, within)
+                            : CompletableFuture.completedStage(first)));
+  }
+
+  /**
+   * Tells a listener of all partitions, and then of their changes. The first event comes once this
+   * node has started and reaches the system partition. A slow listener gets several changes in one
+   * event, and delays nothing else.
+   *
+   * @param executor calls the listener on a thread of its own, one call at a time; the events end
+   *     if it refuses one
+   * @param listener an exception of it is logged, and the events go on
+   * @return ends the events before the node does
+   */
+  public Subscription subscribe(Executor executor, Consumer<PartitionEvent> listener) {
+    PartitionFeed feed = new PartitionFeed(executor, listener);
+    feed.begin(state, this::latestMap, maps);
+    return feed;
+  }
+
+  private CompletionStage<ClusterMap> latestMap() {
+    return running()
+        .map(started -> started.latest(ChangeOutcomes.PATIENCE))
+        .orElseGet(() -> CompletableFuture.failedStage(new IllegalStateException(NOT_RUNNING)));
+  }
+
+  private CompletionStage<PartitionChange> request(Function<Wishes, Wish> wish) {
+    return running()
+        .map(
+            started ->
+                new PartitionRequest(state, started, preflight, plans, ChangeOutcomes.PATIENCE)
+                    .run(wish))
+        .orElseGet(
+            () ->
+                CompletableFuture.completedStage(
+                    new PartitionChange.Refused(PartitionChange.Reason.UNAVAILABLE, NOT_RUNNING)));
+  }
+
+  private Optional<MapChanges> running() {
+    return changes.get().filter(started -> !state.stopped().isDone());
+  }
+}

@@ -1,0 +1,148 @@
+package org.raftactors.cluster.partitions;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.PartitionChange.Reason;
+import org.raftactors.cluster.backup.Restoration;
+import org.raftactors.cluster.node.MapChanges;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * One request on its way to the system partition: judged by the latest map, checked, given its
+ * level, and proposed. Its steps run one after the other. Nothing of it is durable: a crash leaves
+ * the whole plan in the map, or at most a higher level and a hold.
+ */
+public final class PartitionRequest {
+
+  /** Subject of the sentence about a level that is not reached. */
+  public static final String FEATURES = "changes of partitions";
+
+  private final NodeState state;
+  private final MapChanges changes;
+  private final Preflight preflight;
+  private final PlanWatch plans;
+  private final long end;
+
+  /** The last attempt; null as long as nothing can have been proposed. */
+  private volatile @Nullable Attempt last;
+
+  private record Attempt(ClusterMap map, Wish.Verdict verdict) {}
+
+  /** Makes a request whose time begins now. */
+  public PartitionRequest(
+      NodeState state, MapChanges changes, Preflight preflight, PlanWatch plans, Duration within) {
+    this.state = state;
+    this.changes = changes;
+    this.preflight = preflight;
+    this.plans = plans;
+    this.end = System.nanoTime() + within.toNanos();
+  }
+
+  /** Runs it, once. */
+  public CompletionStage<PartitionChange> run(Function<Wishes, Wish> request) {
+    // Among nodes of the first release, the system partition may never answer.
+    return unless(
+            olderRelease(state.map(), false, ClusterMap.MEMBERS_LEVEL),
+            () ->
+                changes
+                    .latest(left())
+                    .thenCompose(map -> begin(map, request.apply(new Wishes(map)))))
+        .exceptionally(this::failed);
+  }
+
+  private CompletionStage<PartitionChange> begin(ClusterMap map, Wish wish) {
+    Wish.Verdict verdict = wish.judge(map);
+    if (!(verdict instanceof Wish.Propose first)) {
+      return CompletableFuture.completedStage(((Wish.Answer) verdict).change());
+    }
+    return unless(
+        olderRelease(map, true, first.level()),
+        () ->
+            preflight
+                .check(map, first.command())
+                .thenCompose(refusal -> unless(refusal, () -> prepare(wish, first))));
+  }
+
+  private CompletionStage<PartitionChange> prepare(Wish wish, Wish.Propose first) {
+    return changes
+        .raise(first.level(), FEATURES, left())
+        .thenCompose(
+            raised ->
+                raised instanceof SystemAnswer.Done
+                        && first.command() instanceof SystemCommand.Assign move
+                    ? changes.change(map -> state.placement().hold(map, move.partition()), left())
+                    : CompletableFuture.completedStage(raised))
+        .thenCompose(
+            ready ->
+                ready instanceof SystemAnswer.Done
+                    ? changes.change(map -> attempt(wish, map), left())
+                    : CompletableFuture.completedStage(ready))
+        .thenApply(answer -> decided(wish, answer));
+  }
+
+  private Optional<SystemCommand> attempt(Wish wish, ClusterMap map) {
+    Wish.Verdict verdict = wish.judge(map);
+    last = new Attempt(map, verdict);
+    return verdict instanceof Wish.Propose propose
+        ? Optional.of(propose.command())
+        : Optional.empty();
+  }
+
+  /** Goes by the map just behind the command: this node's own may be older, or far ahead. */
+  private PartitionChange decided(Wish wish, SystemAnswer answer) {
+    if (answer instanceof SystemAnswer.Refused refused) {
+      return Wishes.refusal(refused);
+    }
+    Attempt attempt = Objects.requireNonNull(last);
+    Wish.Verdict verdict = attempt.verdict();
+    if (verdict instanceof Wish.Propose made) {
+      ClusterMap after = Planner.after(attempt.map(), made.command());
+      plans.note(after);
+      verdict = wish.judge(after);
+    }
+    return ((Wish.Answer) verdict).change();
+  }
+
+  private Optional<PartitionChange> olderRelease(ClusterMap map, boolean alsoSilent, int level) {
+    return state
+        .releases()
+        .gate()
+        .refusal(map, alsoSilent, level, FEATURES)
+        .map(text -> new PartitionChange.Refused(Reason.OLDER_RELEASE, text));
+  }
+
+  private static CompletionStage<PartitionChange> unless(
+      Optional<PartitionChange> refusal, Supplier<CompletionStage<PartitionChange>> next) {
+    return refusal.map(CompletableFuture::completedStage).orElseGet(next);
+  }
+
+  private PartitionChange failed(Throwable failure) {
+    String cause =
+        failure.getCause() instanceof TimeoutException
+            ? "the system partition has not answered this node in time"
+            : Restoration.reason(failure);
+    return last == null
+        ? new PartitionChange.Refused(
+            Reason.UNAVAILABLE,
+            cause
+                + ", and no partition was changed: ask another node, or start those that are down")
+        : new PartitionChange.Unknown(
+            cause + ", and the change may still be made: list the partitions before you ask again");
+  }
+
+  private Duration left() {
+    return Duration.ofNanos(end - System.nanoTime());
+  }
+}

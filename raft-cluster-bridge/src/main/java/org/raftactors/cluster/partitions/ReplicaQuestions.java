@@ -1,0 +1,52 @@
+package org.raftactors.cluster.partitions;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.raftactors.Describe;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+import org.raftactors.StartReplica;
+import org.raftactors.cluster.node.NodeRoutes;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.membership.ReplicaId;
+
+/** Asks replicas on any node for their status. Keeps nothing. */
+public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** The answers that come in time. A replica that starts when it is needed is told to start. */
+  CompletionStage<List<PartitionStatus>> ask(List<MappedPartition> partitions) {
+    List<CompletableFuture<Optional<PartitionStatus>>> asked = new ArrayList<>();
+    partitions.forEach(
+        each ->
+            each.replicas()
+                .forEach(replica -> asked.add(ask(each.id(), replica.id()).toCompletableFuture())));
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .thenApply(all -> asked.stream().flatMap(each -> each.join().stream()).toList());
+  }
+
+  CompletionStage<Optional<PartitionStatus>> ask(PartitionId partition, ReplicaId id) {
+    ActorRef<RaftPartition.Command> replica = routes.replica(partition, id).orElse(null);
+    if (replica == null) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return AskPattern.<RaftPartition.Command, PartitionStatus>ask(
+            replica, Describe::new, PATIENCE, system.scheduler())
+        .handle(
+            (status, silence) -> {
+              if (status != null && status.deferred()) {
+                replica.tell(StartReplica.now());
+              }
+              return Optional.ofNullable(status);
+            });
+  }
+}
