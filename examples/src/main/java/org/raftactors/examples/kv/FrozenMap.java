@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +125,22 @@ final class FrozenMap<K extends Comparable<K>, V> {
     Frozen now = new Frozen();
     frozen = now;
     return now;
+  }
+
+  /** Moves some keys to another map, in one pass. Values are not copied. Not while frozen. */
+  void moveTo(FrozenMap<K, V> other, Predicate<K> moves) {
+    if (isFrozen()) {
+      throw new IllegalStateException("keys cannot leave while it is frozen");
+    }
+    move(Integer.MAX_VALUE);
+    for (Iterator<Map.Entry<K, V>> all = base.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<K, V> entry = all.next();
+      if (moves.test(entry.getKey())) {
+        other.put(entry.getKey(), entry.getValue());
+        all.remove();
+      }
+    }
+    size = base.size();
   }
 
   /** All of it as it is now, by key. */

@@ -53,7 +53,7 @@ sealed interface KvResult {
    * The key is there.
    *
    * @param value value of the key
-   * @param index the log index of its last write
+   * @param index the log index of its last write, in the partition that held the key then
    * @param version number of writes to the key since it was created
    */
   record Found(ByteString value, long index, long version) implements KvResult {}
@@ -62,11 +62,12 @@ sealed interface KvResult {
   record Absent() implements KvResult {}
 
   /**
-   * A summary of a partition's state. Two replicas with the same {@code index} must agree in all of
-   * it.
+   * A summary of a partition's state. Two replicas with the same generation and {@code index} must
+   * agree in all of it.
    *
    * @param index the log index of the last command that was applied
-   * @param commands number of commands that were applied
+   * @param commands number of commands that were applied, here or in partitions that were merged
+   *     into this one
    * @param keys number of keys
    * @param history a hash over all commands in the order applied, with their indexes
    * @param content a hash over all keys and values in key order

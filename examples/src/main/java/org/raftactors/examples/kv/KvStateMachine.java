@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
@@ -118,6 +119,28 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
           content[0] = sum * 31 + stored.version();
         });
     return new KvResult.Digest(lastIndex, commands, store.size(), history, content[0]);
+  }
+
+  @Override
+  public boolean isDivisible() {
+    return true;
+  }
+
+  /** A key takes its version and the index of its last write along. */
+  @Override
+  public KvStateMachine split(KeyRange moving) {
+    KvStateMachine child = new KvStateMachine();
+    store.moveTo(child.store, moving::contains);
+    child.history = history;
+    return child;
+  }
+
+  @Override
+  public void merge(StateMachine<KvCommand, KvQuery, KvResult> other) {
+    KvStateMachine source = (KvStateMachine) other;
+    source.store.forEach(store::put);
+    commands += source.commands;
+    history = history * 31 + source.history;
   }
 
   @Override

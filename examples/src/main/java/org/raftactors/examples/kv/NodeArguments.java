@@ -22,7 +22,7 @@ import org.raftactors.examples.NodeConfig;
  * @param bind address to bind on this machine; the host unless said otherwise
  * @param seeds all nodes of the initial cluster, this one among them
  * @param dataDir directory of this node's log
- * @param partitions number of partitions of the store
+ * @param partitions number of partitions that the store begins with
  * @param mayCreate true if the node may take part in creating a cluster
  * @param joins true if the seeds are nodes of a cluster that this one joins
  * @param replaces the node whose place it takes, empty if none
@@ -45,9 +45,9 @@ record NodeArguments(
   static final String USAGE =
       """
       Usage: kv-node --node-id ID --host HOST --port PORT --http-port PORT --seeds LIST --data-dir DIR
-                     [--partitions N] [--bind ADDRESS] [--bootstrap on|off]
+                     [--partitions N] [--bind ADDRESS] [--bootstrap on|off] [--zone NAME]
              kv-node --node-id ID --host HOST --port PORT --http-port PORT --join LIST --data-dir DIR
-                     [--replaces ID] [--bind ADDRESS]
+                     [--replaces ID] [--bind ADDRESS] [--zone NAME]
 
       Runs one node of the replicated key-value service in the foreground, until SIGTERM or Ctrl-C.
 
@@ -63,7 +63,10 @@ record NodeArguments(
         --replaces ID     with --join: takes the place of a node whose machine or disk is gone for
                           good. That one must have stopped
         --data-dir DIR    where this node keeps its log; made if it is missing
-        --partitions N    number of partitions, 1 to 100000, the same everywhere (default 4)
+        --partitions N    number of partitions that the cluster begins with, 1 to 100000 (default 4).
+                          The same everywhere and for ever, also after splits and merges
+        --zone NAME       names what fails together with this node, such as a rack. The replicas of
+                          a partition are spread over zones
         --bind ADDRESS    address to bind instead of HOST, for instance 0.0.0.0
         --bootstrap MODE  'off' once the cluster exists: the node then refuses to start without its
                           data, where 'on' (the default) lets nodes that all find empty directories
@@ -108,6 +111,7 @@ record NodeArguments(
           "--replaces",
           "--data-dir",
           "--partitions",
+          "--zone",
           "--bind",
           "--bootstrap");
 
@@ -193,6 +197,14 @@ record NodeArguments(
             "--link-port is '" + link + "', but must differ from --port and --http-port");
       }
       settings.put("raft-actors.replication-link.port", link);
+    }
+    if (given.containsKey("--zone")) {
+      String zone = given.get("--zone").strip();
+      if (!zone.matches("\\P{Cc}{0,255}")) {
+        throw new BadArgumentException(
+            "--zone is '" + zone + "', but must be one line of at most 255 characters");
+      }
+      settings.put("raft-actors.node.zone", zone);
     }
     return settings;
   }

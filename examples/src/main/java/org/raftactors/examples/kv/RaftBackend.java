@@ -16,6 +16,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.WrongGeneration;
 import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -70,21 +71,41 @@ class RaftBackend implements KvBackend {
   /** Not by the client, which would ask another replica if this one does not answer. */
   @Override
   public CompletionStage<ReadResult<KvResult>> digest(PartitionId partition) {
-    Optional<ActorRef<RaftPartition.Command>> replica = node.partition(partition);
-    if (replica.isEmpty()) {
-      return CompletableFuture.completedStage(
-          new ReadResult.Rejected<>(RejectReason.RESTORING, Optional.empty(), Duration.ZERO));
-    }
-    return AskPattern.ask(
-        replica.get(),
-        replyTo -> Read.of(KvCodecs.ALL.query(), new KvQuery.Digest(), HOWEVER_OLD, replyTo),
-        LOCAL,
-        system.scheduler());
+    return node.partition(partition)
+        .map(replica -> digest(replica, 1))
+        .orElseGet(() -> rejected(RejectReason.RESTORING));
+  }
+
+  /** Goes by the replica's own generation, which its refusal names. */
+  @SuppressWarnings("unchecked") // a fenced read has these two kinds of answer
+  private CompletionStage<ReadResult<KvResult>> digest(
+      ActorRef<RaftPartition.Command> replica, long generation) {
+    return AskPattern.<RaftPartition.Command, Object>ask(
+            replica,
+            replyTo ->
+                Read.of(KvCodecs.ALL.query(), new KvQuery.Digest(), HOWEVER_OLD, replyTo)
+                    .fenced(generation, replyTo),
+            LOCAL,
+            system.scheduler())
+        .thenCompose(
+            answer -> {
+              if (answer instanceof WrongGeneration wrong) {
+                return wrong.generation() > generation
+                    ? digest(replica, wrong.generation())
+                    : rejected(RejectReason.UNAVAILABLE);
+              }
+              return CompletableFuture.completedStage((ReadResult<KvResult>) answer);
+            });
+  }
+
+  private static CompletionStage<ReadResult<KvResult>> rejected(RejectReason reason) {
+    return CompletableFuture.completedStage(
+        new ReadResult.Rejected<>(reason, Optional.empty(), Duration.ZERO));
   }
 
   @Override
   public List<PartitionId> partitionIds() {
-    return node.partitionIds();
+    return node.cluster().partitions().ids();
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -57,6 +58,11 @@ class CountersTest {
     assertThat(get(client.read("visits", "visits", ReadLevel.LINEARIZABLE)))
         .isInstanceOfSatisfying(
             ReadResult.Answered.class, answer -> assertThat(answer.result()).isEqualTo(1L));
+    assertThat(get(node.cluster().partitions().splitAt("visits")))
+        .isInstanceOfSatisfying(
+            PartitionChange.Refused.class,
+            no -> assertThat(no.reason()).isEqualTo(PartitionChange.Reason.NOT_DIVISIBLE));
+    assertThat(node.cluster().level()).isZero();
     system.terminate();
     get(system.getWhenTerminated());
   }

@@ -7,8 +7,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 
@@ -124,6 +129,31 @@ class KvStateMachineTest {
       restored.apply(new FixedContext(++again, 3), later);
     }
     assertThat(digest(restored)).isEqualTo(digest(machine));
+  }
+
+  @Test
+  void keys_keepValueIndexAndVersion_throughSplitAndMerge() {
+    List<String> keys = IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();
+    keys.forEach(key -> apply(new KvCommand.Put(key, bytes("old"))));
+    SnapshotView view = machine.snapshot();
+    keys.subList(0, 30).forEach(key -> apply(new KvCommand.Put(key, bytes("new"))));
+    keys.subList(30, 60).forEach(key -> apply(new KvCommand.Delete(key)));
+    view.close(); // these changes still stand beside the frozen keys
+    Map<String, KvResult> before = keys.stream().collect(Collectors.toMap(key -> key, this::get));
+    long content = digest(machine).content();
+
+    KeyRange upper = new KeyRange(new KeySpace(1), Long.MIN_VALUE, -1);
+    KvStateMachine child = machine.split(upper);
+    for (String key : keys) {
+      KvQuery get = new KvQuery.Get(key);
+      assertThat((upper.contains(key) ? child : machine).query(get)).isEqualTo(before.get(key));
+      assertThat((upper.contains(key) ? machine : child).query(get))
+          .isEqualTo(new KvResult.Absent());
+    }
+    assertThat(digest(child).keys()).isPositive().isEqualTo(70 - digest(machine).keys());
+
+    machine.merge(child);
+    assertThat(digest(machine).content()).isEqualTo(content);
   }
 
   @SuppressWarnings("ArrayRecordComponent")

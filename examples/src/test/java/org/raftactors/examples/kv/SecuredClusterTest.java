@@ -310,7 +310,8 @@ class SecuredClusterTest {
         "DELETE /kv/b",
         "POST /kv/b/cas {}",
         "POST /kv/b/add {}");
-    assertNeeds(node.port(), "monitor", "GET /metrics");
+    assertNeeds(node.port(), "monitor", "GET /metrics", "GET /cluster/plans/1");
+    assertNeeds(node.port(), "admin", "POST /cluster/split", "POST /cluster/remove");
     assertThat(
             exchange(
                 http.sslContext().getSocketFactory().createSocket(HOST, node.port()),

@@ -1,0 +1,180 @@
+package org.raftactors.examples.embedding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.Config;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.ClusterPartitions;
+import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftSession;
+import org.raftactors.examples.NodeConfig;
+import org.raftactors.examples.process.FreePorts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The examples of the page about elastic partitions, on one node. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StockTest {
+
+  private static final Logger log = LoggerFactory.getLogger(StockTest.class);
+  private static final Duration CEILING = Duration.ofSeconds(60);
+  private static final PartitionId P1 = new PartitionId(1);
+
+  private final Map<PartitionId, ClusterPartition> known = new ConcurrentHashMap<>();
+  private final List<PartitionPlan> plans = new CopyOnWriteArrayList<>();
+  private volatile boolean factoryFails;
+  private ActorSystem<Void> system;
+  private RaftNode node;
+  private RaftClient<Stock.Add, String, Long> client;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    int port = FreePorts.find(1).get(0);
+    String host = "127.0.0.1";
+    Config config =
+        new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
+            .load(Map.of());
+    system = ActorSystem.create(Behaviors.empty(), "stock", config);
+    node = RaftNode.get(system);
+    subscribe(node.cluster().partitions(), system.executionContext());
+    RaftApplication<Stock.Add, String, Long> application =
+        RaftApplication.of(
+            Stock.CODECS,
+            partition -> {
+              if (factoryFails) {
+                throw new IllegalStateException("no further machine");
+              }
+              return new Stock();
+            });
+    client = node.client(application);
+    get(node.start(application));
+    await().atMost(CEILING).until(() -> known.containsKey(P1));
+  }
+
+  private void subscribe(ClusterPartitions partitions, Executor executor) {
+    partitions.subscribe(
+        call -> {
+          throw new RejectedExecutionException("it has been shut down");
+        },
+        event -> {});
+    // #events
+    partitions.subscribe(
+        executor,
+        event -> {
+          event.removed().forEach(each -> known.remove(each.id()));
+          event.added().forEach(each -> known.put(each.id(), each));
+          event.changed().forEach(each -> known.put(each.id(), each));
+          event.plans().forEach(this::report);
+        });
+    // #events
+  }
+
+  private void report(PartitionPlan plan) {
+    plans.add(plan);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    system.terminate();
+    get(system.getWhenTerminated());
+  }
+
+  @Test
+  void stock_outlivesASplitAFailedMergeAndAMerge() throws Exception {
+    List<String> articles = IntStream.range(0, 20).mapToObj(i -> "article-" + i).toList();
+    addOne(client, articles, 1);
+
+    // #split
+    ClusterPartitions partitions = node.cluster().partitions();
+    PartitionId hot = partitions.ownerOf("article-7").id();
+
+    CompletionStage<PartitionChange> end =
+        partitions
+            .split(hot)
+            .thenCompose(answer -> partitions.whenDone(answer, plan -> log.info("{}", plan)));
+    // #split
+
+    assertThat(get(end)).isInstanceOf(PartitionChange.Done.class);
+    PartitionId child = ((PartitionChange.Done) get(end)).partition();
+    assertThat(articles.stream().map(node::partitionFor)).containsOnly(P1, child);
+    addOne(client, articles, 2);
+
+    factoryFails = true;
+    PartitionChange failed = endOf(partitions.merge(P1, child));
+    factoryFails = false;
+    assertThat(failed).isInstanceOf(PartitionChange.GivenUp.class);
+    addOne(client, articles, 3);
+
+    assertThat(endOf(partitions.merge(child, P1))).isEqualTo(new PartitionChange.Done(P1));
+    addOne(client, articles, 4);
+    await()
+        .atMost(CEILING)
+        .untilAsserted(
+            () -> {
+              assertThat(known.values()).containsExactlyInAnyOrderElementsOf(partitions.list());
+              assertThat(plans)
+                  .extracting(plan -> plan.kind() + " " + plan.stage())
+                  .containsSubsequence("SPLIT DONE", "MERGE GIVEN_UP", "MERGE DONE");
+            });
+  }
+
+  @Test
+  void namedPartition_beginsEmpty_afterItWasRemoved() throws Exception {
+    ClusterPartitions partitions = node.cluster().partitions();
+    for (int life = 0; life < 2; life++) {
+      PartitionChange created = get(partitions.create("returns"));
+      PartitionId id = partitions.named("returns").orElseThrow().id();
+      assertThat(created).isEqualTo(new PartitionChange.Done(id));
+      addOne(client.forPartition(id), List.of("article-1"), 1);
+      assertThat(endOf(partitions.remove("returns"))).isEqualTo(created);
+    }
+  }
+
+  private PartitionChange endOf(CompletionStage<PartitionChange> request) throws Exception {
+    return get(node.cluster().partitions().whenDone(get(request)));
+  }
+
+  private static void addOne(
+      RaftClient<Stock.Add, String, Long> client, List<String> articles, long sum)
+      throws Exception {
+    try (RaftSession<Stock.Add, Long> session = client.session()) {
+      for (var added :
+          articles.stream()
+              .map(each -> session.propose(each, new Stock.Add(each, 1), CEILING))
+              .toList()) {
+        assertThat(get(added))
+            .isInstanceOfSatisfying(
+                ProposalResult.Committed.class, done -> assertThat(done.result()).isEqualTo(sum));
+      }
+    }
+  }
+
+  private static <T> T get(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
+  }
+}
