@@ -40,6 +40,7 @@ import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.PartitionSpawner;
 import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.SystemPartition;
+import org.raftactors.cluster.reshape.Reshaping;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.EmptyStart;
@@ -234,6 +235,14 @@ final class NodeLifecycle {
             (spec, lookup, follower) ->
                 SystemPartition.replica(partitionSettings, spec, logStore(), lookup, follower),
             replica -> RaftPartition.end(system, partitionSettings, replica, logStore()),
+            new Reshaping(
+                system,
+                settings,
+                partitionSettings,
+                opened.storeId().toString(),
+                state,
+                addresses,
+                made),
             made,
             Objects.requireNonNull(restoration),
             state,

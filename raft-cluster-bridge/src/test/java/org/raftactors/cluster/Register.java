@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
+import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
@@ -66,5 +67,24 @@ final class Register implements StateMachine<String, String, String> {
     for (int left = data.readInt(); left > 0; left--) {
       texts.put(data.readUTF(), data.readUTF());
     }
+  }
+
+  @Override
+  public boolean isDivisible() {
+    return true;
+  }
+
+  @Override
+  public Register split(KeyRange moving) {
+    Register child = new Register();
+    child.texts.putAll(texts);
+    child.texts.keySet().removeIf(key -> !moving.contains(key));
+    texts.keySet().removeAll(child.texts.keySet());
+    return child;
+  }
+
+  @Override
+  public void merge(StateMachine<String, String, String> other) {
+    texts.putAll(((Register) other).texts);
   }
 }

@@ -7,8 +7,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.NodeMessage;
 
 /**
- * Requests of a node that makes a backup to the {@link SnapshotLender} of another one. A loan has a
- * random number, which the borrower gives it. Each request may be repeated.
+ * Requests of a node that makes a backup, or stages a merge, to the {@link SnapshotLender} of
+ * another one. A loan has a random number, which the borrower gives it. Each request may be
+ * repeated.
  */
 public sealed interface LendingMessage extends NodeMessage {
 
@@ -44,7 +45,7 @@ public sealed interface LendingMessage extends NodeMessage {
    * The answer to a request.
    *
    * @param sizeBytes size of the snapshot; negative while it is being taken
-   * @param bytes the part that was asked for
+   * @param bytes the part that was asked for; for {@link Borrow} the last ones, which hold its hash
    * @param problem reason why there is nothing; empty if there is
    * @param lasting true if another attempt is of no use, on any node
    */

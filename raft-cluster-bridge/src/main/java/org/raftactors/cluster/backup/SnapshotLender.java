@@ -2,7 +2,6 @@ package org.raftactors.cluster.backup;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,9 +27,10 @@ import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.TimerLimit;
 
 /**
- * Lends snapshots of this node to others that make a backup and lack a replica. A loan keeps its
- * snapshot open, also if the replica deletes it; it ends when it is returned, or when nobody has
- * asked for it during {@code snapshot-timeout}. Nothing is durable: a crash ends all loans.
+ * Lends snapshots of this node to others that lack a replica, for a backup or for a merge. A loan
+ * keeps its snapshot open, also if the replica deletes it; it ends when it is returned, or when
+ * nobody has asked for it during {@code snapshot-timeout}. Nothing is durable: a crash ends all
+ * loans.
  */
 public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
 
@@ -49,7 +49,7 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
     CompletionStage<SnapshotStore.Content> take(PartitionId partition, Duration within);
   }
 
-  /** The name of the actor below {@code /system}, the same on every node. */
+  /** The name of the actor for backups below {@code /system}, the same on every node. */
   public static final String NAME = "raft-snapshots";
 
   /** Most snapshots that are lent at once. A backup borrows one at a time. */
@@ -75,7 +75,7 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
     this.blocking = limits.blocking();
   }
 
-  /** The behavior, to be spawned under {@link #NAME}. */
+  /** The behavior of a lender. */
   public static Behavior<LendingMessage> create(Snapshots snapshots, SnapshotSettings settings) {
     Behavior<LendingMessage> lender =
         Behaviors.setup(
@@ -176,28 +176,18 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
 
   private static Lent size(SnapshotStore.Content content) {
     try {
-      return Lent.of(content.size());
+      return new Lent(content.size(), Loan.end(content), "", false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private Lent read(SnapshotStore.Content content, long position) {
-    ByteBuffer bytes = ByteBuffer.allocate(settings.chunkBytes());
-    synchronized (content) {
-      try {
-        long at = position;
-        while (bytes.hasRemaining()) {
-          int read = content.read(at, bytes);
-          if (read < 0) {
-            break;
-          }
-          at += read;
-        }
-        return new Lent(content.size(), bytes.flip(), "", false);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+    try {
+      return new Lent(
+          content.size(), Loan.read(content, position, settings.chunkBytes()), "", false);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

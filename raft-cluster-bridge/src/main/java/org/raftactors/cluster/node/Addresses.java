@@ -76,6 +76,11 @@ public final class Addresses {
     return ActorRefResolver.get(system).resolveActorRef(of(node) + "/system/" + NODE);
   }
 
+  /** An actor that every node has under one name below {@code /system}. */
+  public <T> ActorRef<T> service(MappedNode node, String name) {
+    return ActorRefResolver.get(system).resolveActorRef(of(locate(node)) + "/system/" + name);
+  }
+
   /** The actor of a node at an address that it gave itself; empty for one that cannot be. */
   Optional<ActorRef<NodeCommand>> actorAt(String address) {
     try {
@@ -118,7 +123,7 @@ public final class Addresses {
   }
 
   /** A replica on another node. */
-  ActorRef<RaftPartition.Command> replica(
+  public ActorRef<RaftPartition.Command> replica(
       MappedNode node, MappedPartition partition, ReplicaId replica) {
     return ActorRefResolver.get(system)
         .resolveActorRef(

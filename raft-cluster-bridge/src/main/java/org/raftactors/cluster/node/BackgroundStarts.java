@@ -60,7 +60,7 @@ final class BackgroundStarts {
 
   /** Tells whether the cluster needs a partition, asked or not. Its formation goes by the first. */
   static boolean isNeeded(MappedPartition partition) {
-    return partition.id().value() <= 1 || partition.eager() || partition.move().isPresent();
+    return partition.id().value() <= 1 || partition.eager() || partition.isBusy();
   }
 
   /**

@@ -52,6 +52,7 @@ public final class Health {
   /** Lists what the map and the absence of nodes tell against readiness. */
   public static List<String> byTheMap(NodeState state) {
     List<String> problems = new ArrayList<>(expected(state));
+    problems.addAll(state.arrivals().problems());
     withoutMajority(state).ifPresent(problems::add);
     return problems;
   }
@@ -66,7 +67,7 @@ public final class Health {
     }
     return state.map().partitions().all().stream()
         .filter(each -> each.move().isEmpty() && each.replicaOn(presence.self()) != null)
-        .filter(each -> lacksMajority(each, absent))
+        .filter(each -> !each.isRetired() && lacksMajority(each, absent))
         .findFirst()
         .map(each -> "%s has no majority: %s cannot be heard".formatted(each.id(), absent));
   }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,7 @@ import org.raftactors.cluster.bootstrap.RestoredAt;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
@@ -38,6 +40,9 @@ import org.raftactors.monitoring.Monitor;
  *
  * <p>A replica that has left is stopped first, then its data is deleted but for a mark that it has
  * ended. A map that is older than a replica says nothing about it.
+ *
+ * <p>The child of a split starts when the map has it and its parent here is past the split, see
+ * {@link Children}. No message from another node ever creates a replica.
  *
  * <p>The system partition, which decides on the map, is one of them, but nobody waits for it: the
  * others start, vote and serve by what is here, also while most nodes run a release without a
@@ -53,6 +58,8 @@ final class Hosting {
   private final PartitionSpawner spawner;
   private final SystemSpawner systemSpawner;
   private final Deletions deletions;
+  private final Children children;
+  private final MergeWatch merges;
   private final ReplicaRefs refs;
   private final BackgroundStarts starts;
   private final NodeState state;
@@ -78,6 +85,7 @@ final class Hosting {
       PartitionSpawner spawner,
       SystemSpawner systemSpawner,
       ReplicaEnding ending,
+      MergeWatch merges,
       ReplicaRefs refs,
       NodeState state) {
     this.context = context;
@@ -90,6 +98,9 @@ final class Hosting {
     this.spawner = spawner;
     this.systemSpawner = systemSpawner;
     this.deletions = new Deletions(context, self, ending);
+    ActorRef<NodeCommand> node = context.getSelf();
+    this.children = new Children(state::map, () -> node.tell(new NodeCommand.ParentAdvanced()));
+    this.merges = merges;
     this.refs = refs;
     this.state = state;
     this.stored = state.stored();
@@ -125,6 +136,7 @@ final class Hosting {
     positions = begun;
     stored.addAll(journals);
     withJournal = journals;
+    children.open(journals);
     follow();
     context
         .getLog()
@@ -144,6 +156,8 @@ final class Hosting {
       return;
     }
     followed = map;
+    children.release(map);
+    stored.addAll(children.discardLeft(map));
     running.replaceAll(
         (id, hosted) ->
             !hosted.stopping() && HostingRules.isOver(map, self, id, hosted.id())
@@ -153,7 +167,7 @@ final class Hosting {
         new ArrayList<>(awaitsMap && map.version() == 0 ? List.of() : map.partitions().all());
     all.add(map.system());
     all.forEach(this::note);
-    all.forEach(partition -> startMissing(of, partition));
+    all.forEach(partition -> startMissing(of, map, partition));
     left.clear();
     stored.stream()
         .filter(each -> !runs(each) && HostingRules.hasLeft(map, each))
@@ -164,14 +178,58 @@ final class Hosting {
 
   /** Counts the replica that is to run here: all of them do before the first one starts. */
   private void note(MappedPartition partition) {
-    HostingRules.replicaHere(partition, self, stored)
-        .ifPresent(
-            replica -> stored.add(new StoredReplica(partition.id().value(), replica.value())));
+    ReplicaId replica = HostingRules.replicaHere(partition, self, stored).orElse(null);
+    if (replica != null
+        && stored.add(StoredReplica.of(partition.id(), replica))
+        && partition.genesis().isFounder(replica)
+        && (partition.name().isPresent() || partition.plan().isPresent())) {
+      state.arrivals().add(partition.id());
+    }
   }
 
-  private void startMissing(NodeRecord of, MappedPartition partition) {
+  /** Starts the children whose parents have come far enough. */
+  void startChildren() {
+    NodeRecord of = cluster;
+    ClusterMap map = followed;
+    if (of == null || map == null) {
+      return;
+    }
+    int before = running.size();
+    state.arrivals().waiting().stream()
+        .map(map::partition)
+        .filter(Objects::nonNull)
+        .forEach(child -> startMissing(of, map, child));
+    if (running.size() > before) {
+      show();
+    }
+    List<StoredReplica> unborn = children.discardLeft(map);
+    stored.addAll(unborn);
+    left.addAll(unborn);
+  }
+
+  /** Tells whether a replica has to wait for its parent, and if so has that started. */
+  private boolean awaitsParent(ClusterMap map, MappedPartition partition, ReplicaId id) {
+    Genesis.Origin origin = HostingRules.originOf(partition, id).orElse(null);
+    if (origin == null) {
+      return false;
+    }
+    boolean parentRuns = runs(StoredReplica.of(origin.parent(), id));
+    boolean waits =
+        children.mustWait(map, StoredReplica.of(partition.id(), id), origin, parentRuns);
+    if (waits) {
+      state.arrivals().waits(partition.id(), origin.parent());
+      Hosted parent = running.get(origin.parent());
+      if (parent != null && state.deferred().isWaiting(origin.parent())) {
+        parent.actor().tell(StartReplica.now());
+      }
+    }
+    return waits;
+  }
+
+  private void startMissing(NodeRecord of, ClusterMap map, MappedPartition partition) {
     if (!running.containsKey(partition.id())) {
       HostingRules.replicaHere(partition, self, stored)
+          .filter(replica -> !awaitsParent(map, partition, replica))
           .ifPresent(replica -> running.put(partition.id(), spawn(of, partition, replica)));
     } else if (BackgroundStarts.isNeeded(partition)) {
       starts.start(partition.id(), Duration.ZERO);
@@ -182,6 +240,7 @@ final class Hosting {
   void tick() {
     if (cluster != null) {
       found();
+      state.arrivals().tick();
       deletions.tick();
       deleteNext();
       starts.tick(Monitor.get(context.getSystem())::active);
@@ -205,7 +264,7 @@ final class Hosting {
   private Hosted spawn(NodeRecord of, MappedPartition partition, ReplicaId id) {
     ActorRef<RaftPartition.Command> actor =
         context.spawn(
-            replica(partition, partition.spec(of.clusterId(), id, beginning(of, partition, id))),
+            replica(partition, spec(of, partition, id)),
             Addresses.name(partition, id) + of.nameSuffix(),
             DispatcherSelector.fromConfig(NodeSettings.DISPATCHER));
     if (!state.deferred().isWaiting(partition.id())) { // thousands of watches delay the start
@@ -214,10 +273,23 @@ final class Hosting {
     return new Hosted(id, actor, false);
   }
 
+  /** A child's replica is told no voters: without the state it must not campaign. */
+  private ReplicaSpec spec(NodeRecord of, MappedPartition partition, ReplicaId id) {
+    return partition.genesis().origin().isPresent()
+        ? ReplicaSpec.ofChild(of.clusterId(), partition.id(), id)
+        : partition.spec(of.clusterId(), id, beginning(of, partition, id));
+  }
+
   private Behavior<RaftPartition.Command> replica(MappedPartition partition, ReplicaSpec spec) {
-    boolean hasJournal =
-        withJournal.contains(new StoredReplica(partition.id().value(), spec.self().value()));
-    ReplicaLookup lookup = refs.lookup(partition.id(), starts.defer(partition, spec, hasJournal));
+    StoredReplica replica = StoredReplica.of(partition.id(), spec.self());
+    boolean hasJournal = withJournal.contains(replica);
+    boolean isNewChild = !hasJournal && HostingRules.originOf(partition, spec.self()).isPresent();
+    ReplicaLookup lookup =
+        refs.lookup(
+            partition.id(),
+            isNewChild ? Optional.empty() : starts.defer(partition, spec, hasJournal),
+            new ReplicaReshapes(partition.id(), spec.self(), children, merges),
+            isNewChild ? children.start(replica) : Optional.empty());
     return spec.partition().equals(ClusterMap.SYSTEM)
         ? systemSpawner.create(spec, lookup, state::follow)
         : spawner.create(spec, lookup);
@@ -253,6 +325,7 @@ final class Hosting {
     if (deletions.ended(ended)) {
       stored.remove(ended.replica());
       left.remove(ended.replica());
+      children.forget(ended.replica());
     }
     deleteNext();
   }
@@ -269,6 +342,7 @@ final class Hosting {
     }
     running.remove(partition);
     state.deferred().remove(partition);
+    merges.stopped(partition);
     ClusterMap map = state.map();
     StoredReplica replica = new StoredReplica(partition.value(), hosted.id().value());
     MappedPartition mapped = map.partition(partition);
@@ -279,6 +353,7 @@ final class Hosting {
       left.add(replica); // thousands may stop at once: no look at all partitions for each
       deleteNext();
     }
+    startChildren();
     return true;
   }
 
@@ -289,6 +364,12 @@ final class Hosting {
       context.unwatch(hosted.actor());
       context.stop(hosted.actor());
     }
+    close();
+  }
+
+  /** The replicas have stopped, or are about to. */
+  void close() {
+    children.close();
     running.clear();
     show();
   }
@@ -302,5 +383,11 @@ final class Hosting {
           }
         });
     state.show(present);
+    state.arrivals().retainWaiting(child -> !running.containsKey(child) && isMappedHere(child));
+  }
+
+  private boolean isMappedHere(PartitionId id) {
+    MappedPartition partition = state.map().partition(id);
+    return partition != null && partition.replicaOn(self) != null;
   }
 }

@@ -2,7 +2,6 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -91,6 +90,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             setup.spawner(),
             setup.systemSpawner(),
             setup.ending(),
+            setup.merges(),
             new ReplicaRefs(settings.self(), setup.addresses(), setup.state()),
             setup.state());
     long presence = settings.helloInterval().multipliedBy(Presence.MISSED_HELLOS).toNanos();
@@ -150,6 +150,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             step(other -> joiner.otherQuarantined(other, now())))
         .onMessage(NodeCommand.PartitionGone.class, this::onPartitionGone)
         .onMessage(NodeCommand.MapChanged.class, changed -> onMapChanged())
+        .onMessage(NodeCommand.ParentAdvanced.class, step(any -> hosting.startChildren()))
         .onMessage(NodeCommand.ReplicaEnded.class, step(message -> hosting.deleted(message)))
         .onMessage(NodeCommand.Described.class, step(message -> upkeep.described(message.status())))
         .onMessage(NodeCommand.Silent.class, step(silent -> {}))
@@ -485,7 +486,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> onPostStop() {
-    setup.state().show(Map.of());
+    hosting.close();
     setup.state().stopped().complete(Done.getInstance());
     return this;
   }

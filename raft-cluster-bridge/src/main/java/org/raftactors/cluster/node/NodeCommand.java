@@ -332,6 +332,9 @@ public sealed interface NodeCommand {
   /** The actor of a replica has stopped. */
   record PartitionGone(PartitionId partition) implements NodeCommand {}
 
+  /** A replica has made a seed, or applied another generation: a child may be able to start. */
+  record ParentAdvanced() implements NodeCommand {}
+
   /** The node goes by another map of the cluster. */
   record MapChanged() implements NodeCommand {}
 

@@ -17,6 +17,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStore;
  * @param spawner makes replicas
  * @param systemSpawner makes the replica of the system partition
  * @param ending deletes the data of a replica that has left
+ * @param merges stages the sources of merges
  * @param changes to the cluster's map
  * @param restoration the backup that was restored beside the store, if any
  * @param state the part of its state that other threads may read
@@ -33,6 +34,7 @@ public record NodeSetup(
     PartitionSpawner spawner,
     SystemSpawner systemSpawner,
     ReplicaEnding ending,
+    MergeWatch merges,
     MapChanges changes,
     Restoration restoration,
     NodeState state,

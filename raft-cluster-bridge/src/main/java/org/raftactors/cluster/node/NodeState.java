@@ -1,6 +1,5 @@
 package org.raftactors.cluster.node;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,11 +8,9 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -70,13 +67,13 @@ public final class NodeState {
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<String> refused = new CompletableFuture<>();
-  private final CompletableFuture<@Nullable Void> mapped = new CompletableFuture<>();
   private final Presence presence;
   private final Releases releases;
   private final int eagerPartitions;
   private final NodePlacement placement;
   private final DeferredReplicas deferred = new DeferredReplicas(this);
   private final Sleepers sleepers;
+  private final Arrivals arrivals = new Arrivals();
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
@@ -153,11 +150,6 @@ public final class NodeState {
     return known.map().version() > UNDECIDED;
   }
 
-  /** Completes when it does, or after a while all the same. */
-  public CompletionStage<?> mapped(Duration within) {
-    return mapped.copy().completeOnTimeout(null, within.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
   /** Persistence ids of the replicas that have data on this node, whether they run or not. */
   public Set<String> persistenceIds() {
     String cluster = clusterId;
@@ -181,6 +173,11 @@ public final class NodeState {
     return created && stored.isEmpty();
   }
 
+  /** The id of the node's cluster; empty until it {@linkplain #isMapped knows it}. */
+  public String clusterId() {
+    return clusterId;
+  }
+
   /** The node belongs to a cluster. */
   void belongsTo(String cluster) {
     clusterId = cluster;
@@ -197,7 +194,6 @@ public final class NodeState {
       presence.mapChanged(known.map(), next);
       known = Known.of(next);
       listeners.changed(next);
-      mapped.complete(null);
     }
   }
 
@@ -218,7 +214,7 @@ public final class NodeState {
    * @param executor runs it
    * @param action gets the old map and the new one, in order
    */
-  void listen(Executor executor, BiConsumer<ClusterMap, ClusterMap> action) {
+  public void listen(Executor executor, BiConsumer<ClusterMap, ClusterMap> action) {
     listeners.add(executor, action);
   }
 
@@ -305,6 +301,10 @@ public final class NodeState {
 
   Sleepers sleepers() {
     return sleepers;
+  }
+
+  Arrivals arrivals() {
+    return arrivals;
   }
 
   /** The nodes that are heard. */

@@ -17,6 +17,8 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.reshape.Birth;
+import org.raftactors.reshape.ReshapeWatch;
 
 /**
  * References to the replicas on other nodes. Each is made when its partition is first asked for,
@@ -49,7 +51,11 @@ public final class ReplicaRefs {
   }
 
   /** The surroundings of this node's replica of a partition. */
-  ReplicaLookup lookup(PartitionId partition, Optional<DeferredStart> start) {
+  ReplicaLookup lookup(
+      PartitionId partition,
+      Optional<DeferredStart> start,
+      ReshapeWatch watch,
+      Optional<Birth> birth) {
     return new ReplicaLookup() {
       @Override
       public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
@@ -64,6 +70,16 @@ public final class ReplicaRefs {
       @Override
       public Optional<SleepWatch> sleepWatch() {
         return state.sleepers().watch(partition);
+      }
+
+      @Override
+      public ReshapeWatch reshapeWatch() {
+        return watch;
+      }
+
+      @Override
+      public Optional<Birth> birth() {
+        return birth;
       }
 
       @Override

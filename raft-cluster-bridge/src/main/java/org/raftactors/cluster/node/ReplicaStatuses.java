@@ -19,6 +19,7 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -44,14 +45,28 @@ public final class ReplicaStatuses {
   /** The same for those that the readiness of the node depends on. */
   public static CompletionStage<List<PartitionStatus>> forHealth(
       ActorSystem<?> system, NodeState state, Duration timeout) {
+    return of(
+        system,
+        state,
+        watched(system, state).stream().filter(id -> serves(state, id)).toList(),
+        timeout);
+  }
+
+  /** Leaves out partitions that are just coming or going: they do so on all their nodes at once. */
+  private static boolean serves(NodeState state, PartitionId id) {
+    MappedPartition partition = state.map().partition(id);
+    return partition != null && !partition.isRetired() && !state.arrivals().isInGrace(id);
+  }
+
+  private static Set<PartitionId> watched(ActorSystem<?> system, NodeState state) {
     if (!state.isLarge()) {
-      return of(system, state, timeout);
+      return state.partitions().keySet();
     }
     // The first one counts also before its actor has told the monitor.
     Set<PartitionId> ids = new HashSet<>(Set.of(new PartitionId(1)));
     Monitor.get(system).active().forEach(status -> ids.add(status.partition()));
     ids.removeIf(state.deferred()::isUnfinished);
-    return of(system, state, ids, timeout);
+    return ids;
   }
 
   private static CompletionStage<List<PartitionStatus>> of(

@@ -2,6 +2,8 @@ package org.raftactors.cluster.rollback;
 
 import java.util.Comparator;
 import java.util.Optional;
+import org.raftactors.PartitionId;
+import org.raftactors.core.membership.ReplicaId;
 
 /**
  * A replica that has, or had, a journal in the store of a node.
@@ -30,6 +32,11 @@ public record StoredReplica(long partition, long replica) implements Comparable<
     } catch (NumberFormatException e) {
       return Optional.empty();
     }
+  }
+
+  /** Names a replica by its ids. */
+  public static StoredReplica of(PartitionId partition, ReplicaId replica) {
+    return new StoredReplica(partition.value(), replica.value());
   }
 
   /** The persistence id of its journal. */

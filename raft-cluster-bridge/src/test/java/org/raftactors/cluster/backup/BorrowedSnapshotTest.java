@@ -242,7 +242,7 @@ class BorrowedSnapshotTest {
   @Test
   void copying_ends_whenNobodyNeedsIt() throws Exception {
     assertThatThrownBy(() -> done(borrow(lender(snapshot("c", 5)), new AtomicBoolean(true))))
-        .hasMessageContaining("nobody reads the backup");
+        .hasMessageContaining("nobody needs the snapshot");
     awaitClosed(1);
   }
 

@@ -88,6 +88,7 @@ class HostingTest {
                       this::replica,
                       (spec, lookup, follower) -> replica(spec, lookup),
                       this::end,
+                      new NoMerges(),
                       refs,
                       state);
               hosting.start(new NodeRecord("c", 2, Map.of(), ""), Map.of(), Set.of(journals));

@@ -91,6 +91,7 @@ final class TestNode {
                         lookup,
                         follower),
             replica -> CompletableFuture.completedStage(Done.getInstance()),
+            new NoMerges(),
             new MapChanges(
                 state,
                 new ClientEngine(

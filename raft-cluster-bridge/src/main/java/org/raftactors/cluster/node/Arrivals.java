@@ -1,0 +1,63 @@
+package org.raftactors.cluster.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.raftactors.PartitionId;
+
+/**
+ * The replicas of partitions that have just come into being, as far as the node's readiness goes. A
+ * new partition lacks a leader on all its nodes at once, which must not take them all out of
+ * service: it counts after a grace. Nothing is durable. Written by the node's actor, read by any
+ * thread.
+ */
+final class Arrivals {
+
+  /** Hello intervals for the seed and the first election. */
+  static final int GRACE = 20;
+
+  private final Map<PartitionId, Integer> graces = new ConcurrentHashMap<>();
+  private final Map<PartitionId, PartitionId> parents = new ConcurrentHashMap<>();
+
+  /** Begins the grace of a partition that was just created or split off. */
+  void add(PartitionId partition) {
+    graces.put(partition, GRACE);
+  }
+
+  void tick() {
+    graces.replaceAll((partition, left) -> left - 1);
+    graces.values().removeIf(left -> left == 0);
+  }
+
+  boolean isInGrace(PartitionId partition) {
+    return graces.containsKey(partition);
+  }
+
+  /** Notes a child whose replica waits for that of its parent. */
+  void waits(PartitionId child, PartitionId parent) {
+    parents.put(child, parent);
+  }
+
+  /** Forgets the children that wait no longer. */
+  void retainWaiting(Predicate<PartitionId> stillWaits) {
+    parents.keySet().removeIf(stillWaits.negate());
+  }
+
+  List<PartitionId> waiting() {
+    return parents.keySet().stream().sorted().toList();
+  }
+
+  /** Lists the children that have waited for longer than their grace. */
+  List<String> problems() {
+    return new TreeMap<>(parents)
+        .entrySet().stream()
+            .filter(each -> !isInGrace(each.getKey()))
+            .map(
+                each ->
+                    "%s waits until %s has applied its split"
+                        .formatted(each.getKey(), each.getValue()))
+            .toList();
+  }
+}

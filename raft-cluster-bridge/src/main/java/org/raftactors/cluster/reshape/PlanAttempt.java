@@ -1,0 +1,162 @@
+package org.raftactors.cluster.reshape;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.system.ReplicaReport;
+import org.raftactors.core.Role;
+
+/**
+ * The controller's notes on one open plan: the last answer of each node, and the pace of asking.
+ * Losing them costs one round of questions, and begins the time for the plan anew. Times are
+ * nanoseconds of a monotonic clock.
+ */
+final class PlanAttempt {
+
+  private static final long SHORTEST_PAUSE = Duration.ofMillis(10).toNanos();
+  private static final long LONGEST_PAUSE = Duration.ofMillis(500).toNanos();
+
+  /** A pause is this part of the time that its step has taken, and so adds little to that. */
+  private static final int PART = 10;
+
+  private final long begunAt;
+  private final Map<NodeId, PlanMessage.Progress> answers = new TreeMap<>();
+  private final Set<NodeId> asked = new HashSet<>();
+  private Optional<String> refusal = Optional.empty();
+  private @Nullable PlanStep step;
+  private long stepSince;
+
+  /** The step that awaits its answer, or the next round after that. */
+  private @Nullable PlanStep taken;
+
+  private boolean answered;
+
+  PlanAttempt(long now) {
+    this.begunAt = now;
+    this.stepSince = now;
+  }
+
+  /** Notes a question to a node. Returns false if the last one is still open. */
+  boolean ask(NodeId node) {
+    return asked.add(node);
+  }
+
+  /** Notes the answer of a node, or with null its silence. */
+  void heard(NodeId node, PlanMessage.@Nullable Progress progress) {
+    asked.remove(node);
+    if (progress == null) {
+      answers.remove(node);
+      return;
+    }
+    answers.put(node, progress);
+    if (progress.refused()) {
+      refused("node " + node + " refuses: " + progress.problem().orElse(""));
+    }
+  }
+
+  /** Notes a reason to give the plan up, if it still can be. */
+  void refused(String reason) {
+    refusal = Optional.of(reason);
+  }
+
+  /** Finds the next step, with the answers so far. */
+  PlanStep next(ClusterMap map, Plan plan, Duration giveUpAfter, long now) {
+    Optional<String> giveUp = refusal;
+    if (giveUp.isEmpty() && Duration.ofNanos(now - begunAt).compareTo(giveUpAfter) >= 0) {
+      giveUp =
+          Optional.of(
+              "it took longer than raft-actors.reshaping.give-up-after = %d ms%s"
+                  .formatted(giveUpAfter.toMillis(), problems()));
+    }
+    PlanStep next = PlanStep.next(map, plan, reports(), giveUp);
+    if (!next.equals(step)) {
+      step = next;
+      stepSince = now;
+    }
+    return next;
+  }
+
+  /** The first problem that a node has told, to be appended to a sentence; empty if none has. */
+  String problems() {
+    return answers.entrySet().stream()
+        .flatMap(
+            each ->
+                each
+                    .getValue()
+                    .problem()
+                    .map(text -> " (node " + each.getKey() + ": " + text + ")")
+                    .stream())
+        .findFirst()
+        .orElse("");
+  }
+
+  private List<ReplicaReport> reports() {
+    Map<PartitionId, Long> terms = new HashMap<>();
+    answers.values().stream()
+        .flatMap(progress -> progress.replicas().stream())
+        .filter(PlanAttempt::leads)
+        .forEach(status -> terms.merge(status.partition(), status.term(), Math::max));
+    List<ReplicaReport> reports = new ArrayList<>();
+    for (PlanMessage.Progress progress : answers.values()) {
+      for (PartitionStatus status : progress.replicas()) {
+        reports.add(
+            new ReplicaReport(
+                status.partition(),
+                status.replica(),
+                leads(status) && status.term() == terms.getOrDefault(status.partition(), 0L),
+                status.generation(),
+                status.voters(),
+                status.learners(),
+                status.divisible(),
+                status.snapshotGeneration(),
+                progress.held()));
+      }
+    }
+    return reports;
+  }
+
+  private static boolean leads(PartitionStatus status) {
+    return status.role() == Role.LEADER && status.leaderPublished();
+  }
+
+  /** Notes that a step is taken. Returns false if it just was. */
+  boolean take(PlanStep next) {
+    if (next.equals(taken)) {
+      return false;
+    }
+    taken = next;
+    answered = false;
+    return true;
+  }
+
+  /** Notes the answer to a step, or that none came: the next round may take it again. */
+  void answered(PlanStep done) {
+    answered |= done.equals(taken);
+  }
+
+  /** Begins a round of questions. */
+  void beginRound() {
+    if (answered) {
+      taken = null;
+    }
+  }
+
+  /** The pause until the next round. */
+  Duration pause(long now) {
+    return Duration.ofNanos(
+        Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, (now - stepSince) / PART)));
+  }
+}

@@ -1,0 +1,318 @@
+package org.raftactors.cluster.reshape;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Describe;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+import org.raftactors.Reshape;
+import org.raftactors.ReshapeResult;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.MapChanges;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.core.Role;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Monitor;
+import org.slf4j.event.Level;
+
+/**
+ * Leads the open splits, merges and removals to their ends, by {@link PlanStep}. Each node has one;
+ * it works where the system partition is led from. It keeps nothing durable, and each step is
+ * harmless however late it comes: after a crash, another node goes on from the map and the logs.
+ *
+ * <p>Keys wait between some of the steps. So it acts on each new map and each answer at once, and
+ * asks again after pauses that grow with the wait. Without plans it has no timer.
+ */
+final class ReshapeController extends AbstractBehavior<ReshapeController.Event> {
+
+  /** Message to the controller, from its own node. */
+  sealed interface Event {}
+
+  /** Events without data. */
+  enum Signal implements Event {
+    /** The plans have changed, or time has passed. */
+    LOOK,
+    LEADS,
+    FOLLOWS,
+    SILENT,
+    STOP
+  }
+
+  private record Round(long plan) implements Event {}
+
+  private record Heard(long plan, NodeId node, PlanMessage.@Nullable Progress progress)
+      implements Event {}
+
+  private record Answered(long plan, PlanStep step, Optional<String> refusal) implements Event {}
+
+  /** Between two looks at the leadership of the system partition. */
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** Questions under way at once: those to a node share a bounded queue with its votes. */
+  private static final int MOST_QUESTIONS = 256;
+
+  private final TimerScheduler<Event> timers;
+  private final Duration giveUpAfter;
+  private final NodeState state;
+  private final Addresses addresses;
+  private final MapChanges changes;
+  private final Map<Long, PlanAttempt> attempts = new HashMap<>();
+
+  /** The plans of these attempts, as they were seen last. */
+  private final Map<Long, Plan> seen = new HashMap<>();
+
+  private int questions;
+
+  private ReshapeController(
+      ActorContext<Event> context,
+      TimerScheduler<Event> timers,
+      Duration giveUpAfter,
+      NodeState state,
+      Addresses addresses,
+      MapChanges changes) {
+    super(context);
+    this.timers = timers;
+    this.giveUpAfter = giveUpAfter;
+    this.state = state;
+    this.addresses = addresses;
+    this.changes = changes;
+    context.pipeToSelf(state.stopped(), (done, failure) -> Signal.STOP);
+    timers.startSingleTimer(Signal.LOOK, PAUSE);
+  }
+
+  static Behavior<Event> create(
+      Duration giveUpAfter, NodeState state, Addresses addresses, MapChanges changes) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new ReshapeController(
+                        context, timers, giveUpAfter, state, addresses, changes)));
+  }
+
+  @Override
+  public Receive<Event> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Signal.LOOK, this::onLook)
+        .onMessageEquals(Signal.LEADS, this::onLeads)
+        .onMessageEquals(Signal.FOLLOWS, this::onFollows)
+        .onMessageEquals(Signal.SILENT, () -> this)
+        .onMessageEquals(Signal.STOP, Behaviors::stopped)
+        .onMessage(Round.class, round -> onRound(round.plan()))
+        .onMessage(Heard.class, this::onHeard)
+        .onMessage(Answered.class, this::onAnswered)
+        .build();
+  }
+
+  private Behavior<Event> onLook() {
+    ClusterMap map = state.map();
+    map.ended().stream().filter(plan -> attempts.containsKey(plan.id())).forEach(this::report);
+    attempts.keySet().removeIf(id -> map.plan(id).isEmpty());
+    seen.keySet().retainAll(attempts.keySet());
+    if (!map.plans().isEmpty()) {
+      timers.startSingleTimer(Signal.LOOK, PAUSE);
+      state.replica(ClusterMap.SYSTEM).ifPresent(this::askRole);
+    }
+    return this;
+  }
+
+  private void askRole(ActorRef<RaftPartition.Command> system) {
+    getContext()
+        .ask(
+            PartitionStatus.class,
+            system,
+            PATIENCE,
+            Describe::new,
+            (status, silence) -> {
+              if (status == null) {
+                return Signal.SILENT;
+              }
+              return status.role() == Role.LEADER && status.leaderPublished()
+                  ? Signal.LEADS
+                  : Signal.FOLLOWS;
+            });
+  }
+
+  private Behavior<Event> onLeads() {
+    for (Plan plan : state.map().plans()) {
+      attempts.computeIfAbsent(plan.id(), id -> new PlanAttempt(System.nanoTime()));
+      if (!plan.equals(seen.put(plan.id(), plan))) {
+        report(plan);
+        decide(plan.id());
+        onRound(plan.id());
+      }
+    }
+    return this;
+  }
+
+  private Behavior<Event> onFollows() {
+    attempts.clear();
+    seen.clear();
+    return this;
+  }
+
+  /** Asks the nodes of a plan. One that is not heard counts as silent at once. */
+  private Behavior<Event> onRound(long id) {
+    ClusterMap map = state.map();
+    PlanAttempt attempt = attempts.get(id);
+    Plan plan = map.plan(id).orElse(null);
+    if (attempt == null || plan == null) {
+      return this;
+    }
+    attempt.beginRound();
+    timers.startSingleTimer(new Round(id), attempt.pause(System.nanoTime()));
+    for (MappedNode node : nodesOf(map, plan)) {
+      if (!state.presence().isPresent(node.id())) {
+        attempt.heard(node.id(), null);
+        decide(id);
+      } else if (questions < MOST_QUESTIONS && attempt.ask(node.id())) {
+        inquire(plan, node);
+      }
+    }
+    return this;
+  }
+
+  private static List<MappedNode> nodesOf(ClusterMap map, Plan plan) {
+    return plan.partitions().stream()
+        .flatMap(id -> Objects.requireNonNull(map.partition(id)).replicas().stream())
+        .map(replica -> Objects.requireNonNull(map.node(replica.node())))
+        .distinct()
+        .toList();
+  }
+
+  private void inquire(Plan plan, MappedNode node) {
+    questions++;
+    ActorRef<PlanAgent.Event> agent = addresses.service(node, PlanAgent.NAME);
+    getContext()
+        .ask(
+            PlanMessage.Progress.class,
+            agent,
+            PATIENCE,
+            replyTo ->
+                new PlanMessage.Inquiry(state.clusterId(), plan.id(), plan.partitions(), replyTo),
+            (progress, silence) -> new Heard(plan.id(), node.id(), progress));
+  }
+
+  private Behavior<Event> onHeard(Heard event) {
+    questions--;
+    PlanAttempt attempt = attempts.get(event.plan());
+    if (attempt != null) {
+      attempt.heard(event.node(), event.progress());
+      decide(event.plan());
+    }
+    return this;
+  }
+
+  private void decide(long id) {
+    ClusterMap map = state.map();
+    PlanAttempt attempt = attempts.get(id);
+    Plan plan = map.plan(id).orElse(null);
+    if (attempt == null || plan == null) {
+      return;
+    }
+    PlanStep step = attempt.next(map, plan, giveUpAfter, System.nanoTime());
+    if (step instanceof PlanStep.Wait wait) {
+      state.placement().planWaits(id, wait.reason() + attempt.problems());
+    } else if (step instanceof PlanStep.Append append && attempt.take(step)) {
+      append(map, id, append);
+    } else if (step instanceof PlanStep.Tell tell && attempt.take(step)) {
+      tell(plan, tell);
+    }
+  }
+
+  private void append(ClusterMap map, long plan, PlanStep.Append append) {
+    MappedPartition partition = Objects.requireNonNull(map.partition(append.partition()));
+    MappedReplica leader = partition.replica(append.leader());
+    if (leader == null) {
+      return; // it has left, and its successor makes another step
+    }
+    getContext()
+        .ask(
+            ReshapeResult.class,
+            addresses.replica(
+                Objects.requireNonNull(map.node(leader.node())), partition, leader.id()),
+            PATIENCE,
+            replyTo -> new Reshape(append.change(), replyTo),
+            (result, silence) ->
+                new Answered(
+                    plan,
+                    append,
+                    result instanceof ReshapeResult.Refused refused
+                        ? Optional.of(partition.id() + " refuses: " + refused.reason())
+                        : Optional.empty()));
+  }
+
+  private void tell(Plan plan, PlanStep.Tell tell) {
+    getContext()
+        .pipeToSelf(
+            changes.change(
+                map ->
+                    map.plan(plan.id())
+                        .filter(plan::equals)
+                        .map(open -> tell.command(map.version())),
+                PATIENCE),
+            (answer, failure) ->
+                new Answered(
+                    plan.id(),
+                    tell,
+                    answer instanceof SystemAnswer.Refused refused
+                        ? Optional.of(refused.text())
+                        : Optional.empty()));
+  }
+
+  private Behavior<Event> onAnswered(Answered event) {
+    PlanAttempt attempt = attempts.get(event.plan());
+    if (attempt != null) {
+      attempt.answered(event.step());
+      event.refusal().ifPresent(attempt::refused);
+      event.refusal().ifPresent(reason -> state.placement().planWaits(event.plan(), reason));
+      timers.startSingleTimer(new Round(event.plan()), attempt.pause(System.nanoTime()));
+    }
+    return this;
+  }
+
+  /** Tells operators of a plan's new phase, and counts its end. */
+  private void report(Plan plan) {
+    Monitor monitor = Monitor.get(getContext().getSystem());
+    String news =
+        switch (plan.phase()) {
+          case PLANNED -> "begins: " + plan.reason();
+          case DECIDED -> "is decided";
+          case SWITCHED -> "has passed the keys on";
+          case ABANDONED -> "is given up: " + plan.failure().orElse("");
+          case DONE -> "is done";
+          case DROPPED -> "has ended without an effect";
+        };
+    monitor.report(
+        plan.phase() == Plan.Phase.ABANDONED ? Level.WARN : Level.INFO, plan.title() + " " + news);
+    boolean isDone = plan.phase() == Plan.Phase.DONE;
+    boolean isClosed = isDone || plan.phase() == Plan.Phase.DROPPED;
+    if (isClosed && plan.kind() == Plan.Kind.SPLIT) {
+      monitor.count(isDone ? Counter.SPLITS : Counter.SPLITS_GIVEN_UP);
+    } else if (isClosed && plan.kind() == Plan.Kind.MERGE) {
+      monitor.count(isDone ? Counter.MERGES : Counter.MERGES_GIVEN_UP);
+    }
+  }
+}
