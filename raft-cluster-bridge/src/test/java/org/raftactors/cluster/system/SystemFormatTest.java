@@ -75,6 +75,52 @@ class SystemFormatTest {
   }
 
   @Test
+  void commandsOfPlans_keepTheirForm() throws IOException {
+    assertCommand(
+        "{'type':'plan-split','expected':7,'partition':{'value':1},'boundary':-2,'reason':'r'}",
+        new SystemCommand.PlanSplit(7, P1, -2, "r"));
+    assertCommand(
+        "{'type':'plan-merge','expected':7,'one':{'value':1},'other':{'value':2},'reason':'r'}",
+        new SystemCommand.PlanMerge(7, P1, new PartitionId(2), "r"));
+    assertCommand(
+        "{'type':'plan-removal','expected':7,'partition':{'value':1},'reason':'r'}",
+        new SystemCommand.PlanRemoval(7, P1, "r"));
+    assertCommand(
+        "{'type':'decide-merge','expected':7,'plan':3,'sealed':{'plan':3,'time':9}}",
+        new SystemCommand.DecideMerge(7, 3, new SealedState(3, 9)));
+    assertCommand(
+        "{'type':'abandon-plan','expected':7,'plan':3,'why':'w'}",
+        new SystemCommand.AbandonPlan(7, 3, "w"));
+    assertCommand(
+        "{'type':'switch-plan','expected':7,'plan':3}", new SystemCommand.SwitchPlan(7, 3));
+    assertCommand(
+        "{'type':'finish-plan','expected':7,'plan':3}", new SystemCommand.FinishPlan(7, 3));
+    assertCommand("{'type':'drop-plan','expected':7,'plan':3}", new SystemCommand.DropPlan(7, 3));
+  }
+
+  @Test
+  void plansInTheMap_keepTheirForm() throws IOException {
+    Plans plans = new Plans();
+    plans.enter(plans.remove(5), Plan.Phase.ABANDONED, Plan.Phase.DROPPED);
+    plans.enter(plans.split(4), Plan.Phase.SWITCHED);
+    plans.enter(plans.merge(1, 2), Plan.Phase.DECIDED);
+
+    String stored =
+        new CBORMapper().readTree(SystemMachine.STATE.encode(plans.map.now())).toString();
+
+    assertThat(stored.replace('"', '\''))
+        .contains(
+            "'learners':[],'origin':{'parent':{'value':4},'generation':2}}",
+            "'eager':false,'plan':{'id':2,'kind':'SPLIT','phase':'SWITCHED',",
+            "'plan':{'id':3,'kind':'MERGE','phase':'DECIDED','source':{'value':2},'target':"
+                + "{'value':1},'range':{'first':4611686018427387904,'last':9223372036854775807},"
+                + "'sourceGeneration':1,'targetGeneration':3,'sealed':{'plan':3,'time':77},"
+                + "'reason':'cold'}}",
+            "'history':[{'id':1,'kind':'REMOVAL','phase':'DROPPED','source':{'value':5},"
+                + "'sourceGeneration':1,'targetGeneration':0,'reason':'unused','failure':'overdue'}]}");
+  }
+
+  @Test
   void answers_keepTheirForm() throws IOException {
     Codec<SystemAnswer> codec = SystemMachine.CODECS.result();
     assertForm(codec, "{'type':'done','version':3,'id':5}", new SystemAnswer.Done(3, 5));
