@@ -24,8 +24,16 @@ final class Cluster {
   final ClusterMap initial;
   final MapChecks checks;
   final Duration repairAfter;
+  final Duration giveUpAfter;
+  final Clients clients;
+
+  /** True if seeds and staged copies get lost. No disk and no journal does then. */
+  final boolean losesFiles;
+
   private final Map<NodeId, Host> hosts = new TreeMap<>();
   private long slowestWrite;
+  private long slowestFile;
+  private int powerCuts;
   private int interruptions;
 
   Cluster(Timeline time) {
@@ -35,12 +43,17 @@ final class Cluster {
     repairAfter = Duration.ofSeconds(time.oneOf(List.of(6, 8, 20)));
     slowestWrite = time.oneOf(List.of(5, 50, 400));
     interruptions = time.oneOf(List.of(0, 1, 4));
+    giveUpAfter = Duration.ofSeconds(time.oneOf(List.of(3, 15, 60)));
+    slowestFile = time.oneOf(List.of(20, 500, 6_000));
+    powerCuts = time.oneOf(List.of(0, 0, 10));
+    losesFiles = time.percent(20);
+    clients = new Clients(this);
     List<MappedNode> nodes = new ArrayList<>();
     for (int left = time.oneOf(List.of(3, 3, 3, 4, 5)); left > 0; left--) {
       nodes.add(add(NodeStanding.UP, Optional.empty()).identity);
     }
     initial = Machine.initialMap(new SystemCommand.Found(2 + time.random.nextInt(4), nodes));
-    checks = new MapChecks(time, initial);
+    checks = new MapChecks(time, initial, this::perhapsCutPower);
   }
 
   Host add(NodeStanding standing, Optional<NodeId> replaces) {
@@ -80,6 +93,22 @@ final class Cluster {
     return time.upTo(slowestWrite);
   }
 
+  /** Time for a snapshot, a seed or a staged copy. */
+  long fileDelay() {
+    return time.upTo(slowestFile);
+  }
+
+  /** Kills all nodes soon after a plan has entered a phase, now and then. */
+  private void perhapsCutPower() {
+    if (time.percent(powerCuts)) {
+      time.after(time.upTo(1_000), this::cutPower);
+    }
+  }
+
+  void cutPower() {
+    hosts().forEach(host -> host.crash(time.upTo(5_000)));
+  }
+
   /** Pauses or kills a node in the middle of its controller's work, now and then. */
   void perhapsInterrupt(NodeProcess node) {
     if (time.percent(interruptions)) {
@@ -97,5 +126,7 @@ final class Cluster {
     network.heal();
     slowestWrite = 5;
     interruptions = 0;
+slowestFile = 20;
+powerCuts = 0;
   }
 }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.RaftCore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -12,11 +13,11 @@ import javax.tools.ToolProvider;
 import org.raftactors.cluster.system.Planner;
 
 /**
- * A deliberate bug in the production code of this module.
+ * A deliberate bug in the production code.
  *
  * @param name says what goes wrong
  * @param breaks the promise by which schedules must find it
- * @param file source below the cluster's package
+ * @param file source below the cluster's package, or behind {@link #LIBRARY} one of raft-actors
  * @param original text that stands there exactly once
  * @param replacement text that stands there instead
  */
@@ -24,8 +25,14 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
 
   private static final Path SOURCES = Path.of("src/main/java/org/raftactors/cluster");
 
+  static final String LIBRARY = "../raft-actors/src/main/java/org/raftactors/";
+
+  private boolean isInLibrary() {
+    return file.startsWith(LIBRARY);
+  }
+
   String source() throws IOException {
-    String sound = Files.readString(SOURCES.resolve(file));
+    String sound = Files.readString(isInLibrary() ? Path.of(file) : SOURCES.resolve(file));
     assertThat(sound).as("%s in %s", name, file).containsOnlyOnce(original);
     return sound.replace(original, replacement);
   }
@@ -48,7 +55,7 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
                 directory.toString(),
                 source.toString());
     assertThat(exitCode).as("%s compiles: %s", name, errors).isZero();
-    return new ModuleFirst(directory.toUri().toURL(), home(Planner.class), home(Schedule.class));
+    return new ModuleFirst(isInLibrary() ? "org.raftactors." : "org.raftactors.cluster.", directory.toUri().toURL(), home(Planner.class), home(Schedule.class), home(RaftCore.class));
   }
 
   private static URL home(Class<?> type) {
@@ -60,15 +67,18 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
     return name;
   }
 
-  /** Takes no class of this module from its parent. */
+  /** Prefers its own places to its parent, for the classes below one package. */
   private static final class ModuleFirst extends URLClassLoader {
-    ModuleFirst(URL... places) {
+    private final String prefix;
+
+    ModuleFirst(String prefix, URL... places) {
       super(places, ClusterBug.class.getClassLoader());
+this.prefix = prefix;
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (!name.startsWith("org.raftactors.cluster.")) {
+      if (!name.startsWith(prefix) || findResource(name.replace('.', '/') + ".class") == null) {
         return super.loadClass(name, resolve);
       }
       synchronized (getClassLoadingLock(name)) {

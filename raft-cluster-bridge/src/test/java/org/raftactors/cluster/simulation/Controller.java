@@ -1,5 +1,7 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.cluster.settings.MoveLimits;
+import org.raftactors.cluster.system.Intent;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
@@ -21,6 +23,7 @@ final class Controller {
 
   private static final int MOST_COMMANDS = 8;
   private static final long PATIENCE = 5_000;
+  private static final MoveLimits LIMITS = new MoveLimits(4, 2, 2);
 
   private final NodeProcess node;
   private final Cluster cluster;
@@ -39,8 +42,12 @@ final class Controller {
     ClusterMap map = node.map();
     system()
         .filter(Shell::leads)
-        .filter(leader -> !moving(map).isEmpty() || Planner.next(map, sight).isPresent())
+        .filter(leader -> !moving(map).isEmpty() || next(map).isPresent())
         .ifPresent(leader -> leader.confirm(map, () -> exposed(() -> confirmed(map))));
+  }
+
+  private Optional<SystemCommand> next(ClusterMap map) {
+    return Planner.step(map, sight, LIMITS).map(Intent.Step::command);
   }
 
   /** Takes a step before which a fault does the most harm. */
@@ -61,7 +68,7 @@ final class Controller {
     confirmed = map;
     ClusterMap planned = map;
     for (int i = 0; i < MOST_COMMANDS; i++) {
-      Optional<SystemCommand> next = Planner.next(planned, sight);
+      Optional<SystemCommand> next = next(planned);
       if (next.isEmpty()) {
         break;
       }

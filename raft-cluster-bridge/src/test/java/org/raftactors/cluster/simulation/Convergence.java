@@ -44,7 +44,7 @@ final class Convergence {
     PartitionId id = partition.id();
     LogChecks log = cluster.checks.log(id);
     Configuration members = log.members();
-    expect(partition.move().isEmpty(), id, "still moves");
+    expect(!partition.isBusy(), id, "still has a plan");
     expect(
         !members.isJoint()
             && members.voters().equals(Maps.ids(partition, ReplicaRole.VOTER))
@@ -68,10 +68,14 @@ final class Convergence {
       shell.ifPresent(
           running ->
               expect(
-                  running.appliedIndex() >= log.acknowledgedIndex(),
+                  running.appliedIndex() >= log.acknowledgedIndex() && hasAllKeys(partition, running),
                   name,
                   "lacks acknowledged writes"));
     }
+  }
+
+  private boolean hasAllKeys(MappedPartition partition, Shell replica) {
+    return Keys.of(partition).stream().allMatch(key -> replica.machine.keys().count(key) >= cluster.checks.keys.acknowledged(key));
   }
 
   private void node(MappedNode node) {
@@ -91,6 +95,7 @@ final class Convergence {
         host.process().filter(node -> node.map().equals(map)).isPresent(),
         host.id(),
         "lacks the newest map");
+    expect(host.staged.isEmpty(), host.id(), "keeps a staged copy");
     host.journals.forEach(
         (replica, journal) -> {
           MappedPartition partition = map.partition(new PartitionId(replica.partition()));

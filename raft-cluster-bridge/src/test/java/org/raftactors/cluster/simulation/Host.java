@@ -1,5 +1,8 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.cluster.storage.StagedCopy;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -10,11 +13,12 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
 
-/** The machine of one node. Its journals and whereabouts outlive the processes that run on it. */
+/** The machine of one node. Its journals, files and whereabouts outlive the processes that run on it. */
 final class Host {
 
   final MappedNode identity;
   final NavigableMap<StoredReplica, Journal> journals = new TreeMap<>();
+  final Map<StagedCopy, Machine.Snapshot> staged = new LinkedHashMap<>();
   private final Cluster cluster;
   private Optional<Whereabouts> whereabouts = Optional.empty();
   private Optional<NodeProcess> process = Optional.empty();
@@ -79,6 +83,9 @@ final class Host {
   private void kill(String reason) {
     cluster.time.note(id() + " " + reason);
     process.ifPresent(NodeProcess::kill);
+    if (cluster.losesFiles) {
+      staged.clear();
+    }
     process = Optional.empty();
   }
 }

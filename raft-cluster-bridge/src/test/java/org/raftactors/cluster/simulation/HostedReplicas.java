@@ -1,5 +1,11 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.cluster.system.Genesis;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.ReplicaSpec;
+import java.util.HashMap;
+import org.raftactors.core.membership.Configuration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -26,6 +32,7 @@ final class HostedReplicas {
   private final NodeProcess node;
   private final NavigableSet<StoredReplica> stored;
   private final Map<PartitionId, Hosted> running = new TreeMap<>();
+  private final Map<StoredReplica, Machine.Snapshot> births = new HashMap<>();
   private boolean deleting;
 
   HostedReplicas(NodeProcess node) {
@@ -57,6 +64,36 @@ final class HostedReplicas {
     running.put(shell.partition, new Hosted(shell.id, journal, Optional.empty()));
   }
 
+  /** Stops all replicas. One that has not written yet begins anew after the next start. */
+  void kill() {
+    all().forEach(Shell::stop);
+    running.forEach((partition, hosted) -> {
+      if (hosted.journal().isUnwritten()) {
+        node.host.journals.remove(key(partition, hosted.id()));
+        node.cluster.checks.log(partition).vanished(hosted.id());
+      }
+    });
+  }
+
+  boolean wantsSeed(PartitionId child, ReplicaId id) {
+    return HostingRules.wantsSeed(node.map(), child, id, node.host.journals.containsKey(key(child, id)));
+  }
+
+  void born(PartitionId child, ReplicaId id, Machine.Snapshot seed) {
+    births.put(key(child, id), seed);
+    node.later(1, this::follow);
+  }
+
+  private boolean awaitsParent(MappedPartition child, ReplicaId id) {
+    StoredReplica key = key(child.id(), id);
+    Genesis.Origin origin = HostingRules.originOf(child, id).orElse(null);
+    if (origin == null || births.containsKey(key) || node.host.journals.containsKey(key)) {
+      return false;
+    }
+    long passed = of(origin.parent()).filter(parent -> parent.id.equals(id)).map(parent -> parent.snapshots.passed()).orElse(0L);
+    return HostingRules.awaitsParent(node.map(), origin, id, runs(key(origin.parent(), id)), passed);
+  }
+
   void follow() {
     ClusterMap map = node.map();
     NodeId self = node.host.id();
@@ -70,7 +107,7 @@ final class HostedReplicas {
             });
     for (MappedPartition partition : Maps.partitions(map)) {
       if (!running.containsKey(partition.id())) {
-        HostingRules.replicaHere(partition, self, stored).ifPresent(id -> start(partition, id));
+        HostingRules.replicaHere(partition, self, stored).filter(id -> !awaitsParent(partition, id)).ifPresent(id -> start(partition, id));
       }
     }
     for (StoredReplica replica : stored) {
@@ -105,7 +142,7 @@ final class HostedReplicas {
     Journal journal = node.host.journals.get(key);
     if (journal == null) {
       node.cluster.checks.log(partition.id()).startsEmpty(id);
-      journal = new Journal(partition.genesis());
+      journal = firstJournal(partition, id);
       node.host.journals.put(key, journal);
     }
     Optional<Shell> shell =
@@ -113,6 +150,20 @@ final class HostedReplicas {
             ? Optional.of(new Shell(node, partition.id(), id, journal))
             : Optional.empty();
     running.put(partition.id(), new Hosted(id, journal, shell));
+  }
+
+  private Journal firstJournal(MappedPartition partition, ReplicaId id) {
+    Machine.Snapshot seed = births.remove(key(partition.id(), id));
+    if (HostingRules.originOf(partition, id).isPresent()) {
+      node.cluster.time.note(partition.id() + " " + id + (seed == null ? " joins without a seed" : " is born"));
+    }
+    if (seed == null) {
+      ReplicaSpec spec = partition.spec("simulated", id, LogPosition.ZERO);
+      return new Journal(SnapshotBase.initial(new Configuration(spec.initialVoters(), spec.initialLearners())));
+    }
+    Journal journal = new Journal(seed.base());
+    journal.snapshots.put(seed.index(), seed);
+    return journal;
   }
 
   private void delete(StoredReplica replica) {

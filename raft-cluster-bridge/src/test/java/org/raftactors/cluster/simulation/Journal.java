@@ -31,10 +31,13 @@ final class Journal {
   private DurableState state;
   private long sequenceNumber;
 
-  Journal(Genesis genesis) {
-    state =
-        DurableState.initial(
-            SnapshotBase.initial(new Configuration(genesis.voters(), genesis.learners())));
+  Journal(SnapshotBase first) {
+    state = DurableState.initial(first);
+  }
+
+  /** Tells whether a store would show no sign of it after a restart. */
+  boolean isUnwritten() {
+    return sequenceNumber == 0 && condition == Condition.INTACT;
   }
 
   DurableState state() {
@@ -56,7 +59,7 @@ final class Journal {
   /** The newest snapshot within the log: one that was received may not have been installed. */
   Optional<Machine.Snapshot> newestSnapshot() {
     return snapshots.descendingMap().values().stream()
-        .filter(each -> image.holds(each.index(), each.term()))
+        .filter(each -> each.base().equals(state.base()) || image.holds(each.index(), each.term()))
         .findFirst();
   }
 }

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.membership.Fence;
+import org.raftactors.reshape.Birth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,6 +43,11 @@ final class LogChecks {
     this.time = time;
     this.membersChanged = membersChanged;
     this.members = new Configuration(first.genesis().voters(), first.genesis().learners());
+    first.genesis().origin().ifPresent(origin -> {
+      members = members.withFence(new Fence(origin.generation(), false));
+      commits.add(new Commit(Birth.SEED.term(), Birth.SEED.term()));
+      hashes.add(0L);
+    });
   }
 
   /** The last committed configuration. */
@@ -59,6 +66,11 @@ final class LogChecks {
   void startsEmpty(ReplicaId replica) {
     Promise.NO_EMPTY_START_UNDER_AN_OLD_ID.check(
         begun.add(replica), () -> partition + " " + replica + " had a journal before");
+  }
+
+  /** Notes that a crash has left nothing of a replica, which had promised nothing. */
+  void vanished(ReplicaId replica) {
+    begun.remove(replica);
   }
 
   void stepped(ReplicaId replica, RaftCore core, RaftLog log) {
@@ -102,9 +114,13 @@ final class LogChecks {
         || (index <= log.lastIndex() && log.termAt(index) == commits.get(index).term());
   }
 
-  /** Compares states: one that has reached an index holds every write acknowledged up to there. */
-  void applied(long index, long hash) {
-    if (index == hashes.size()) {
+  /** Compares states: one that has reached an index holds every write acknowledged up to there.
+   *
+   * @return true if no replica has come so far before
+   */
+  boolean applied(long index, long hash) {
+    boolean isFirst = index == hashes.size();
+    if (isFirst) {
       hashes.add(hash);
     }
     Promise promise =
@@ -114,6 +130,7 @@ final class LogChecks {
     promise.check(
         index < hashes.size() && hashes.get((int) index) == hash,
         () -> "states of " + partition + " differ at " + index);
+return isFirst;
   }
 
   void acknowledged(Payload proposed, LogEntry entry) {

@@ -1,5 +1,9 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.membership.Fence;
+import org.raftactors.PartitionId;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.reshape.Birth;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,14 +30,18 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 
 /**
- * State of one replica: a hash of all that it has applied, and in the system partition the real
+ * State of one replica: a hash of all that it has applied, its keys, and in the system partition the real
  * {@link SystemMachine}. Only its snapshots are durable.
  */
 final class Machine {
 
   /** State as of one entry; the map is empty outside of the system partition. */
-  record Snapshot(SnapshotBase base, long timestamp, long hash, Payload map)
+  record Snapshot(SnapshotBase base, long timestamp, long hash, Keys keys, Payload map)
       implements SnapshotReader {
+    Fence fence() {
+      return base.configuration().fence();
+    }
+
     @Override
     public long index() {
       return base.position().index();
@@ -57,15 +65,20 @@ final class Machine {
     }
   }
 
+  private final PartitionId partition;
+  private final KeyChecks keyChecks;
   private final LogChecks checks;
   private final @Nullable SystemMachine system;
   private SnapshotBase applied;
   private long timestamp;
   private long hash;
+  private Keys keys = Keys.EMPTY;
 
-  Machine(Configuration first, LogChecks checks, @Nullable SystemMachine system) {
+  Machine(PartitionId partition, Configuration first, MapChecks checks, @Nullable SystemMachine system) {
     this.applied = SnapshotBase.initial(first);
-    this.checks = checks;
+this.partition = partition;
+this.keyChecks = checks.keys;
+this.checks = checks.log(partition);
     this.system = system;
   }
 
@@ -86,15 +99,43 @@ final class Machine {
     return timestamp;
   }
 
+  Fence fence() {
+    return applied.configuration().fence();
+  }
+
+  Keys keys() {
+    return keys;
+  }
+
+  /** Gives keys away, just before the entry of their split is applied. Returns the child's seed. */
+  Snapshot split(LogEntry entry, Attachment.Split split) {
+    Keys moved = keys.within(split.moved());
+    keys = keys.within(split.kept());
+    return new Snapshot(Birth.base(entry.configuration()), entry.timestampMillis(), 0, moved, Payload.of(new byte[0]));
+  }
+
+  /** Takes keys over, just before the entry of their merge is applied. */
+  void absorb(Snapshot source) {
+    keys = keys.plus(source.keys());
+  }
+
   void apply(LogEntry entry) {
+    Fence before = fence();
     Payload payload = entry.payload();
     boolean changesMembers = entry.kind() == EntryKind.CONFIGURATION;
     applied =
         new SnapshotBase(
             entry.position(), changesMembers ? entry.configuration() : applied.configuration());
     timestamp = entry.timestampMillis();
-    hash = (hash + entry.term()) * 0x9E3779B97F4A7C15L + payload.crc32c();
-    checks.applied(entry.index(), hash);
+    long key = system == null && entry.kind() == EntryKind.COMMAND ? Clients.key(payload) : Keys.NONE;
+    keys = key == Keys.NONE ? keys : keys.incremented(key);
+    hash = (hash + entry.term()) * 0x9E3779B97F4A7C15L + payload.crc32c() + keys.hashCode();
+    boolean isFirst = checks.applied(entry.index(), hash);
+    if (isFirst && key != Keys.NONE) {
+      keyChecks.written(partition, key, keys.count(key));
+    } else if (isFirst && !fence().equals(before)) {
+      keyChecks.fenced(partition, fence(), Attachment.of(entry));
+    }
     if (system != null && entry.kind() == EntryKind.COMMAND) {
       system.apply(
           new Context(entry.index(), entry.term(), Instant.ofEpochMilli(timestamp)),
@@ -119,13 +160,14 @@ final class Machine {
         throw new UncheckedIOException(e);
       }
     }
-    return new Snapshot(applied, timestamp, hash, Payload.of(map.toByteArray()));
+    return new Snapshot(applied, timestamp, hash, keys, Payload.of(map.toByteArray()));
   }
 
   void restore(Snapshot snapshot) {
     applied = snapshot.base();
     timestamp = snapshot.timestamp();
     hash = snapshot.hash();
+keys = snapshot.keys();
     if (system != null) {
       try {
         system.restore(snapshot);

@@ -1,5 +1,8 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.membership.Fence;
+import org.raftactors.cluster.system.Plan;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +30,9 @@ final class MapChecks {
   /** No operator of a schedule asks for fewer. */
   private static final int FEWEST_VOTERS = 3;
 
+  final KeyChecks keys;
   private final Timeline time;
+  private final Runnable planAdvanced;
   private final List<ClusterMap> maps = new ArrayList<>();
   private final Map<PartitionId, LogChecks> logs = new HashMap<>();
   private final Set<StoredReplica> given = new HashSet<>();
@@ -35,7 +40,9 @@ final class MapChecks {
   /** Each partition as it was before its open move. */
   private final Map<PartitionId, MappedPartition> rested = new HashMap<>();
 
-  MapChecks(Timeline time, ClusterMap initial) {
+  MapChecks(Timeline time, ClusterMap initial, Runnable planAdvanced) {
+this.keys = new KeyChecks(time, initial);
+this.planAdvanced = planAdvanced;
     this.time = time;
     maps.add(initial);
     Maps.partitions(initial).forEach(partition -> changed(null, partition));
@@ -59,6 +66,10 @@ final class MapChecks {
     }
     ClusterMap before = newest();
     maps.add(map);
+    keys.mapped(map);
+    Stream.concat(map.plans().stream(), map.ended().stream())
+        .filter(plan -> !before.plans().contains(plan) && !before.ended().contains(plan))
+        .forEach(this::changed);
     for (MappedNode node : map.nodes()) {
       if (!node.equals(before.node(node.id()))) {
         changed(node);
@@ -70,6 +81,11 @@ final class MapChecks {
         changed(old, partition);
       }
     }
+  }
+
+  private void changed(Plan plan) {
+    time.note("map %d: %s, %s is %s".formatted(newest().version(), plan.title(), plan.kind(), plan.phase()));
+    planAdvanced.run();
   }
 
   private void changed(MappedNode node) {
@@ -121,6 +137,10 @@ final class MapChecks {
   private void compare(MappedPartition partition, Configuration members) {
     MappedPartition before = Objects.requireNonNull(rested.get(partition.id()));
     Supplier<String> both = () -> Maps.text(partition) + ", but its log has " + members;
+    Promise.MAP_FOLLOWS_THE_LOGS.check(
+        partition.plan().isPresent()
+            ? partition.move().isEmpty() && partition.generation() <= members.fence().generation()
+            : members.fence().equals(new Fence(partition.generation(), false)), both);
     Promise.NEEDED_REPLICAS_STAY.check(
         members.members().stream().allMatch(member -> partition.replica(member) != null), both);
     Promise.ENOUGH_VOTERS.check(

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.simulation;
 
+import java.util.Objects;
+import org.raftactors.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import org.raftactors.cluster.system.ClusterMap;
@@ -22,6 +24,10 @@ final class Maps {
     return all;
   }
 
+  static MappedPartition partition(ClusterMap map, PartitionId id) {
+    return Objects.requireNonNull(map.partition(id));
+  }
+
   static List<ReplicaId> ids(MappedPartition partition, ReplicaRole role) {
     return partition.replicas().stream()
         .filter(replica -> replica.role() == role)
@@ -38,7 +44,7 @@ final class Maps {
   }
 
   static String text(MappedPartition partition) {
-    return partition.id()
+    return partition.id() + " in generation " + partition.generation()
         + (partition.move().isPresent() ? " moves to " : " rests on ")
         + partition.replicas().stream()
             .map(each -> each.id() + "@" + each.node() + " " + each.role())

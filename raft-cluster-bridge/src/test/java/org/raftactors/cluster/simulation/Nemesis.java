@@ -1,5 +1,9 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.membership.ReplicaId;
+import java.util.HashSet;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.PartitionId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +28,7 @@ final class Nemesis {
     long duration = time.upTo(Cluster.LONGEST_FAULT);
     switch (time.random.nextInt(12)) {
       case 0, 1, 2 -> node.host.crash(duration);
-      case 3 -> cluster.hosts().forEach(host -> host.crash(time.upTo(5_000)));
+      case 3 -> cluster.cutPower();
       case 4 -> node.pause(duration);
       case 5, 6 -> cluster.network.cut(Set.of(node.host.id()), duration);
       case 7 ->
@@ -48,12 +52,20 @@ final class Nemesis {
     }
   }
 
-  /** Allows one loss at a time: five voters may be about to become four, and a learner a voter. */
+  /**
+   * Allows one loss at a time: five voters may be about to become four, and a learner a voter. A
+   * parent and its child count as one until the split is closed.
+   */
   private boolean survives(MappedPartition partition, Host victim) {
-    return partition.replicas().stream()
-            .filter(each -> each.node().equals(victim.id()) || isLost(partition, each))
-            .count()
-        <= 1;
+    List<PartitionId> family = partition.plan().filter(plan -> plan.kind() == Plan.Kind.SPLIT).map(Plan::partitions).orElse(List.of(partition.id()));
+    Set<ReplicaId> lost = new HashSet<>();
+    for (PartitionId id : family) {
+      MappedPartition member = Maps.partition(cluster.checks.newest(), id);
+      member.replicas().stream()
+          .filter(each -> each.node().equals(victim.id()) || isLost(member, each))
+          .forEach(each -> lost.add(each.id()));
+    }
+    return !cluster.losesFiles && lost.size() <= 1;
   }
 
   private boolean isLost(MappedPartition partition, MappedReplica replica) {

@@ -27,6 +27,8 @@ final class NodeProcess {
   final Cluster cluster;
   final Host host;
   final HostedReplicas replicas;
+  final StagedSources staging;
+  private final PlanController plans;
   private final NodeParts parts;
   private final Controller controller;
   private final Queue<Runnable> mailbox = new ArrayDeque<>();
@@ -41,6 +43,8 @@ final class NodeProcess {
     this.host = host;
     parts = new NodeParts(host.id());
     replicas = new HostedReplicas(this);
+staging = new StagedSources(this);
+plans = new PlanController(this);
     controller = new Controller(this, parts.sight(cluster.repairAfter));
   }
 
@@ -63,7 +67,7 @@ final class NodeProcess {
 
   void kill() {
     killed = true;
-    replicas.all().forEach(Shell::stop);
+    replicas.kill();
   }
 
   void pause(long duration) {
@@ -130,6 +134,7 @@ final class NodeProcess {
 
   private void mapChanged() {
     replicas.follow();
+replicas.all().forEach(shell -> shell.snapshots.advance());
     Whereabouts newest = Whereabouts.of(map());
     later(cluster.diskDelay(), () -> host.keep(newest));
     if (isGone(host)) {
@@ -160,7 +165,9 @@ final class NodeProcess {
                   system.propose(new SystemCommand.Found(map.initialPartitions(), map.nodes())));
     } else {
       controller.tick();
-    }
+plans.tick();
+}
+staging.tick();
     behind = newestVersion > map.version() ? behind + 1 : 0;
     if (newestAt != null && behind > 0 && behind % ASK_EVERY == 0) {
       tell(newestAt, informant -> informant.asked(host));

@@ -102,21 +102,6 @@ final class Operator {
     }
   }
 
-  /** Takes away permanent learners from nodes that voters need: the planner never does. */
-  void makeRoomForVoters() {
-    ClusterMap map = cluster.checks.newest();
-    int nodes = staying(map).size();
-    for (MappedPartition partition : map.partitions().all()) {
-      List<ReplicaId> learners = Maps.ids(partition, ReplicaRole.LEARNER);
-      if (!learners.isEmpty() && nodes - learners.size() < map.factorOf(partition)) {
-        SystemCommand removal =
-            new SystemCommand.Assign(
-                map.version(), partition.id(), Optional.empty(), Optional.of(learners.get(0)));
-        time.oneOf(cluster.hosts()).deliver(node -> node.propose(removal));
-      }
-    }
-  }
-
   private List<MappedNode> staying(ClusterMap map) {
     return cluster.hosts().stream()
         .map(host -> Objects.requireNonNullElse(map.node(host.id()), host.identity))

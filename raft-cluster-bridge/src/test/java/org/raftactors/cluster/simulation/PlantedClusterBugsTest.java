@@ -1,5 +1,6 @@
 package org.raftactors.cluster.simulation;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -15,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random schedules find bugs that are planted in planner, moves and hosting. Each build plants one
- * of each; {@code -Dplanted.all=true} plants all.
+ * Random schedules find bugs that are planted in planner, moves, hosting and reshaping. Each build plants one
+ * of each; {@code -Dplanted.all=true} plants all, and {@code -Dplanted.only=REGEX} those named.
  */
 class PlantedClusterBugsTest {
 
@@ -28,7 +29,7 @@ class PlantedClusterBugsTest {
           new ClusterBug(
               "silent-voter-removed-without-successor",
               Promise.ENOUGH_VOTERS,
-              "system/Planner.java",
+              "system/Repairs.java",
               "|| voters(partition).size() > map.factorOf(partition)",
               "|| !sight.isPresent(old.node())"),
           new ClusterBug(
@@ -41,7 +42,7 @@ class PlantedClusterBugsTest {
               "old-map-deletes-a-younger-partition",
               Promise.NEEDED_REPLICAS_STAY,
               "node/HostingRules.java",
-              "? replica.partition() <= map.lastPartition()",
+              "? map.isGone(new PartitionId(replica.partition()))",
               "? true"),
           new ClusterBug(
               "replaced-node-never-leaves",
@@ -52,7 +53,7 @@ class PlantedClusterBugsTest {
           new ClusterBug(
               "damaged-voter-never-renewed",
               Promise.CONVERGENCE,
-              "system/Planner.java",
+              "system/Occupancy.java",
               "others > voters.size() / 2",
               "others > voters.size()"),
           new ClusterBug(
@@ -107,12 +108,20 @@ class PlantedClusterBugsTest {
                   + " old.role().name().equals(\"LEAVING\")).findFirst())"));
 
   static List<ClusterBug> planted() {
-    return Boolean.getBoolean("planted.all") ? BUGS : BUGS.subList(0, IN_EACH_BUILD);
+    String only = System.getProperty("planted.only");
+    if (only != null) {
+      return all().stream().filter(bug -> bug.name().matches(only)).toList();
+    }
+    return Boolean.getBoolean("planted.all") ? all() : Stream.concat(BUGS.stream().limit(IN_EACH_BUILD), ReshapingBugs.ALL.stream().limit(1)).toList();
+  }
+
+  private static List<ClusterBug> all() {
+    return Stream.concat(BUGS.stream(), ReshapingBugs.ALL.stream()).toList();
   }
 
   @Test
   void everyBug_fitsTheSources() throws IOException {
-    for (ClusterBug bug : BUGS) {
+    for (ClusterBug bug : all()) {
       assertThat(bug.source()).contains(bug.replacement());
     }
   }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.cluster.system.Plan;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,6 @@ public final class Schedule {
   private final Cluster cluster;
   private final Operator operator;
   private final int snapshots;
-  private long writes;
 
   Schedule(long seed) {
     time = new Timeline(seed);
@@ -47,9 +47,12 @@ public final class Schedule {
     Nemesis nemesis = new Nemesis(cluster);
     int faults = time.oneOf(List.of(4, 10, 25));
     int requests = time.oneOf(List.of(10, 25, 60));
+    Reshaper reshaper = new Reshaper(time);
+int reshapes = time.oneOf(List.of(0, 40, 100));
     for (int round = 0; round < FAULTY_ROUNDS; round++) {
       perhaps(faults, nemesis::strike);
       perhaps(requests, operator::act);
+perhaps(reshapes, reshaper::act);
       round(ROUND);
     }
     cluster.heal();
@@ -63,16 +66,16 @@ public final class Schedule {
     }
   }
 
-  /** Clients write to every replica that thinks it leads, within the first milliseconds. */
+  /** Clients turn to every replica that thinks it leads, within the first milliseconds. */
   private void round(long within) {
     for (NodeProcess node : cluster.processes()) {
       for (Shell shell : node.replicas.all()) {
         if (shell.leads() && !shell.partition.equals(ClusterMap.SYSTEM)) {
-          byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(++writes).array();
-          node.later(time.random.nextLong(within), () -> shell.propose(command));
+NodeProcess gateway = time.oneOf(cluster.processes());
+gateway.later(time.random.nextLong(within), () -> cluster.clients.send(gateway, shell));
         }
         if (time.percent(snapshots)) {
-          node.later(time.random.nextLong(within), shell::takeSnapshot);
+          node.later(time.random.nextLong(within), shell.snapshots::take);
         }
       }
     }
@@ -84,9 +87,10 @@ public final class Schedule {
     int quiet = 0;
     for (int round = 0; quiet < QUIET_ROUNDS; round++) {
       operator.replaceLostNodes();
-      operator.makeRoomForVoters();
       round(1);
       List<String> missing = Convergence.missing(cluster, healedAt);
+      List<Plan> open = cluster.checks.newest().plans();
+      Promise.EVERY_PLAN_ENDS.check(open.isEmpty() || round < MOST_HEALING_ROUNDS, open::toString);
       Promise.CONVERGENCE.check(
           missing.isEmpty() || round < MOST_HEALING_ROUNDS, missing::toString);
       quiet = missing.isEmpty() ? quiet + 1 : 0;

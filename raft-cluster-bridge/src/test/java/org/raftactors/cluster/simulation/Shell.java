@@ -1,5 +1,12 @@
 package org.raftactors.cluster.simulation;
 
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.reshape.MergeSource;
+import org.raftactors.core.reshape.FenceChange;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -63,13 +70,14 @@ final class Shell {
 
   final PartitionId partition;
   final ReplicaId id;
-  private final NodeProcess node;
+  final NodeProcess node;
+final Machine machine;
+final OwnSnapshots snapshots;
   private final Cluster cluster;
   private final Timeline time;
   private final Journal journal;
   private final RaftLog log;
   private final RaftCore core;
-  private final Machine machine;
   private final LogChecks checks;
   private final Map<ReplicaId, Host> located = new HashMap<>();
   private final Map<ReplicaId, Host> heard = new HashMap<>();
@@ -77,6 +85,7 @@ final class Shell {
   private @Nullable PendingWrite inFlight;
   private long timerAt = NEVER;
   private boolean writeQueued;
+  private boolean lacksSource;
   private boolean stopped;
 
   Shell(NodeProcess node, PartitionId partition, ReplicaId id, Journal journal) {
@@ -92,14 +101,16 @@ final class Shell {
     core = new RaftCore(SETTINGS, id, durable, log, time.random.split(), time.nanos());
     SystemMachine system =
         partition.equals(ClusterMap.SYSTEM) ? new SystemMachine(node::applied) : null;
-    machine = new Machine(durable.base().configuration(), checks, system);
+    machine = new Machine(partition, durable.base().configuration(), cluster.checks, system);
+snapshots = new OwnSnapshots(this, journal);
     Optional<Machine.Snapshot> newest = journal.newestSnapshot();
     step(
         () -> {
           core.tick(time.nanos(), time.now());
           newest.ifPresent(machine::restore);
           core.machineStarted(machine.position(), machine.timestamp(), time.nanos());
-          newest.ifPresent(this::compact);
+          newest.ifPresent(snapshots::saved);
+snapshots.advance();
         });
   }
 
@@ -118,13 +129,13 @@ final class Shell {
     }
   }
 
-  void propose(byte[] command) {
+  void propose(byte[] command, long generation) {
     Payload payload = Payload.of(command);
-    step(() -> core.propose(new Proposal(payload, payload), time.nanos()));
+    step(() -> core.propose(new Proposal(payload, payload, EntryKind.COMMAND, generation), time.nanos()));
   }
 
   void propose(SystemCommand command) {
-    propose(SystemMachine.CODECS.command().encode(command));
+    propose(SystemMachine.CODECS.command().encode(command), Fence.UNFENCED);
   }
 
   /** Goes on if a linearizable read shows that a map is the present one. */
@@ -146,6 +157,18 @@ final class Shell {
   void change(MoveStep.Change change) {
     Configuration wanted = new Configuration(change.voters(), change.learners());
     step(() -> core.changeMembers(change.expectedIndex(), wanted, time.nanos()));
+  }
+
+  void reshape(FenceChange change) {
+    step(() -> core.reshape(change, time.nanos()));
+  }
+
+  /** Applies again after a source was staged, unless a snapshot has come first. */
+  void resume() {
+    if (lacksSource && core.machineCondition(time.nanos()) == MachineCondition.MISSING) {
+      lacksSource = false;
+      step(() -> core.machineResumes(time.nanos()));
+    }
   }
 
   PartitionStatus describe() {
@@ -172,25 +195,16 @@ final class Shell {
         status.configurationIndex(),
         Optional.of(members.outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,
-        members.lastReplica(),
-        false);
+        members.lastReplica(), false, members.fence().generation(), members.fence().sealed(), Optional.of(true), snapshots.generation());
   }
 
-  void takeSnapshot() {
-    if (appliedIndex() > log.base().position().index()) {
-      Machine.Snapshot snapshot = machine.snapshot();
-      journal.snapshots.put(snapshot.index(), snapshot);
-      step(() -> compact(snapshot));
-    }
-  }
-
-  private void compact(Machine.Snapshot snapshot) {
+  void compact(Machine.Snapshot snapshot) {
     long keptFrom = Math.max(1, snapshot.index() + 1 - time.random.nextInt(5));
     core.snapshotSaved(
         new SavedSnapshot(snapshot.base(), snapshot.index(), keptFrom, keptFrom, 0), time.nanos());
   }
 
-  private void later(long delay, Runnable input) {
+  void later(long delay, Runnable input) {
     node.later(delay, () -> step(input));
   }
 
@@ -250,27 +264,63 @@ final class Shell {
     } else if (effect instanceof Effect.Fetch fetch) {
       later(cluster.diskDelay(), () -> core.fetched(fetch, journal.read(fetch), time.nanos()));
     } else if (effect instanceof Effect.SendSnapshot send) {
-      new Transfer(send).begin();
+      offer(send);
     } else if (effect instanceof Effect.InstallSnapshot install) {
       Machine.Snapshot snapshot =
           Objects.requireNonNull(journal.snapshots.get(install.base().position().index()));
       time.note(partition + " " + id + " installs a snapshot");
       machine.restore(snapshot);
+lacksSource = false;
       core.snapshotInstalled(snapshot.index(), time.nanos());
-      compact(snapshot);
+snapshots.saved(snapshot);
+snapshots.advance();
     } else if (effect instanceof Effect.FailStop stop) {
       throw new IllegalStateException(stop.reason());
     }
   }
 
   private void apply(ApplyBatch batch) {
-    for (int i = 0; i < batch.entries().size(); i++) {
-      machine.apply(batch.entries().get(i));
-      if (batch.waiters()[i] instanceof Payload proposed) {
-        checks.acknowledged(proposed, batch.entries().get(i));
+    if (lacksSource) {
+      return;
+    }
+    int count = 0;
+    while (count < batch.entries().size() && reshapeFor(batch.entries().get(count))) {
+      apply(batch.entries().get(count), batch.waiters()[count]);
+      count++;
+    }
+    if (count > 0) {
+      core.applied(appliedIndex(), time.nanos());
+      snapshots.advance();
+    }
+    if (count < batch.entries().size()) {
+      time.note(partition + " " + id + " lacks a source");
+      lacksSource = true;
+      core.machineLacks(appliedIndex() + 1, time.nanos());
+    }
+  }
+
+  private void apply(LogEntry entry, @Nullable Object waiter) {
+    machine.apply(entry);
+    if (waiter instanceof Payload proposed) {
+      checks.acknowledged(proposed, entry);
+      if (!partition.equals(ClusterMap.SYSTEM)) {
+        long key = Clients.key(proposed);
+        cluster.checks.keys.acknowledge(key, machine.keys().count(key));
       }
     }
-    core.applied(batch.lastIndex(), time.nanos());
+  }
+
+  /** Splits or merges if an entry says so. Returns false if its source is not staged here. */
+  private boolean reshapeFor(LogEntry entry) {
+    Attachment attachment = Attachment.of(entry);
+    if (attachment instanceof Attachment.Split split) {
+      snapshots.split(new PartitionId(split.child()), machine.split(entry, split));
+    } else if (attachment instanceof Attachment.Absorb absorb) {
+      Optional<Machine.Snapshot> source = node.staging.find(MergeSource.of(absorb));
+      source.ifPresent(machine::absorb);
+      return source.isPresent();
+    }
+    return true;
   }
 
   private @Nullable Host locate(ReplicaId other) {
@@ -297,19 +347,31 @@ final class Shell {
     }
   }
 
+  /** Sends the newest saved snapshot. If that is too old, one is taken for the next request. */
+  private void offer(Effect.SendSnapshot order) {
+    Optional<Machine.Snapshot> useful = snapshots.newest().filter(each -> each.index() >= order.atLeastIndex());
+    if (useful.isPresent()) {
+      new Transfer(order, useful.get()).begin();
+    } else {
+      snapshots.take();
+      later(100, () -> core.snapshotSent(order.to(), order.term(), 0, false, time.nanos()));
+    }
+  }
+
   /** A snapshot on its way in one piece. Its answer or a time-out ends it, once. */
   private final class Transfer {
     private final Effect.SendSnapshot order;
-    private final Machine.Snapshot snapshot = machine.snapshot();
+    private final Machine.Snapshot snapshot;
     private boolean over;
 
-    Transfer(Effect.SendSnapshot order) {
+    Transfer(Effect.SendSnapshot order, Machine.Snapshot snapshot) {
+this.snapshot = snapshot;
       this.order = order;
     }
 
     void begin() {
       Host to = locate(order.to());
-      if (to != null && snapshot.index() >= order.atLeastIndex()) {
+      if (to != null) {
         node.tell(to, partition, order.to(), this::arrive);
       }
       later(2_000, () -> end(false));

@@ -1,0 +1,27 @@
+package org.raftactors.cluster.reshape;
+
+import java.util.Optional;
+import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.PartitionStatus;
+import java.util.List;
+import org.raftactors.cluster.system.SealedState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.cluster.NodeId;
+import java.time.Duration;
+/** The controller's notes on one plan, opened to the simulation of a cluster. */
+public final class PlanParts {
+  private final PlanAttempt attempt;
+
+  public PlanParts(long now) {
+    attempt = new PlanAttempt(now);
+  }
+
+  public void heard(NodeId node, List<PartitionStatus> replicas, Optional<SealedState> held) {
+    attempt.heard(node, new PlanMessage.Progress(replicas, held, Optional.empty(), false));
+  }
+
+  public PlanStep next(ClusterMap map, Plan plan, Duration giveUpAfter, long now) {
+    return attempt.next(map, plan, giveUpAfter, now);
+  }
+}
