@@ -162,7 +162,7 @@ public record MappedPartition(
 
   /** Returns whether it was merged into another one, and only stays to lend its sealed state. */
   public boolean isRetired() {
-    return range.isEmpty() && name.isEmpty();
+    return range.isEmpty() && name.isEmpty() && !id.equals(ClusterMap.SYSTEM);
   }
 
   /** Returns a replica; null if it is not listed. */

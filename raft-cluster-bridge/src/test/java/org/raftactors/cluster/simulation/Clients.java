@@ -17,10 +17,10 @@ final class Clients {
     this.time = cluster.time;
   }
 
-  /** Sends a write and a read from a node, if its map has the partition. */
+  /** Sends a write and a read from a node, if it has started and its map has the partition. */
   void send(NodeProcess from, Shell leader) {
     MappedPartition known = from.map().partition(leader.partition);
-    if (known == null) {
+    if (known == null || !from.host.isMember()) {
       return;
     }
     from.tell(leader.node.host, known.id(), leader.id, shell -> write(known, shell));
