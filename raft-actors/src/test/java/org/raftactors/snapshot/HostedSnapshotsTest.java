@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,12 @@ import org.raftactors.core.hosted.Outcome.Kind;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.ConfigurationFormat;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.Span;
 
 /** Snapshots of version 3. */
 class HostedSnapshotsTest {
@@ -214,5 +221,53 @@ class HostedSnapshotsTest {
     } finally {
       kit.shutdownTestKit();
     }
+  }
+
+  private void fence(Fence fence, long millis) {
+    Configuration members =
+        new Configuration(List.of(new ReplicaId(1)), List.of(), List.of(), 1, fence);
+    state.pass(
+        new LogEntry(
+            ++index,
+            3,
+            millis,
+            EntryKind.CONFIGURATION,
+            Payload.of(ConfigurationFormat.writeEntry(members))));
+  }
+
+  private String sections() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    HostedSections.write((HostedView) state.addTo(SnapshotView.of(STATE)), out);
+    return HexFormat.of().formatHex(out.toByteArray());
+  }
+
+  @Test
+  void hostedState_staysTheSame_whileSealed() throws IOException {
+    fence(new Fence(2, true), 10);
+    String atSeal = sections();
+
+    state.pass(new LogEntry(++index, 4, HOUR, EntryKind.NO_OP, Payload.EMPTY));
+    state.replay(new LogEntry(++index, 5, 2 * HOUR, EntryKind.NO_OP, Payload.EMPTY));
+    fence(new Fence(2, true), 3 * HOUR);
+
+    assertThat(sections()).isEqualTo(atSeal);
+  }
+
+  @Test
+  void lane_takesNoCommand_inLaterGeneration() {
+    fence(new Fence(3, false), index);
+
+    assertThat(apply(state, new Numbered(5, NUMBERED.lane(), 2, 0, 0, BODY)).kind())
+        .isEqualTo(Outcome.Kind.NEVER);
+  }
+
+  @Test
+  void keyRange_hasTheSameBytes_inEveryRelease() throws IOException {
+    Span kept = new Span(7, 2, 9);
+    state.split(new Attachment.Split(1, 8, kept, new Span(7, 10, 11), List.of(), List.of()), 1);
+
+    assertThat(sections().substring(32))
+        .startsWith("01000000140000000700000002000000000000000900000000000000");
+    assertThat(snapshots.hostedState(write(state)).range()).contains(kept);
   }
 }

@@ -1,0 +1,162 @@
+package org.raftactors.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
+import org.raftactors.PartitionId;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
+
+/**
+ * Makes the {@link Counters} of one node, in memory or with storage of their own, and watches them.
+ */
+final class CounterMachines implements StateMachineFactory<String, String, String> {
+
+  private record Stored(long index, Map<String, Long> counts) {}
+
+  /** Stands for the partition of an instance that has no storage. */
+  private static final long TEMPORARY = -1;
+
+  private final boolean ownStorage;
+  private final Map<Long, Stored> disk = new ConcurrentHashMap<>();
+
+  final AtomicInteger open = new AtomicInteger();
+  final AtomicInteger restores = new AtomicInteger();
+  final AtomicInteger failedViews = new AtomicInteger();
+
+  /** Partitions whose storage stays as it is. */
+  final Set<Long> unflushed = ConcurrentHashMap.newKeySet();
+
+  volatile boolean divisible = true;
+  volatile boolean makesTemporary = true;
+  volatile boolean viewsFail;
+  volatile @Nullable Gate inView;
+
+  CounterMachines(boolean ownStorage) {
+    this.ownStorage = ownStorage;
+  }
+
+  @Override
+  public StateMachine<String, String, String> create(PartitionId partition) {
+    Machine machine = new Machine(partition.value(), new Counters());
+    machine.state.counts.putAll(machine.stored().counts());
+    return machine;
+  }
+
+  @Override
+  public Optional<StateMachine<String, String, String>> createTemporary(PartitionId source) {
+    return ownStorage && makesTemporary
+        ? Optional.of(new Machine(TEMPORARY, new Counters()))
+        : Optional.empty();
+  }
+
+  private final class Machine implements StateMachine<String, String, String> {
+    private final long partition;
+    private final Counters state;
+    private volatile boolean viewed;
+    private volatile boolean closed;
+
+    Machine(long partition, Counters state) {
+      this.partition = partition;
+      this.state = state;
+      open.incrementAndGet();
+    }
+
+    Stored stored() {
+      return disk.getOrDefault(partition, new Stored(0, Map.of()));
+    }
+
+    @Override
+    public String apply(ApplyContext context, String key) {
+      assertThat(closed || (ownStorage && partition == TEMPORARY)).isFalse();
+      return state.apply(context, key);
+    }
+
+    @Override
+    public String query(String all) {
+      return state.query(all);
+    }
+
+    @Override
+    public void endBatch(long index) {
+      if (ownStorage && partition != TEMPORARY && !unflushed.contains(partition)) {
+        disk.put(partition, new Stored(index, Map.copyOf(state.counts)));
+      }
+    }
+
+    @Override
+    public long durableIndex() {
+      return stored().index();
+    }
+
+    @Override
+    public boolean hasOwnStorage() {
+      return ownStorage;
+    }
+
+    @Override
+    public boolean isDivisible() {
+      return divisible;
+    }
+
+    @Override
+    public Machine split(KeyRange moving) {
+      assertThat(viewed).isFalse();
+      return new Machine(TEMPORARY, state.split(moving));
+    }
+
+    @Override
+    public void merge(StateMachine<String, String, String> other) {
+      Machine source = (Machine) other;
+      assertThat(viewed || source.closed).isFalse();
+      assertThat(state.counts.keySet()).noneMatch(source.state.counts::containsKey);
+      state.merge(source.state);
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      SnapshotView view = state.snapshot();
+      viewed = true;
+      return new SnapshotView() {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+          Gate.pass(inView);
+          if (viewsFail) {
+            failedViews.incrementAndGet();
+            throw new IOException("the disk is full, says the test");
+          }
+          view.writeTo(out);
+        }
+
+        @Override
+        public void close() {
+          viewed = false;
+        }
+      };
+    }
+
+    @Override
+    public void restore(SnapshotReader in) throws IOException {
+      restores.incrementAndGet();
+      state.restore(in);
+      endBatch(in.index());
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+      open.decrementAndGet();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package org.raftactors.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionSettings;
+import org.raftactors.core.log.RaftLog;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.message.PreVoteRequest;
+import org.raftactors.core.message.PreVoteResponse;
+import org.raftactors.core.message.RaftMessage;
+import org.raftactors.core.write.DurableState;
+import org.raftactors.core.write.HardState;
+import org.raftactors.core.write.Written;
+import org.raftactors.reshape.Birth;
+
+class FirstCampaignTest {
+  private static final ReplicaId SELF = new ReplicaId(1);
+  private static final ReplicaId OTHER = new ReplicaId(2);
+  private static final SnapshotBase BASE = Birth.base(Configuration.ofVoters(List.of(SELF, OTHER)));
+  private static final CoreSettings SETTINGS =
+      PartitionSettings.of(
+              ConfigFactory.parseString(
+                      "raft-actors.partition { lease-reads = on, read-journal-plugin-id = any,"
+                          + " snapshot-directory = any }")
+                  .withFallback(ConfigFactory.load()))
+          .core();
+
+  private static RaftCore core(DurableState durable) {
+    RaftCore core =
+        new RaftCore(SETTINGS, SELF, durable, RaftLog.empty(BASE), new SplittableRandom(1), 0);
+    core.machineStarted(Birth.SEED, 1_000, 0);
+    return core;
+  }
+
+  private static int sent(RaftCore core, RaftMessage message) {
+    List<Effect> effects = new ArrayList<>();
+    core.takeEffects(effects::add);
+    return Collections.frequency(effects, new Effect.Send(OTHER, message));
+  }
+
+  @Test
+  void candidate_repeatsItsPreVote_forOneElectionTimeout() {
+    RaftCore core = core(DurableState.initial(BASE));
+    FirstCampaign campaign = new FirstCampaign(core, 1, 0);
+    long now = 0;
+    while (!campaign.hurry(now)) {
+      assertThat(sent(core, new PreVoteRequest(2, Birth.SEED))).isOne();
+      assertThat(core.nextDeadline() - now).isEqualTo(20_000_000);
+      now = core.nextDeadline();
+      core.tick(now);
+    }
+
+    assertThat(now).isEqualTo(SETTINGS.electionTimeoutMin());
+  }
+
+  @Test
+  void founder_keepsItsPossiblePromise_onceItsChildHasHadALeader() {
+    RaftCore core =
+        core(
+            DurableState.initial(BASE)
+                .after(new Written(new HardState(2, OTHER), BASE, Birth.SEED, List.of(), 1), 1));
+
+    assertThat(new FirstCampaign(core, 1, 0).hurry(0)).isTrue();
+    core.receive(OTHER, new PreVoteRequest(3, Birth.SEED), 0);
+    assertThat(sent(core, new PreVoteResponse(2, false))).isOne();
+  }
+}
