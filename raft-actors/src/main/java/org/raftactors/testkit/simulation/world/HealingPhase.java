@@ -24,7 +24,7 @@ import org.raftactors.testkit.simulation.plan.Seeds;
 final class HealingPhase {
 
   private static final int QUIET_HEARTBEATS = 20;
-  private static final int QUIET_SPANS = 3;
+  private static final int QUIET_SPANS = 10;
 
   /** Longest wait for the next attempt of a snapshot that keeps failing, in heartbeat intervals. */
   private static final long SNAPSHOT_WAIT = 1_000;
@@ -82,15 +82,14 @@ final class HealingPhase {
 
   void require(BooleanSupplier condition, String what, List<Node> members) {
     if (!world.await(condition, step, patience())) {
-      throw new Violation(
-          Property.LIVENESS,
-          "within "
-              + patience() / 1_000_000
-              + " ms these did not "
-              + what
-              + ":"
-              + describe(members));
+      throw failure(what, members);
     }
+  }
+
+  private Violation failure(String what, List<Node> members) {
+    return new Violation(
+        Property.LIVENESS,
+        "within " + patience() / 1_000_000 + " ms these did not " + what + ":" + describe(members));
   }
 
   /**
@@ -114,6 +113,9 @@ final class HealingPhase {
    */
   private void majority() {
     List<Node> members = drawMajority();
+    if (members.stream().anyMatch(Node::hasEnded)) {
+      return; // a voter of a configuration that will be cut off its log
+    }
     boolean alone = random.nextBoolean();
     world.trace("a majority heals: " + members.stream().map(Node::id).toList());
     for (Node one : members) {
@@ -127,16 +129,26 @@ final class HealingPhase {
         }
       }
     }
-    require(() -> isLed(members), "elect a leader", members);
+    if (!manages(members, "elect a leader", () -> isLed(members))) {
+      return;
+    }
     if (!hasState(members)) {
       world.trace("nobody among them has a state that the others can follow");
       return;
     }
-    require(() -> tries(Request.Kind.PUT, anyLeader()), "write", members);
-    if (alone) {
-      require(() -> areEqual(staying(members)), "become equal", members);
+    if (manages(members, "write", () -> tries(Request.Kind.PUT, anyLeader()))
+        && (!alone || manages(members, "become equal", () -> areEqual(staying(members))))) {
+      manages(members, "read", () -> tries(Request.Kind.GET, anyLeader()));
     }
-    require(() -> tries(Request.Kind.GET, anyLeader()), "read", members);
+  }
+
+  /** Requires it, unless an append in flight has brought voters of whom these are no majority. */
+  private boolean manages(List<Node> members, String what, BooleanSupplier condition) {
+    boolean reached = world.await(condition, step, patience());
+    if (!reached && world.membersInForce().stream().allMatch(c -> isMajority(c, members, null))) {
+      throw failure(what, members);
+    }
+    return reached;
   }
 
   /** As few as may elect and commit, whichever members count when that ends. */
@@ -157,7 +169,8 @@ final class HealingPhase {
     return members;
   }
 
-  private boolean isMajority(Configuration configuration, List<Node> nodes, Node without) {
+  private boolean isMajority(
+      Configuration configuration, List<Node> nodes, @Nullable Node without) {
     return Majority.passes(
         configuration,
         voter -> {

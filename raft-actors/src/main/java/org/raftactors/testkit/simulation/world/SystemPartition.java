@@ -41,7 +41,8 @@ final class SystemPartition {
   /** Committed members were told. What was told earlier may come later. */
   void settled(long index, Configuration told) {
     View before = current();
-    if (index > before.index()) {
+    boolean knowsMoreIds = told.lastReplica() > before.members().lastReplica();
+    if (index > before.index() || (index == before.index() && knowsMoreIds)) {
       long last = Math.max(before.members().lastReplica(), told.lastReplica());
       Configuration members =
           new Configuration(told.voters(), told.learners(), List.of(), last, told.fence());
