@@ -33,13 +33,16 @@ import org.raftactors.core.message.Wake;
  * heartbeat and an answer to a vote request may have a wall clock (0 for none) and the sender's
  * level (byte), each with CRC32C of all before it: releases that do not know them read up to the
  * first checksum. With leases, the promise of an acknowledged heartbeat follows its level in the
- * same way, and the last index of a TimeoutNow its first checksum. Types of later releases end with
- * CRC32C of all before it: so a reader that does not know one knows that it is undamaged.
+ * same way, then its flags (byte) if any is set, and the last index of a TimeoutNow its first
+ * checksum. Types of later releases end with CRC32C of all before it: so a reader that does not
+ * know one knows that it is undamaged.
  */
 final class PeerMessageFormat {
 
   static final int VERSION = 2;
 
+  private static final int STATELESS = 1;
+  private static final int FLAGS_BYTES = 1 + Integer.BYTES;
   private static final String WHAT = "message between replicas";
 
   private static final int HEADER_BYTES = 1 + 8 + 8 + 8 + 1 + 8 + 4 + 4 + 4;
@@ -104,7 +107,8 @@ final class PeerMessageFormat {
 
   private static void writeAdditions(RaftMessage message, int level, ByteWriter out) {
     long promise = message instanceof HeartbeatAck ack ? ack.promiseNanos() : 0;
-    boolean levelled = promise != 0 || (level != 0 && PeerMessage.tellsLevel(message));
+    boolean stateless = message instanceof HeartbeatAck ack && ack.stateless();
+    boolean levelled = promise != 0 || stateless || (level != 0 && PeerMessage.tellsLevel(message));
     long clock = clockOf(message);
     if (clock != 0 || levelled) {
       out.putLong(clock);
@@ -114,8 +118,12 @@ final class PeerMessageFormat {
       out.putByte(level);
       out.putHeaderChecksum();
     }
-    if (promise != 0) {
+    if (promise != 0 || stateless) {
       out.putLong(promise);
+      out.putHeaderChecksum();
+    }
+    if (stateless) {
+      out.putByte(STATELESS);
       out.putHeaderChecksum();
     }
     if (message instanceof TimeoutNow word && word.lastIndex() != TimeoutNow.ANY_LOG) {
@@ -265,9 +273,15 @@ final class PeerMessageFormat {
     RaftMessage whole =
         message instanceof HeartbeatAck ack
             ? new HeartbeatAck(
-                ack.term(), ack.round(), ack.clockMillis(), in.getLongAtLeast(0, "promise"))
+                ack.term(), ack.round(), ack.clockMillis(), in.getLongAtLeast(0, "promise"), false)
             : new TimeoutNow(message.term(), getIndex(in));
     in.checkHeader();
+    if (whole instanceof HeartbeatAck ack && in.remaining() >= FLAGS_BYTES) {
+      boolean stateless = (in.getByte() & STATELESS) != 0;
+      in.checkHeader();
+      return new HeartbeatAck(
+          ack.term(), ack.round(), ack.clockMillis(), ack.promiseNanos(), stateless);
+    }
     return whole;
   }
 

@@ -28,7 +28,9 @@ final class Followership {
     commitVerified(heartbeat.leaderCommit());
     applying.leaderCommitHeard(heartbeat.leaderCommit(), heartbeat.round());
     long promise = state.promise.give(from, state.now());
-    state.outbox.sendAfterTerm(from, new HeartbeatAck(state.term(), heartbeat.round(), 0, promise));
+    HeartbeatAck ack =
+        new HeartbeatAck(state.term(), heartbeat.round(), 0, promise, state.isStateless());
+    state.outbox.sendAfterTerm(from, ack);
     if (state.verifiedIndex() < Math.min(heartbeat.leaderCommit(), state.log.lastIndex())) {
       askForProbe(from);
     }

@@ -99,18 +99,18 @@ final class Reconfiguration {
    * Returns whether the partition works after the change: enough of the voters are there to end it,
    * and one of them could bring the state to others.
    */
-  private static boolean canGoOn(List<ReplicaId> voters, Replication leading) {
+  private boolean canGoOn(List<ReplicaId> voters, Replication leading) {
     return Quorum.reached(Configuration.ofVoters(voters), leading::isThere)
         && voters.stream().anyMatch(voter -> showsState(voter, leading));
   }
 
-  /** A replica reports a lost state with its answer to a heartbeat, so it must have given one. */
-  private static boolean showsState(ReplicaId member, Replication leading) {
+  private boolean showsState(ReplicaId member, Replication leading) {
     Progress progress = leading.follower(member);
-    return leading.hasState(member) && (progress == null || progress.ackedRound() > 0);
+    return leading.hasState(member)
+        && (progress == null ? !state.isStateless() : progress.reportsState());
   }
 
-  private static MembersAnswer notThere(List<ReplicaId> voters, Replication leading) {
+  private MembersAnswer notThere(List<ReplicaId> voters, Replication leading) {
     ReplicaId first =
         voters.stream().filter(voter -> !showsState(voter, leading)).findFirst().orElseThrow();
     return new MembersAnswer.NotCaughtUp(first, leading.missingBytes(first));

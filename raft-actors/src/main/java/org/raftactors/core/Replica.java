@@ -175,7 +175,7 @@ final class Replica {
     if (message instanceof AppendRequest append) {
       followership.onAppend(from, append);
     } else {
-      installation.askFor(from); // first: the leader takes an answer alone for a whole state
+      installation.askFor(from);
       followership.onHeartbeat(from, (Heartbeat) message);
     }
     evict();
@@ -190,7 +190,7 @@ final class Replica {
       leading.onRejected(from, rejected);
     } else if (message instanceof HeartbeatAck ack) {
       state.clock.heard(from, ack.clockMillis(), state.now());
-      leading.onHeartbeatAck(from, ack.round());
+      leading.onHeartbeatAck(from, ack.round(), ack.stateless());
       leading.lease.acknowledged(from, ack);
       reads.confirm(leading);
       refreshOwnFreshness();

@@ -179,6 +179,11 @@ final class ReplicaState {
     return machine.isMissing();
   }
 
+  /** A state machine that is starting may yet find that its state is lost. */
+  boolean isStateless() {
+    return isStateMissing() || machine.condition(now) == MachineCondition.STARTING;
+  }
+
   /** Returns whether it may stand for election now, and be leader. */
   boolean mayCampaign() {
     boolean votes = isVoter() || log.configurations().at(commitIndex).isVoter(self);
@@ -321,7 +326,8 @@ final class ReplicaState {
   /** A leader learns the clocks of the others from what they answer anyway. */
   private RaftMessage withClock(RaftMessage message) {
     if (message instanceof HeartbeatAck ack) {
-      return new HeartbeatAck(ack.term(), ack.round(), clock.wallClock(now), ack.promiseNanos());
+      return new HeartbeatAck(
+          ack.term(), ack.round(), clock.wallClock(now), ack.promiseNanos(), ack.stateless());
     } else if (message instanceof VoteResponse vote && vote.granted()) {
       return new VoteResponse(vote.term(), true, clock.wallClock(now));
     }

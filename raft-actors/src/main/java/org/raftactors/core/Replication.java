@@ -356,13 +356,14 @@ final class Replication {
     }
   }
 
-  void onHeartbeatAck(ReplicaId from, long ackedRound) {
+  void onHeartbeatAck(ReplicaId from, long ackedRound, boolean stateless) {
     Progress progress = followers.get(from);
     if (progress == null) {
       return;
     }
     contacted(progress);
     progress.confirmed(state.now());
+    progress.stateReported(ackedRound, !stateless);
     boolean stalled =
         progress.heartbeatAcked(ackedRound, state.now(), state.settings.heartbeatInterval());
     if (stalled && progress.nextIndex() <= state.log.terms().baseIndex()) {

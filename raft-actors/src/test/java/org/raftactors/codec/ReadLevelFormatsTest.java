@@ -81,8 +81,9 @@ class ReadLevelFormatsTest {
 
   @Test
   void fieldsOfLeases_followAllOlderOnes() {
-    assertExtends(new HeartbeatAck(9, 77, 5), new HeartbeatAck(9, 77, 5, 1_000_000_000));
-    assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 1));
+    assertExtends(new HeartbeatAck(9, 77, 5), new HeartbeatAck(9, 77, 5, 1_000_000_000, false));
+    assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 1, false));
+    assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 0, true));
     assertExtends(new TimeoutNow(9), new TimeoutNow(9, 1234));
   }
 

@@ -9,8 +9,10 @@ package org.raftactors.core.message;
  * @param clockMillis the follower's wall clock when this left, 0 if it does not tell
  * @param promiseNanos time from the heartbeat on, by its own clock, in which the follower helps to
  *     elect no other leader; 0 for no promise
+ * @param stateless true while its state machine is starting, or has lost its state
  */
-public record HeartbeatAck(long term, long round, long clockMillis, long promiseNanos)
+public record HeartbeatAck(
+    long term, long round, long clockMillis, long promiseNanos, boolean stateless)
     implements RaftMessage {
 
   /**
@@ -30,13 +32,13 @@ public record HeartbeatAck(long term, long round, long clockMillis, long promise
   }
 
   /**
-   * Without a promise.
+   * Of a follower with its state, and without a promise.
    *
    * @param term as the component of that name
    * @param round as the component of that name
    * @param clockMillis as the component of that name
    */
   public HeartbeatAck(long term, long round, long clockMillis) {
-    this(term, round, clockMillis, 0);
+    this(term, round, clockMillis, 0, false);
   }
 }

@@ -51,6 +51,8 @@ public final class Progress {
   /** The follower has its log, and needs a snapshot for its state machine alone. */
   private boolean stateWanted;
 
+  private boolean reportsState;
+
   /** When it last asked for that: it does so with each heartbeat until it has one. */
   private long stateAskedAt = NEVER;
 
@@ -338,6 +340,23 @@ public final class Progress {
    */
   public boolean isStateMissing(long patience) {
     return lastContact - stateAskedAt < patience;
+  }
+
+  /**
+   * Notes what the answer to a heartbeat says of the follower's state, unless a later one came.
+   *
+   * @param round that it answers
+   * @param present true if its state machine has started with its state
+   */
+  public void stateReported(long round, boolean present) {
+    if (round >= ackedRound && round > 0) {
+      reportsState = present;
+    }
+  }
+
+  /** {@return true if the follower's newest answer to a heartbeat says that it has its state} */
+  public boolean reportsState() {
+    return reportsState;
   }
 
   /** Forgets failed attempts: the reason why snapshots did not get through is gone. */

@@ -126,7 +126,8 @@ final class MessageText {
                 term,
                 number("round"),
                 0,
-                ScriptSettings.nanos(values.getOrDefault("promise", "0ms")));
+                ScriptSettings.nanos(values.getOrDefault("promise", "0ms")),
+                false);
         case "SleepRequest" -> new SleepRequest(term, number("last"), number("round"));
         case "TimeoutNow" -> new TimeoutNow(term);
         case "ReadIndexRequest" -> new ReadIndexRequest(term, number("id"));
