@@ -189,16 +189,17 @@ public record MappedPartition(
   }
 
   /**
-   * Identity of a replica for its actor, its journal and its snapshots. That of a split's child names no voters, so that it cannot campaign without the state.
+   * Identity of a replica for its actor, its journal and its snapshots. That of a split's child
+   * names no voters, so that it cannot campaign without the state.
    *
    * @param cluster the id of the cluster
    * @param replica one of this partition
    * @param beginning position that the partition began at
    */
   public ReplicaSpec spec(String cluster, ReplicaId replica, LogPosition beginning) {
-if (genesis.origin().isPresent()) {
-return ReplicaSpec.ofChild(cluster, id, replica);
-}
+    if (genesis.origin().isPresent()) {
+      return ReplicaSpec.ofChild(cluster, id, replica);
+    }
     return new ReplicaSpec(
         cluster,
         id,

@@ -1,14 +1,15 @@
 package org.raftactors.cluster.reshape;
 
-import java.util.Optional;
-import org.raftactors.cluster.system.PlanStep;
-import org.raftactors.PartitionStatus;
+import java.time.Duration;
 import java.util.List;
-import org.raftactors.cluster.system.SealedState;
+import java.util.Optional;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Plan;
-import org.raftactors.cluster.NodeId;
-import java.time.Duration;
+import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.system.SealedState;
+
 /** The controller's notes on one plan, opened to the simulation of a cluster. */
 public final class PlanParts {
   private final PlanAttempt attempt;

@@ -1,10 +1,11 @@
 package org.raftactors.cluster.simulation;
 
 import java.nio.ByteBuffer;
-import org.raftactors.core.log.Payload;
+import java.util.List;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
-import java.util.List;
+import org.raftactors.core.log.Payload;
+
 /** Writes and linearizable reads, each routed and fenced by the map of some node, however old. */
 final class Clients {
 
@@ -56,13 +57,16 @@ final class Clients {
   private void read(MappedPartition known, long key, Shell shell) {
     KeyChecks checks = cluster.checks.keys;
     long atLeast = checks.acknowledged(key);
-    shell.read(() -> {
-      if (shell.machine.fence().admits(known.generation())) {
-        long count = shell.machine.keys().count(key);
-        Promise.READS_ARE_FRESH.check(count >= atLeast,
-            () -> "%s reads %d of %d writes of %016x".formatted(known.id(), count, atLeast, key));
-        checks.acknowledge(key, count);
-      }
-    });
+    shell.read(
+        () -> {
+          if (shell.machine.fence().admits(known.generation())) {
+            long count = shell.machine.keys().count(key);
+            Promise.READS_ARE_FRESH.check(
+                count >= atLeast,
+                () ->
+                    "%s reads %d of %d writes of %016x".formatted(known.id(), count, atLeast, key));
+            checks.acknowledge(key, count);
+          }
+        });
   }
 }

@@ -126,7 +126,7 @@ final class Cluster {
     network.heal();
     slowestWrite = 5;
     interruptions = 0;
-slowestFile = 20;
-powerCuts = 0;
+    slowestFile = 20;
+    powerCuts = 0;
   }
 }

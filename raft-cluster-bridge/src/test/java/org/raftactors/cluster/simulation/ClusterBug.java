@@ -1,6 +1,5 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.RaftCore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -11,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
 import org.raftactors.cluster.system.Planner;
+import org.raftactors.core.RaftCore;
 
 /**
  * A deliberate bug in the production code.
@@ -55,7 +55,12 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
                 directory.toString(),
                 source.toString());
     assertThat(exitCode).as("%s compiles: %s", name, errors).isZero();
-    return new ModuleFirst(isInLibrary() ? "org.raftactors." : "org.raftactors.cluster.", directory.toUri().toURL(), home(Planner.class), home(Schedule.class), home(RaftCore.class));
+    return new ModuleFirst(
+        isInLibrary() ? "org.raftactors." : "org.raftactors.cluster.",
+        directory.toUri().toURL(),
+        home(Planner.class),
+        home(Schedule.class),
+        home(RaftCore.class));
   }
 
   private static URL home(Class<?> type) {
@@ -73,7 +78,7 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
 
     ModuleFirst(String prefix, URL... places) {
       super(places, ClusterBug.class.getClassLoader());
-this.prefix = prefix;
+      this.prefix = prefix;
     }
 
     @Override

@@ -52,7 +52,14 @@ class ClusterSimulationTest {
                 "replaces",
                 "has left",
                 "installs a snapshot",
-                "SPLIT is DONE", "SPLIT is DROPPED", "MERGE is DONE", "MERGE is DROPPED", "REMOVAL is DONE", "joins without a seed", "lacks a source", "p0 commits",
+                "SPLIT is DONE",
+                "SPLIT is DROPPED",
+                "MERGE is DONE",
+                "MERGE is DROPPED",
+                "REMOVAL is DONE",
+                "joins without a seed",
+                "lacks a source",
+                "p0 commits",
                 "p1 commits"));
     for (long seed = 1; seed <= 200 && !unseen.isEmpty(); seed++) {
       unseen.removeIf(trace(seed)::contains);

@@ -1,12 +1,12 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.cluster.settings.MoveLimits;
-import org.raftactors.cluster.system.Intent;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.MoveStep;

@@ -68,14 +68,17 @@ final class Convergence {
       shell.ifPresent(
           running ->
               expect(
-                  running.appliedIndex() >= log.acknowledgedIndex() && hasAllKeys(partition, running),
+                  running.appliedIndex() >= log.acknowledgedIndex()
+                      && hasAllKeys(partition, running),
                   name,
                   "lacks acknowledged writes"));
     }
   }
 
   private boolean hasAllKeys(MappedPartition partition, Shell replica) {
-    return Keys.of(partition).stream().allMatch(key -> replica.machine.keys().count(key) >= cluster.checks.keys.acknowledged(key));
+    return Keys.of(partition).stream()
+        .allMatch(
+            key -> replica.machine.keys().count(key) >= cluster.checks.keys.acknowledged(key));
   }
 
   private void node(MappedNode node) {

@@ -1,19 +1,22 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.cluster.storage.StagedCopy;
-import java.util.Map;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.storage.StagedCopy;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
 
-/** The machine of one node. Its journals, files and whereabouts outlive the processes that run on it. */
+/**
+ * The machine of one node. Its journals, files and whereabouts outlive the processes that run on
+ * it.
+ */
 final class Host {
 
   final MappedNode identity;

@@ -1,11 +1,6 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.cluster.system.Genesis;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.ReplicaSpec;
 import java.util.HashMap;
-import org.raftactors.core.membership.Configuration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -14,11 +9,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.node.HostingRules;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -67,16 +67,18 @@ final class HostedReplicas {
   /** Stops all replicas. One that has not written yet begins anew after the next start. */
   void kill() {
     all().forEach(Shell::stop);
-    running.forEach((partition, hosted) -> {
-      if (hosted.journal().isUnwritten()) {
-        node.host.journals.remove(key(partition, hosted.id()));
-        node.cluster.checks.log(partition).vanished(hosted.id());
-      }
-    });
+    running.forEach(
+        (partition, hosted) -> {
+          if (hosted.journal().isUnwritten()) {
+            node.host.journals.remove(key(partition, hosted.id()));
+            node.cluster.checks.log(partition).vanished(hosted.id());
+          }
+        });
   }
 
   boolean wantsSeed(PartitionId child, ReplicaId id) {
-    return HostingRules.wantsSeed(node.map(), child, id, node.host.journals.containsKey(key(child, id)));
+    return HostingRules.wantsSeed(
+        node.map(), child, id, node.host.journals.containsKey(key(child, id)));
   }
 
   void born(PartitionId child, ReplicaId id, Machine.Snapshot seed) {
@@ -90,8 +92,13 @@ final class HostedReplicas {
     if (origin == null || births.containsKey(key) || node.host.journals.containsKey(key)) {
       return false;
     }
-    long passed = of(origin.parent()).filter(parent -> parent.id.equals(id)).map(parent -> parent.snapshots.passed()).orElse(0L);
-    return HostingRules.awaitsParent(node.map(), origin, id, runs(key(origin.parent(), id)), passed);
+    long passed =
+        of(origin.parent())
+            .filter(parent -> parent.id.equals(id))
+            .map(parent -> parent.snapshots.passed())
+            .orElse(0L);
+    return HostingRules.awaitsParent(
+        node.map(), origin, id, runs(key(origin.parent(), id)), passed);
   }
 
   void follow() {
@@ -107,7 +114,9 @@ final class HostedReplicas {
             });
     for (MappedPartition partition : Maps.partitions(map)) {
       if (!running.containsKey(partition.id())) {
-        HostingRules.replicaHere(partition, self, stored).filter(id -> !awaitsParent(partition, id)).ifPresent(id -> start(partition, id));
+        HostingRules.replicaHere(partition, self, stored)
+            .filter(id -> !awaitsParent(partition, id))
+            .ifPresent(id -> start(partition, id));
       }
     }
     for (StoredReplica replica : stored) {
@@ -155,11 +164,13 @@ final class HostedReplicas {
   private Journal firstJournal(MappedPartition partition, ReplicaId id) {
     Machine.Snapshot seed = births.remove(key(partition.id(), id));
     if (HostingRules.originOf(partition, id).isPresent()) {
-      node.cluster.time.note(partition.id() + " " + id + (seed == null ? " joins without a seed" : " is born"));
+      node.cluster.time.note(
+          partition.id() + " " + id + (seed == null ? " joins without a seed" : " is born"));
     }
     if (seed == null) {
       ReplicaSpec spec = partition.spec("simulated", id, LogPosition.ZERO);
-      return new Journal(SnapshotBase.initial(new Configuration(spec.initialVoters(), spec.initialLearners())));
+      return new Journal(
+          SnapshotBase.initial(new Configuration(spec.initialVoters(), spec.initialLearners())));
     }
     Journal journal = new Journal(seed.base());
     journal.snapshots.put(seed.index(), seed);

@@ -1,20 +1,21 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.membership.Fence;
-import java.util.Set;
-import org.raftactors.cluster.system.PositionRange;
-import java.util.HashSet;
-import java.util.List;
-import org.raftactors.PartitionId;
-import org.raftactors.core.reshape.Attachment;
-import java.util.TreeMap;
-import org.raftactors.cluster.system.ClusterMap;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import org.raftactors.cluster.system.MappedPartition;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.PositionRange;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
+
 /**
  * Owner and history of each key, by the logs alone. An entry counts from the moment in which any
  * replica applies it first.
@@ -39,10 +40,13 @@ final class KeyChecks {
   void mapped(ClusterMap map) {
     Map<PartitionId, PositionRange> ranges = new TreeMap<>();
     for (MappedPartition partition : map.partitions().all()) {
-      partition.range().ifPresent(range -> {
-        ranges.put(partition.id(), range);
-        agree(new Shape(partition.id(), partition.generation()), range);
-      });
+      partition
+          .range()
+          .ifPresent(
+              range -> {
+                ranges.put(partition.id(), range);
+                agree(new Shape(partition.id(), partition.generation()), range);
+              });
     }
     checkTiles(ranges);
   }
@@ -50,7 +54,8 @@ final class KeyChecks {
   /** Requests name a generation only, so it must mean the same range in all maps and logs. */
   private void agree(Shape shape, PositionRange range) {
     PositionRange first = shapes.computeIfAbsent(shape, any -> range);
-    Promise.MAP_FOLLOWS_THE_LOGS.check(first.equals(range), () -> shape + " means " + first + " and " + range);
+    Promise.MAP_FOLLOWS_THE_LOGS.check(
+        first.equals(range), () -> shape + " means " + first + " and " + range);
   }
 
   private static void checkTiles(Map<PartitionId, PositionRange> ranges) {
@@ -60,7 +65,8 @@ final class KeyChecks {
     for (int i = 0; i < sorted.size(); i++) {
       PositionRange range = sorted.get(i);
       boolean isLast = i == sorted.size() - 1;
-      Promise.RANGES_TILE_THE_KEY_SPACE.check(range.first() == next && isLast == (range.last() == -1), ranges::toString);
+      Promise.RANGES_TILE_THE_KEY_SPACE.check(
+          range.first() == next && isLast == (range.last() == -1), ranges::toString);
       next = range.last() + 1;
     }
   }
@@ -88,7 +94,8 @@ final class KeyChecks {
   }
 
   private void advance(PartitionId from, PartitionId to, Fence next) {
-    Promise.GENERATIONS_GROW.check(next.generation() > fence(from).generation(),
+    Promise.GENERATIONS_GROW.check(
+        next.generation() > fence(from).generation(),
         () -> "keys pass from %s with %s to %s with %s".formatted(from, fence(from), to, next));
     fences.put(to, next);
   }
@@ -103,7 +110,8 @@ final class KeyChecks {
         range != null && range.contains(key) && !fence(id).sealed(),
         () -> "%s with %s and %s writes %016x".formatted(id, range, fence(id), key));
     long expected = applied.merge(key, 1L, Long::sum);
-    Promise.ACKNOWLEDGED_WRITES_STAY.check(count == expected,
+    Promise.ACKNOWLEDGED_WRITES_STAY.check(
+        count == expected,
         () -> "%s counts %d of %d writes of %016x".formatted(id, count, expected, key));
   }
 

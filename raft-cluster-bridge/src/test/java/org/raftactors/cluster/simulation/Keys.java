@@ -1,12 +1,13 @@
 package org.raftactors.cluster.simulation;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.raftactors.cluster.system.MappedPartition;
-import java.util.Map;
-import java.util.List;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.core.reshape.Span;
-import java.util.HashMap;
+
 /**
  * The application's state in one partition: a counter for each key that it owns. A key is its own
  * position. Immutable.
@@ -22,7 +23,10 @@ record Keys(Map<Long, Long> counts) {
   static final long NONE = 1;
 
   static List<Long> of(MappedPartition partition) {
-    return partition.range().map(range -> ALL.stream().filter(range::contains).toList()).orElse(List.of());
+    return partition
+        .range()
+        .map(range -> ALL.stream().filter(range::contains).toList())
+        .orElse(List.of());
   }
 
   static PositionRange range(Span span) {

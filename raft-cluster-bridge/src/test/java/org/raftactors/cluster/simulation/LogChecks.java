@@ -1,7 +1,5 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.membership.Fence;
-import org.raftactors.reshape.Birth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -19,7 +17,9 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.reshape.Birth;
 
 /** The committed history of one partition, against which each step of its replicas is checked. */
 final class LogChecks {
@@ -43,11 +43,15 @@ final class LogChecks {
     this.time = time;
     this.membersChanged = membersChanged;
     this.members = new Configuration(first.genesis().voters(), first.genesis().learners());
-    first.genesis().origin().ifPresent(origin -> {
-      members = members.withFence(new Fence(origin.generation(), false));
-      commits.add(new Commit(Birth.SEED.term(), Birth.SEED.term()));
-      hashes.add(0L);
-    });
+    first
+        .genesis()
+        .origin()
+        .ifPresent(
+            origin -> {
+              members = members.withFence(new Fence(origin.generation(), false));
+              commits.add(new Commit(Birth.SEED.term(), Birth.SEED.term()));
+              hashes.add(0L);
+            });
   }
 
   /** The last committed configuration. */
@@ -114,7 +118,8 @@ final class LogChecks {
         || (index <= log.lastIndex() && log.termAt(index) == commits.get(index).term());
   }
 
-  /** Compares states: one that has reached an index holds every write acknowledged up to there.
+  /**
+   * Compares states: one that has reached an index holds every write acknowledged up to there.
    *
    * @return true if no replica has come so far before
    */
@@ -130,7 +135,7 @@ final class LogChecks {
     promise.check(
         index < hashes.size() && hashes.get((int) index) == hash,
         () -> "states of " + partition + " differ at " + index);
-return isFirst;
+    return isFirst;
   }
 
   void acknowledged(Payload proposed, LogEntry entry) {

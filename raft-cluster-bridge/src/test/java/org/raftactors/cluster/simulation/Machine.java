@@ -1,9 +1,5 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.membership.Fence;
-import org.raftactors.PartitionId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.reshape.Birth;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
+import org.raftactors.PartitionId;
 import org.raftactors.SnapshotReader;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
@@ -28,10 +25,13 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.reshape.Birth;
 
 /**
- * State of one replica: a hash of all that it has applied, its keys, and in the system partition the real
- * {@link SystemMachine}. Only its snapshots are durable.
+ * State of one replica: a hash of all that it has applied, its keys, and in the system partition
+ * the real {@link SystemMachine}. Only its snapshots are durable.
  */
 final class Machine {
 
@@ -74,11 +74,15 @@ final class Machine {
   private long hash;
   private Keys keys = Keys.EMPTY;
 
-  Machine(PartitionId partition, Configuration first, MapChecks checks, @Nullable SystemMachine system) {
+  Machine(
+      PartitionId partition,
+      Configuration first,
+      MapChecks checks,
+      @Nullable SystemMachine system) {
     this.applied = SnapshotBase.initial(first);
-this.partition = partition;
-this.keyChecks = checks.keys;
-this.checks = checks.log(partition);
+    this.partition = partition;
+    this.keyChecks = checks.keys;
+    this.checks = checks.log(partition);
     this.system = system;
   }
 
@@ -111,7 +115,12 @@ this.checks = checks.log(partition);
   Snapshot split(LogEntry entry, Attachment.Split split) {
     Keys moved = keys.within(split.moved());
     keys = keys.within(split.kept());
-    return new Snapshot(Birth.base(entry.configuration()), entry.timestampMillis(), 0, moved, Payload.of(new byte[0]));
+    return new Snapshot(
+        Birth.base(entry.configuration()),
+        entry.timestampMillis(),
+        0,
+        moved,
+        Payload.of(new byte[0]));
   }
 
   /** Takes keys over, just before the entry of their merge is applied. */
@@ -127,7 +136,8 @@ this.checks = checks.log(partition);
         new SnapshotBase(
             entry.position(), changesMembers ? entry.configuration() : applied.configuration());
     timestamp = entry.timestampMillis();
-    long key = system == null && entry.kind() == EntryKind.COMMAND ? Clients.key(payload) : Keys.NONE;
+    long key =
+        system == null && entry.kind() == EntryKind.COMMAND ? Clients.key(payload) : Keys.NONE;
     keys = key == Keys.NONE ? keys : keys.incremented(key);
     hash = (hash + entry.term()) * 0x9E3779B97F4A7C15L + payload.crc32c() + keys.hashCode();
     boolean isFirst = checks.applied(entry.index(), hash);
@@ -167,7 +177,7 @@ this.checks = checks.log(partition);
     applied = snapshot.base();
     timestamp = snapshot.timestamp();
     hash = snapshot.hash();
-keys = snapshot.keys();
+    keys = snapshot.keys();
     if (system != null) {
       try {
         system.restore(snapshot);

@@ -1,8 +1,5 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.membership.Fence;
-import org.raftactors.cluster.system.Plan;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -20,8 +18,10 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Every version of the map, checked against the one before, the logs, and what nodes do. */
@@ -41,8 +41,8 @@ final class MapChecks {
   private final Map<PartitionId, MappedPartition> rested = new HashMap<>();
 
   MapChecks(Timeline time, ClusterMap initial, Runnable planAdvanced) {
-this.keys = new KeyChecks(time, initial);
-this.planAdvanced = planAdvanced;
+    this.keys = new KeyChecks(time, initial);
+    this.planAdvanced = planAdvanced;
     this.time = time;
     maps.add(initial);
     Maps.partitions(initial).forEach(partition -> changed(null, partition));
@@ -84,7 +84,9 @@ this.planAdvanced = planAdvanced;
   }
 
   private void changed(Plan plan) {
-    time.note("map %d: %s, %s is %s".formatted(newest().version(), plan.title(), plan.kind(), plan.phase()));
+    time.note(
+        "map %d: %s, %s is %s"
+            .formatted(newest().version(), plan.title(), plan.kind(), plan.phase()));
     planAdvanced.run();
   }
 
@@ -140,7 +142,8 @@ this.planAdvanced = planAdvanced;
     Promise.MAP_FOLLOWS_THE_LOGS.check(
         partition.plan().isPresent()
             ? partition.move().isEmpty() && partition.generation() <= members.fence().generation()
-            : members.fence().equals(new Fence(partition.generation(), false)), both);
+            : members.fence().equals(new Fence(partition.generation(), false)),
+        both);
     Promise.NEEDED_REPLICAS_STAY.check(
         members.members().stream().allMatch(member -> partition.replica(member) != null), both);
     Promise.ENOUGH_VOTERS.check(

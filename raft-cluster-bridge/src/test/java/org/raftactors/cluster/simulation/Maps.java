@@ -1,9 +1,9 @@
 package org.raftactors.cluster.simulation;
 
-import java.util.Objects;
-import org.raftactors.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -44,7 +44,9 @@ final class Maps {
   }
 
   static String text(MappedPartition partition) {
-    return partition.id() + " in generation " + partition.generation()
+    return partition.id()
+        + " in generation "
+        + partition.generation()
         + (partition.move().isPresent() ? " moves to " : " rests on ")
         + partition.replicas().stream()
             .map(each -> each.id() + "@" + each.node() + " " + each.role())

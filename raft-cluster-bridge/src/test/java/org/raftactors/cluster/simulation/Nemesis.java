@@ -1,14 +1,14 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.membership.ReplicaId;
 import java.util.HashSet;
-import org.raftactors.cluster.system.Plan;
-import org.raftactors.PartitionId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Brings faults. Those that pass hit any number of nodes. Data is destroyed only while every
@@ -57,7 +57,12 @@ final class Nemesis {
    * parent and its child count as one until the split is closed.
    */
   private boolean survives(MappedPartition partition, Host victim) {
-    List<PartitionId> family = partition.plan().filter(plan -> plan.kind() == Plan.Kind.SPLIT).map(Plan::partitions).orElse(List.of(partition.id()));
+    List<PartitionId> family =
+        partition
+            .plan()
+            .filter(plan -> plan.kind() == Plan.Kind.SPLIT)
+            .map(Plan::partitions)
+            .orElse(List.of(partition.id()));
     Set<ReplicaId> lost = new HashSet<>();
     for (PartitionId id : family) {
       MappedPartition member = Maps.partition(cluster.checks.newest(), id);

@@ -43,8 +43,8 @@ final class NodeProcess {
     this.host = host;
     parts = new NodeParts(host.id());
     replicas = new HostedReplicas(this);
-staging = new StagedSources(this);
-plans = new PlanController(this);
+    staging = new StagedSources(this);
+    plans = new PlanController(this);
     controller = new Controller(this, parts.sight(cluster.repairAfter));
   }
 
@@ -134,7 +134,7 @@ plans = new PlanController(this);
 
   private void mapChanged() {
     replicas.follow();
-replicas.all().forEach(shell -> shell.snapshots.advance());
+    replicas.all().forEach(shell -> shell.snapshots.advance());
     Whereabouts newest = Whereabouts.of(map());
     later(cluster.diskDelay(), () -> host.keep(newest));
     if (isGone(host)) {
@@ -165,9 +165,9 @@ replicas.all().forEach(shell -> shell.snapshots.advance());
                   system.propose(new SystemCommand.Found(map.initialPartitions(), map.nodes())));
     } else {
       controller.tick();
-plans.tick();
-}
-staging.tick();
+      plans.tick();
+    }
+    staging.tick();
     behind = newestVersion > map.version() ? behind + 1 : 0;
     if (newestAt != null && behind > 0 && behind % ASK_EVERY == 0) {
       tell(newestAt, informant -> informant.asked(host));

@@ -7,11 +7,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.core.membership.ReplicaId;
 
 /** Asks any node for changes of the cluster, by the map of that node. Requests may get lost. */
 final class Operator {

@@ -1,12 +1,13 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.reshape.SplitHolds;
-import java.util.Optional;
-import org.raftactors.core.membership.Fence;
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.cluster.system.ClusterMap;
+import java.util.Optional;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.reshape.SplitHolds;
+
 /**
  * Snapshots and seeds that one run of a replica writes, as the real {@link SplitHolds} allow. Each
  * takes its time, and a crash before that leaves nothing of it.
@@ -44,17 +45,23 @@ final class OwnSnapshots {
   void split(PartitionId child, Machine.Snapshot seed) {
     holds.split(child);
     children.add(child);
-    boolean isWanted = seed.base().configuration().members().contains(shell.id) && node.replicas.wantsSeed(child, shell.id);
-    shell.later(isWanted ? node.cluster.fileDelay() : 0, () -> {
-      if (isWanted && !isLost(seed)) {
-        node.replicas.born(child, shell.id, seed);
-      }
-      holds.seeded(child);
-      advance();
-    });
+    boolean isWanted =
+        seed.base().configuration().members().contains(shell.id)
+            && node.replicas.wantsSeed(child, shell.id);
+    shell.later(
+        isWanted ? node.cluster.fileDelay() : 0,
+        () -> {
+          if (isWanted && !isLost(seed)) {
+            node.replicas.born(child, shell.id, seed);
+          }
+          holds.seeded(child);
+          advance();
+        });
   }
 
-  /** Loses a seed that cannot be made again, as storage of the application can. One always stays. */
+  /**
+   * Loses a seed that cannot be made again, as storage of the application can. One always stays.
+   */
   private boolean isLost(Machine.Snapshot seed) {
     return node.cluster.losesFiles && !seed.base().configuration().voters().get(0).equals(shell.id);
   }
@@ -79,14 +86,16 @@ final class OwnSnapshots {
     if (!taking && holds.allowsSnapshot() && isNew(shell.appliedIndex())) {
       taking = true;
       Machine.Snapshot snapshot = shell.machine.snapshot();
-      shell.later(node.cluster.fileDelay(), () -> {
-        taking = false;
-        if (isNew(snapshot.index())) {
-          journal.snapshots.put(snapshot.index(), snapshot);
-          saved(snapshot);
-        }
-        advance();
-      });
+      shell.later(
+          node.cluster.fileDelay(),
+          () -> {
+            taking = false;
+            if (isNew(snapshot.index())) {
+              journal.snapshots.put(snapshot.index(), snapshot);
+              saved(snapshot);
+            }
+            advance();
+          });
     }
   }
 

@@ -1,22 +1,24 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.cluster.system.PlanStep;
-import org.raftactors.PartitionStatus;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.List;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Plan;
-import java.util.Optional;
-import org.raftactors.cluster.system.MappedReplica;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import org.raftactors.core.reshape.FenceChange;
+import java.util.Optional;
+import java.util.Set;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.reshape.PlanParts;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.cluster.system.PlanStep;
 import org.raftactors.cluster.system.SealedState;
+import org.raftactors.core.reshape.FenceChange;
+
 /**
  * The conversation of {@code ReshapeController}, around the real {@link PlanStep}. It forgets no
- * answer, acts on late ones after it was deposed, and sends each step whatever the map says by then.
+ * answer, acts on late ones after it was deposed, and sends each step whatever the map says by
+ * then.
  */
 final class PlanController {
 
@@ -39,7 +41,8 @@ final class PlanController {
     }
     ClusterMap map = node.map();
     for (Plan plan : map.plans()) {
-      PlanParts attempt = attempts.computeIfAbsent(plan.id(), id -> new PlanParts(cluster.time.nanos()));
+      PlanParts attempt =
+          attempts.computeIfAbsent(plan.id(), id -> new PlanParts(cluster.time.nanos()));
       plan.partitions().stream()
           .flatMap(id -> Maps.partition(map, id).replicas().stream())
           .map(MappedReplica::node)
@@ -50,18 +53,23 @@ final class PlanController {
 
   private void answer(NodeProcess asked, ClusterMap map, Plan plan, PlanParts attempt) {
     List<PartitionStatus> statuses =
-        plan.partitions().stream().flatMap(id -> asked.replicas.of(id).stream()).map(Shell::describe).toList();
+        plan.partitions().stream()
+            .flatMap(id -> asked.replicas.of(id).stream())
+            .map(Shell::describe)
+            .toList();
     Optional<SealedState> held = asked.staging.held(plan);
-    asked.tell(node.host, asker -> {
-      if (asker.equals(node)) {
-        attempt.heard(asked.host.id(), statuses, held);
-        PlanStep step = attempt.next(map, plan, cluster.giveUpAfter, cluster.time.nanos());
-        if (!(step instanceof PlanStep.Wait) && taken.add(step)) {
-          cluster.perhapsInterrupt(node);
-          node.run(() -> take(map, step));
-        }
-      }
-    });
+    asked.tell(
+        node.host,
+        asker -> {
+          if (asker.equals(node)) {
+            attempt.heard(asked.host.id(), statuses, held);
+            PlanStep step = attempt.next(map, plan, cluster.giveUpAfter, cluster.time.nanos());
+            if (!(step instanceof PlanStep.Wait) && taken.add(step)) {
+              cluster.perhapsInterrupt(node);
+              node.run(() -> take(map, step));
+            }
+          }
+        });
   }
 
   private void take(ClusterMap map, PlanStep step) {
@@ -70,7 +78,11 @@ final class PlanController {
     } else if (step instanceof PlanStep.Append append) {
       MappedReplica leader = Maps.partition(map, append.partition()).replica(append.leader());
       if (leader != null) {
-        node.tell(cluster.host(leader.node()), append.partition(), leader.id(), shell -> append(shell, append.change()));
+        node.tell(
+            cluster.host(leader.node()),
+            append.partition(),
+            leader.id(),
+            shell -> append(shell, append.change()));
       }
     }
   }

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.simulation;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,8 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random schedules find bugs that are planted in planner, moves, hosting and reshaping. Each build plants one
- * of each; {@code -Dplanted.all=true} plants all, and {@code -Dplanted.only=REGEX} those named.
+ * Random schedules find bugs that are planted in planner, moves, hosting and reshaping. Each build
+ * plants one of each; {@code -Dplanted.all=true} plants all, and {@code -Dplanted.only=REGEX} those
+ * named.
  */
 class PlantedClusterBugsTest {
 
@@ -112,7 +113,10 @@ class PlantedClusterBugsTest {
     if (only != null) {
       return all().stream().filter(bug -> bug.name().matches(only)).toList();
     }
-    return Boolean.getBoolean("planted.all") ? all() : Stream.concat(BUGS.stream().limit(IN_EACH_BUILD), ReshapingBugs.ALL.stream().limit(1)).toList();
+    return Boolean.getBoolean("planted.all")
+        ? all()
+        : Stream.concat(BUGS.stream().limit(IN_EACH_BUILD), ReshapingBugs.ALL.stream().limit(1))
+            .toList();
   }
 
   private static List<ClusterBug> all() {

@@ -1,14 +1,15 @@
 package org.raftactors.cluster.simulation;
 
+import java.util.List;
 import java.util.Optional;
-import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
-import java.util.List;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.PositionRange;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.PartitionId;
 import org.raftactors.cluster.system.SystemCommand;
+
 /** Asks any node for splits, merges, removals and moves, and cancels plans in any phase. */
 final class Reshaper {
 
@@ -32,7 +33,10 @@ final class Reshaper {
     if (map.level() < ClusterMap.RESHAPE_LEVEL) {
       return Optional.of(new SystemCommand.RaiseLevel(version, ClusterMap.RESHAPE_LEVEL));
     } else if (partition.plan().isPresent()) {
-      return partition.plan().filter(any -> time.percent(20)).map(plan -> new SystemCommand.AbandonPlan(version, plan.id(), "cancelled"));
+      return partition
+          .plan()
+          .filter(any -> time.percent(20))
+          .map(plan -> new SystemCommand.AbandonPlan(version, plan.id(), "cancelled"));
     } else if (partition.range().isEmpty()) {
       return Optional.of(new SystemCommand.PlanRemoval(version, partition.id(), "unused"));
     } else if (time.percent(15)) {
@@ -55,6 +59,9 @@ final class Reshaper {
         .filter(node -> partition.replicaOn(node.id()) == null)
         .findFirst()
         .map(node -> new SystemCommand.NewReplica(node.id(), old.role()))
-        .map(added -> new SystemCommand.Assign(map.version(), partition.id(), Optional.of(added), Optional.of(old.id())));
+        .map(
+            added ->
+                new SystemCommand.Assign(
+                    map.version(), partition.id(), Optional.of(added), Optional.of(old.id())));
   }
 }

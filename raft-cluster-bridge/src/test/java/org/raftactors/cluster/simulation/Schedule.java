@@ -1,11 +1,10 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.cluster.system.Plan;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Plan;
 
 /** One run of a cluster: writes, requests and faults, and then healing until all is at rest. */
 public final class Schedule {
@@ -48,11 +47,11 @@ public final class Schedule {
     int faults = time.oneOf(List.of(4, 10, 25));
     int requests = time.oneOf(List.of(10, 25, 60));
     Reshaper reshaper = new Reshaper(time);
-int reshapes = time.oneOf(List.of(0, 40, 100));
+    int reshapes = time.oneOf(List.of(0, 40, 100));
     for (int round = 0; round < FAULTY_ROUNDS; round++) {
       perhaps(faults, nemesis::strike);
       perhaps(requests, operator::act);
-perhaps(reshapes, reshaper::act);
+      perhaps(reshapes, reshaper::act);
       round(ROUND);
     }
     cluster.heal();
@@ -71,8 +70,8 @@ perhaps(reshapes, reshaper::act);
     for (NodeProcess node : cluster.processes()) {
       for (Shell shell : node.replicas.all()) {
         if (shell.leads() && !shell.partition.equals(ClusterMap.SYSTEM)) {
-NodeProcess gateway = time.oneOf(cluster.processes());
-gateway.later(time.random.nextLong(within), () -> cluster.clients.send(gateway, shell));
+          NodeProcess gateway = time.oneOf(cluster.processes());
+          gateway.later(time.random.nextLong(within), () -> cluster.clients.send(gateway, shell));
         }
         if (time.percent(snapshots)) {
           node.later(time.random.nextLong(within), shell.snapshots::take);

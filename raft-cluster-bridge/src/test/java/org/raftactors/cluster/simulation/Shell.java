@@ -1,12 +1,5 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.reshape.MergeSource;
-import org.raftactors.core.reshape.FenceChange;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -27,16 +20,23 @@ import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.CoreStatus;
 import org.raftactors.core.Effect;
+import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.SavedSnapshot;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.FenceChange;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
+import org.raftactors.reshape.MergeSource;
 
 /**
  * One run of a replica: drives a real core as the partition's actor does. A write is durable some
@@ -71,8 +71,8 @@ final class Shell {
   final PartitionId partition;
   final ReplicaId id;
   final NodeProcess node;
-final Machine machine;
-final OwnSnapshots snapshots;
+  final Machine machine;
+  final OwnSnapshots snapshots;
   private final Cluster cluster;
   private final Timeline time;
   private final Journal journal;
@@ -102,7 +102,7 @@ final OwnSnapshots snapshots;
     SystemMachine system =
         partition.equals(ClusterMap.SYSTEM) ? new SystemMachine(node::applied) : null;
     machine = new Machine(partition, durable.base().configuration(), cluster.checks, system);
-snapshots = new OwnSnapshots(this, journal);
+    snapshots = new OwnSnapshots(this, journal);
     Optional<Machine.Snapshot> newest = journal.newestSnapshot();
     step(
         () -> {
@@ -110,7 +110,7 @@ snapshots = new OwnSnapshots(this, journal);
           newest.ifPresent(machine::restore);
           core.machineStarted(machine.position(), machine.timestamp(), time.nanos());
           newest.ifPresent(snapshots::saved);
-snapshots.advance();
+          snapshots.advance();
         });
   }
 
@@ -131,7 +131,10 @@ snapshots.advance();
 
   void propose(byte[] command, long generation) {
     Payload payload = Payload.of(command);
-    step(() -> core.propose(new Proposal(payload, payload, EntryKind.COMMAND, generation), time.nanos()));
+    step(
+        () ->
+            core.propose(
+                new Proposal(payload, payload, EntryKind.COMMAND, generation), time.nanos()));
   }
 
   void propose(SystemCommand command) {
@@ -195,7 +198,12 @@ snapshots.advance();
         status.configurationIndex(),
         Optional.of(members.outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,
-        members.lastReplica(), false, members.fence().generation(), members.fence().sealed(), Optional.of(true), snapshots.generation());
+        members.lastReplica(),
+        false,
+        members.fence().generation(),
+        members.fence().sealed(),
+        Optional.of(true),
+        snapshots.generation());
   }
 
   void compact(Machine.Snapshot snapshot) {
@@ -270,10 +278,10 @@ snapshots.advance();
           Objects.requireNonNull(journal.snapshots.get(install.base().position().index()));
       time.note(partition + " " + id + " installs a snapshot");
       machine.restore(snapshot);
-lacksSource = false;
+      lacksSource = false;
       core.snapshotInstalled(snapshot.index(), time.nanos());
-snapshots.saved(snapshot);
-snapshots.advance();
+      snapshots.saved(snapshot);
+      snapshots.advance();
     } else if (effect instanceof Effect.FailStop stop) {
       throw new IllegalStateException(stop.reason());
     }
@@ -349,7 +357,8 @@ snapshots.advance();
 
   /** Sends the newest saved snapshot. If that is too old, one is taken for the next request. */
   private void offer(Effect.SendSnapshot order) {
-    Optional<Machine.Snapshot> useful = snapshots.newest().filter(each -> each.index() >= order.atLeastIndex());
+    Optional<Machine.Snapshot> useful =
+        snapshots.newest().filter(each -> each.index() >= order.atLeastIndex());
     if (useful.isPresent()) {
       new Transfer(order, useful.get()).begin();
     } else {
@@ -365,7 +374,7 @@ snapshots.advance();
     private boolean over;
 
     Transfer(Effect.SendSnapshot order, Machine.Snapshot snapshot) {
-this.snapshot = snapshot;
+      this.snapshot = snapshot;
       this.order = order;
     }
 

@@ -1,18 +1,19 @@
 package org.raftactors.cluster.simulation;
 
-import org.raftactors.cluster.storage.StagedCopy;
-import org.raftactors.core.membership.Fence;
-import java.util.Optional;
-import org.raftactors.reshape.MergeSource;
-import java.util.Map;
-import org.raftactors.cluster.system.MappedReplica;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.SealedState;
-import org.raftactors.cluster.system.Plan;
-import org.raftactors.cluster.node.HostingRules;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.node.HostingRules;
+import org.raftactors.cluster.storage.StagedCopy;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.cluster.system.SealedState;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.reshape.MergeSource;
+
 /**
  * Copies the sources of merges to a node and deletes the copies, as {@link HostingRules} decide.
  * Durable are the copies on its {@link Host}.
@@ -32,7 +33,9 @@ final class StagedSources {
     ClusterMap map = node.map();
     NodeId self = node.host.id();
     files.keySet().removeIf(copy -> !HostingRules.keeps(map, self, copy, savedGeneration(copy)));
-    map.plans().stream().filter(plan -> HostingRules.stages(map, self, plan)).forEach(plan -> fetch(map, plan));
+    map.plans().stream()
+        .filter(plan -> HostingRules.stages(map, self, plan))
+        .forEach(plan -> fetch(map, plan));
   }
 
   private long savedGeneration(StagedCopy copy) {
@@ -41,12 +44,14 @@ final class StagedSources {
 
   private void fetch(ClusterMap map, Plan plan) {
     MergeSource source = new MergeSource(plan.source(), plan.fencedGeneration());
-    StagedCopy copy = new StagedCopy(plan.id(), source, plan.target().orElseThrow(), plan.targetGeneration());
+    StagedCopy copy =
+        new StagedCopy(plan.id(), source, plan.target().orElseThrow(), plan.targetGeneration());
     if (files.containsKey(copy) || savedGeneration(copy) >= copy.absorbedIn()) {
       return;
     }
     MappedReplica lender = node.cluster.time.oneOf(Maps.partition(map, plan.source()).replicas());
-    node.tell(node.cluster.host(lender.node()), plan.source(), lender.id(), shell -> lend(shell, copy));
+    node.tell(
+        node.cluster.host(lender.node()), plan.source(), lender.id(), shell -> lend(shell, copy));
   }
 
   private static Fence seal(StagedCopy copy) {
@@ -54,26 +59,35 @@ final class StagedSources {
   }
 
   private void lend(Shell lender, StagedCopy copy) {
-    lender.snapshots.newest()
+    lender
+        .snapshots
+        .newest()
         .filter(snapshot -> snapshot.fence().equals(seal(copy)))
-        .ifPresent(snapshot -> lender.node.tell(node.host, asker -> asker.staging.write(copy, snapshot)));
+        .ifPresent(
+            snapshot -> lender.node.tell(node.host, asker -> asker.staging.write(copy, snapshot)));
   }
 
   private void write(StagedCopy copy, Machine.Snapshot snapshot) {
     if (writing.add(copy)) {
-      node.later(node.cluster.fileDelay(), () -> {
-        writing.remove(copy);
-        files.put(copy, snapshot);
-        node.replicas.of(copy.survivor()).ifPresent(Shell::resume);
-      });
+      node.later(
+          node.cluster.fileDelay(),
+          () -> {
+            writing.remove(copy);
+            files.put(copy, snapshot);
+            node.replicas.of(copy.survivor()).ifPresent(Shell::resume);
+          });
     }
   }
 
   Optional<Machine.Snapshot> find(MergeSource source) {
-    return files.entrySet().stream().filter(file -> file.getKey().source().equals(source)).map(Map.Entry::getValue).findAny();
+    return files.entrySet().stream()
+        .filter(file -> file.getKey().source().equals(source))
+        .map(Map.Entry::getValue)
+        .findAny();
   }
 
   Optional<SealedState> held(Plan plan) {
-    return find(new MergeSource(plan.source(), plan.fencedGeneration())).map(copy -> new SealedState(plan.id(), copy.timestamp()));
+    return find(new MergeSource(plan.source(), plan.fencedGeneration()))
+        .map(copy -> new SealedState(plan.id(), copy.timestamp()));
   }
 }

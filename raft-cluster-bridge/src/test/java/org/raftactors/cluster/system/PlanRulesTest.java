@@ -72,7 +72,7 @@ class PlanRulesTest {
 
     assertThat(plans.range(3)).hasToString("6000000000000000-bfffffffffffffff");
     assertThat(map.partition(6).isRetired()).isTrue();
-assertThat(map.now().system().isRetired()).isFalse();
+    assertThat(map.now().system().isRetired()).isFalse();
     assertThat(map.partition(3).generation()).isGreaterThan(map.partition(6).generation());
     assertThat(map.partition(3)).matches(each -> each.factor() == 5 && each.eager());
     plans.refused(Reason.BUSY, version -> new SystemCommand.Remove(version, p(6)));
