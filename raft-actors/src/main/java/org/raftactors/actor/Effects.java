@@ -193,7 +193,8 @@ final class Effects {
 
   private void fetch(Effect.Fetch fetch) {
     context.pipeToSelf(
-        journalReader.read(fetch, durable),
+        new CatchUpPace(context, blueprint)
+            .read(core, fetch, part -> journalReader.read(part, durable)),
         (entries, failure) ->
             new ShellMessage.Fetched(fetch, entries == null ? List.of() : entries, failure));
   }

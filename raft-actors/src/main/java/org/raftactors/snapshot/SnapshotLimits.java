@@ -33,6 +33,7 @@ public final class SnapshotLimits implements Extension {
   private final Permits writes;
   private final Permits sends;
   private final Permits receives;
+  private final long bytesPerSecond;
   private final SendRate rate;
 
   /** For what is lent. Apart, since the replicas' clocks begin elsewhere. */
@@ -47,6 +48,7 @@ public final class SnapshotLimits implements Extension {
     if (bytes < MIN_RATE) {
       throw bad(config, "send-bytes-per-second", "must be at least 64 KiB");
     }
+    this.bytesPerSecond = bytes;
     this.rate = new SendRate(bytes);
     this.lending = new SendRate(bytes);
   }
@@ -100,6 +102,22 @@ public final class SnapshotLimits implements Extension {
    */
   public long reserveLending(long bytes) {
     return lending.reserve(bytes, System.nanoTime());
+  }
+
+  /**
+   * Spreads over time what is sent in place of a snapshot, together with the snapshots.
+   *
+   * @param bytes to be sent
+   * @param now by the clock of the replicas
+   * @return nanoseconds to wait before they may be sent
+   */
+  public long reserveSending(long bytes, long now) {
+    return rate.reserve(bytes, now);
+  }
+
+  /** {@return the rate of sending} */
+  public long bytesPerSecond() {
+    return bytesPerSecond;
   }
 
   Permits writes() {
