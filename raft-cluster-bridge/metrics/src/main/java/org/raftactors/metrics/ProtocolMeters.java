@@ -41,6 +41,7 @@ final class ProtocolMeters {
                 monitor.histogram(Distribution.WRITE_ENTRIES)::buckets));
     registerProtocol();
     registerSnapshots();
+    registerPlans();
   }
 
   void refresh() {
@@ -111,6 +112,24 @@ final class ProtocolMeters {
         "Deletions of the log behind a snapshot",
         "outcome",
         Map.of("effective", Counter.COMPACTIONS, "failed", Counter.COMPACTIONS_FAILED));
+  }
+
+  private void registerPlans() {
+    count(
+        "raft.splits",
+        "Splits that ended under this node's direction",
+        "outcome",
+        Map.of("done", Counter.SPLITS, "given_up", Counter.SPLITS_GIVEN_UP));
+    count(
+        "raft.merges",
+        "Merges that ended under this node's direction",
+        "outcome",
+        Map.of("done", Counter.MERGES, "given_up", Counter.MERGES_GIVEN_UP));
+    count(
+        "raft.moves",
+        "Moves that ended under this node's direction",
+        "outcome",
+        Map.of("done", Counter.MOVES, "given_up", Counter.MOVES_GIVEN_UP));
   }
 
   private HistogramFeed timer(String name, String help, Distribution distribution) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,6 +19,8 @@ import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.NodeAnswer.Kind;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 
@@ -46,6 +49,32 @@ class DiagnosisTest {
 
   private String text() {
     return explain().findings().get(0).text();
+  }
+
+  @Test
+  void waitOfThePlanner_isTold_howeverNewItsKind() {
+    List<PlacementFacts.Unbegun> waits =
+        Stream.of("NO_ROOM", "OF_A_LATER_RELEASE")
+            .map(kind -> new PlacementFacts.Unbegun(new PartitionId(1), kind, kind, "p1 waits"))
+            .toList();
+    n1.placement = Optional.of(new PlacementFacts(waits, Map.of()));
+
+    assertThat(found()).containsExactly("WARNING placement-waits", "INFO placement-waits");
+  }
+
+  @Test
+  void openSplit_isTold_withItsReasonAndItsWait() {
+    ClusterMap map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    scene.map =
+        Planner.after(
+            map, new SystemCommand.PlanSplit(map.version(), new PartitionId(1), 9, "it is busy"));
+    n1.placement = Optional.of(new PlacementFacts(List.of(), Map.of(1L, "r3 has not answered")));
+    assertThat(found()).containsExactly("INFO reshaping");
+    assertThat(text())
+        .contains("split of p2 from p1", "it is busy", "It waits: r3 has not answered");
+
+    scene.withoutLeader();
+    assertThat(found()).contains("WARNING reshape-waits");
   }
 
   @Test

@@ -1,0 +1,152 @@
+package org.raftactors.cluster.system;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.settings.MoveLimits;
+
+/** A map whose nodes a test controls. Its moves and plans end when the test says so. */
+public final class Fleet implements Planner.Sight {
+  public final Set<NodeId> silent = new HashSet<>();
+  public final Set<NodeId> dead = new HashSet<>();
+  public final Set<NodeId> starting = new HashSet<>();
+  public final Map<NodeId, Long> room = new HashMap<>();
+  public long partitionBytes;
+  public Instant now = Instant.EPOCH;
+  public ClusterMap map;
+
+  /** Nodes n1, n2 and so on in these zones, each with all partitions. */
+  public Fleet(int partitions, String... zones) {
+    List<MappedNode> nodes =
+        IntStream.range(0, zones.length)
+            .mapToObj(
+                i -> TestMap.node(i + 1, NodeStanding.UP, ClusterMap.NEWEST_LEVEL).in(zones[i]))
+            .toList();
+    map = InitialMap.of(partitions, nodes).withLevel(ClusterMap.NEWEST_LEVEL);
+  }
+
+  public static NodeId node(int number) {
+    return new NodeId("n" + number);
+  }
+
+  public MappedPartition partition(long id) {
+    return requireNonNull(map.partition(new PartitionId(id)));
+  }
+
+  public void apply(SystemCommand command) {
+    assertThat(SystemMachine.answer(map, command)).isInstanceOf(SystemAnswer.Done.class);
+    map = Planner.after(map, command);
+  }
+
+  void set(String key, Object value) {
+    apply(new SystemCommand.PutSetting(map.version(), key, value.toString()));
+  }
+
+  /** Adds a node, and plans until it is up. */
+  void join(String zone) {
+    MappedNode node =
+        TestMap.node(map.nodes().size() + 1, NodeStanding.JOINING, ClusterMap.NEWEST_LEVEL)
+            .in(zone);
+    apply(new SystemCommand.PutNode(map.version(), node));
+    while (requireNonNull(map.node(node.id())).standing() != NodeStanding.UP) {
+      settle();
+      apply(Planner.next(map, this).orElseThrow());
+    }
+  }
+
+  /** Does nothing if the map refuses. */
+  void leave(NodeId node) {
+    map =
+        Planner.after(
+            map,
+            new SystemCommand.PutNode(
+                map.version(), requireNonNull(map.node(node)).as(NodeStanding.LEAVING)));
+  }
+
+  /** Makes a whole move as an operator would, if the map allows it. */
+  public void assign(long id, NodeId to, ReplicaRole role, @Nullable NodeId from) {
+    map =
+        Planner.after(
+            map,
+            new SystemCommand.Assign(
+                map.version(),
+                new PartitionId(id),
+                Optional.of(new SystemCommand.NewReplica(to, role)),
+                Optional.ofNullable(from).map(partition(id)::replicaOn).map(MappedReplica::id)));
+    settle();
+  }
+
+  void settle() {
+    map = Outlook.settled(map);
+  }
+
+  /** Takes all steps that can begin side by side. */
+  List<Intent.Step> begin(MoveLimits limits) {
+    List<Intent.Step> steps = new ArrayList<>();
+    for (Optional<Intent.Step> next = Planner.step(map, this, limits);
+        next.isPresent();
+        next = Planner.step(map, this, limits)) {
+      apply(next.get().command());
+      steps.add(next.get());
+    }
+    return steps;
+  }
+
+  /** Plans until nothing is left to do. */
+  List<Intent.Step> rest(MoveLimits limits) {
+    List<Intent.Step> steps = new ArrayList<>();
+    do {
+      settle();
+      assertThat(steps.size()).as("steps without rest").isLessThan(1_000);
+    } while (steps.addAll(begin(limits)));
+    return steps;
+  }
+
+  long voters(NodeId node) {
+    return map.partitions().all().stream()
+        .filter(each -> Occupancy.votersBeside(each, null).contains(node))
+        .count();
+  }
+
+  @Override
+  public boolean isPresent(NodeId node) {
+    return !silent.contains(node) && !dead.contains(node);
+  }
+
+  @Override
+  public boolean isLost(PartitionId partition, MappedReplica replica) {
+    return dead.contains(replica.node());
+  }
+
+  @Override
+  public boolean hasStarted(NodeId node) {
+    return !starting.contains(node);
+  }
+
+  @Override
+  public long room(NodeId node) {
+    return room.getOrDefault(node, Long.MAX_VALUE);
+  }
+
+  @Override
+  public long bytes(MappedPartition partition) {
+    return partitionBytes;
+  }
+
+  @Override
+  public Instant now() {
+    return now;
+  }
+}
