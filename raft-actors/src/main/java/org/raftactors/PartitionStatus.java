@@ -40,6 +40,8 @@ import org.raftactors.core.membership.ReplicaId;
  * @param sealed true while it serves nobody, since it is being merged or removed
  * @param divisible true if its state machine can split and merge; empty until that has started
  * @param snapshotGeneration the generation in its newest snapshot, 0 if there is none
+ * @param readersBehind true if it is sealed, and a reader that holds its log has not reached the
+ *     end
  */
 public record PartitionStatus(
     PartitionId partition,
@@ -67,7 +69,8 @@ public record PartitionStatus(
     long generation,
     boolean sealed,
     Optional<Boolean> divisible,
-    long snapshotGeneration)
+    long snapshotGeneration,
+    boolean readersBehind)
     implements CborMessage {
 
   /** The {@link #detail} of a replica that is {@link #deferred}. Other nodes compare it. */
@@ -148,7 +151,8 @@ public record PartitionStatus(
         0,
         false,
         Optional.empty(),
-        0);
+        0,
+        false);
   }
 
   /**

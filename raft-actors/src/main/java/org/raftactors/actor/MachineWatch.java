@@ -73,7 +73,8 @@ final class MachineWatch {
       RaftCore core,
       long now,
       StateMachineRecovery<?, ?, ?> recovery,
-      SnapshotCoordinator snapshots) {
+      SnapshotCoordinator snapshots,
+      long readersHoldFrom) {
     boolean isStarting = core.machineCondition(now) == MachineCondition.STARTING;
     return Statuses.running(
         blueprint.spec(),
@@ -82,7 +83,8 @@ final class MachineWatch {
         detail(core, now, recovery),
         snapshots.progress(),
         divisible,
-        snapshots.savedGeneration());
+        snapshots.savedGeneration(),
+        readersHoldFrom);
   }
 
   /** Reason for not serving, empty if it serves. */

@@ -321,7 +321,8 @@ final class RunningReplica<C, Q, R> {
   }
 
   private PartitionStatus publishStatus(long now) {
-    PartitionStatus status = machineWatch.status(core, now, recovery, snapshots);
+    PartitionStatus status =
+        machineWatch.status(core, now, recovery, snapshots, logReaders.heldFrom(now));
     watch.publish(status, now);
     return status;
   }

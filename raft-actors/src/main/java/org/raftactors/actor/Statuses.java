@@ -23,7 +23,8 @@ final class Statuses {
       String detail,
       SnapshotEvent.@Nullable Receiving receiving,
       Optional<Boolean> divisible,
-      long snapshotGeneration) {
+      long snapshotGeneration,
+      long readersHoldFrom) {
     return new PartitionStatus(
         spec.partition(),
         spec.self(),
@@ -55,7 +56,8 @@ final class Statuses {
         core.configuration().fence().generation(),
         core.configuration().fence().sealed(),
         divisible,
-        snapshotGeneration);
+        snapshotGeneration,
+        core.configuration().fence().sealed() && readersHoldFrom <= core.commitIndex());
   }
 
   /** Of a replica that has no core now: whatever it knows stands in the journal only. */

@@ -46,7 +46,8 @@ class StatusesTest {
             true,
             List.of(),
             false);
-    return Statuses.running(SPEC, core, State.RUNNING, "", null, Optional.empty(), 0);
+    return Statuses.running(
+        SPEC, core, State.RUNNING, "", null, Optional.empty(), 0, Long.MAX_VALUE);
   }
 
   @Test

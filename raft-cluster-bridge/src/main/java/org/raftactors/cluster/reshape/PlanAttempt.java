@@ -82,11 +82,23 @@ final class PlanAttempt {
                   .formatted(giveUpAfter.toMillis(), problems()));
     }
     PlanStep next = PlanStep.next(map, plan, reports(), giveUp);
+    if (giveUp.isEmpty() && deletesUnreadLog(next)) {
+      next = new PlanStep.Wait("readers of " + plan.source() + " have not reached its seal");
+    }
     if (!next.equals(step)) {
       step = next;
       stepSince = now;
     }
     return next;
+  }
+
+  /** The end of a merge or a removal deletes the log of the sealed partition. */
+  private boolean deletesUnreadLog(PlanStep next) {
+    return next instanceof PlanStep.Tell tell
+        && tell.plan().phase() == Plan.Phase.DONE
+        && answers.values().stream()
+            .flatMap(progress -> progress.replicas().stream())
+            .anyMatch(PartitionStatus::readersBehind);
   }
 
   /** The first problem that a node has told, to be appended to a sentence; empty if none has. */

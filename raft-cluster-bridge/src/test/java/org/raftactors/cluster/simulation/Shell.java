@@ -203,7 +203,8 @@ final class Shell {
         members.fence().generation(),
         members.fence().sealed(),
         Optional.of(true),
-        snapshots.generation());
+        snapshots.generation(),
+        false);
   }
 
   void compact(Machine.Snapshot snapshot) {

@@ -1,0 +1,92 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.Committed;
+import org.raftactors.LogEvent;
+import org.raftactors.PartitionGoneException;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftStreams;
+import org.raftactors.RangeChange;
+import org.raftactors.RangeChangedException;
+import org.raftactors.Token;
+
+/** A slow consumer follows a key into a child and back. */
+class ReshapedStreamsTest {
+
+  @TempDir private Path directory = Path.of("");
+
+  private final List<String> seen = new ArrayList<>();
+
+  /** Takes one element; returns its change, or null after it has noted its commands. */
+  private @Nullable RangeChange take(SinkQueueWithCancel<LogEvent<String>> stream) {
+    LogEvent<String> event = done(stream.pull()).orElseThrow();
+    if (event instanceof Committed<String> entry) {
+      seen.addAll(entry.commands());
+      return null;
+    }
+    return ((LogEvent.RangeChanged<String>) event).change();
+  }
+
+  private RangeChange untilChange(SinkQueueWithCancel<LogEvent<String>> stream) {
+    RangeChange change = null;
+    while (change == null) {
+      change = take(stream);
+    }
+    return change;
+  }
+
+  @Test
+  void consumer_getsEachCommandOfAKey_acrossASplitAndAMerge() {
+    try (TestCluster cluster = new TestCluster(directory, "a")) {
+      TestCluster.Running at = cluster.up("a", "raft-actors.reshaping.give-up-after = 10m");
+      cluster.awaitReady();
+      ClusterPartitions partitions = at.node().cluster().partitions();
+      RaftStreams<String> streams = at.node().streams(Register.APPLICATION);
+      var oneByOne = Sink.<LogEvent<String>>queue().withAttributes(Attributes.inputBuffer(1, 1));
+      PartitionId first = at.node().partitionFor("k");
+      var parent = streams.eventsFromStart(first).runWith(oneByOne, at.system());
+      cluster.put("a", "k", "0");
+
+      PartitionChange splitting = done(partitions.splitAt("k"));
+      RangeChange split = untilChange(parent);
+      assertThat(split.keys().orElseThrow().contains("k")).isTrue();
+      Token start = split.childStart().orElseThrow();
+      var child = streams.eventsAfter(start).runWith(oneByOne, at.system());
+      assertThat(done(partitions.whenDone(splitting))).isInstanceOf(PartitionChange.Done.class);
+      for (int i = 1; i <= 6; i++) {
+        cluster.put("a", "k", String.valueOf(i));
+      }
+      assertThat(take(child)).isNull(); // so it holds the log
+
+      PartitionChange merging = done(partitions.merge(first, start.partition()));
+      RangeChange absorbed = untilChange(parent);
+      cluster.put("a", "k", "7");
+      assertThat(absorbed.follows(start)).isFalse();
+      await().atMost(LONG).until(() -> cluster.status("a", start.partition()).readersBehind());
+      assertThat(absorbed.follows(untilChange(child).token())).isTrue();
+      assertThat(take(parent)).isNull();
+
+      assertThat(seen.stream().distinct())
+          .containsExactly("k=0", "k=1", "k=2", "k=3", "k=4", "k=5", "k=6", "k=7");
+      assertThat(done(partitions.whenDone(merging))).isInstanceOf(PartitionChange.Done.class);
+      assertThatThrownBy(() -> done(child.pull()))
+          .hasRootCauseInstanceOf(PartitionGoneException.class);
+      assertThatThrownBy(() -> done(streams.after(split.token()).run(at.system())))
+          .hasRootCauseInstanceOf(RangeChangedException.class);
+    }
+  }
+}
