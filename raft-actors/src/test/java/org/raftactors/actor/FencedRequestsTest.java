@@ -195,6 +195,8 @@ class FencedRequestsTest {
     reshape(1, SEAL);
     TestPartition.await(() -> partition.describe(R1).snapshotGeneration() == 2);
     partition.stop(R1);
+    // Without leases, which forbid the shortened first election of a test.
+    partition.reconfigure("raft-actors.partition.hosted-entries = on");
     start();
 
     assertThat(partition.describe(R1).generation()).isEqualTo(2);

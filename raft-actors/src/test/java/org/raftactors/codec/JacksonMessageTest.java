@@ -23,6 +23,13 @@ import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.raftactors.LogPage;
+import org.raftactors.PartitionId;
+import org.raftactors.RangeChange;
+import org.raftactors.ReshapeResult;
+import org.raftactors.core.reshape.Span;
+import org.raftactors.stream.FollowedEntry;
+import org.raftactors.stream.FollowedPage;
 
 /** Messages that go by Pekko's serializer with Jackson can grow. */
 class JacksonMessageTest {
@@ -139,5 +146,36 @@ class JacksonMessageTest {
     byte[] json = serialization.serialize(new Jsonable("a")).get();
     assertThat(new String(json, StandardCharsets.UTF_8)).isEqualTo("{\"text\":\"a\"}");
     assertThat(serialization.deserialize(json, Jsonable.class).get()).isEqualTo(new Jsonable("a"));
+  }
+
+  @Test
+  void changesOfTheRange_comeBack() {
+    Optional<RangeChange> change =
+        Optional.of(
+            new RangeChange(
+                RangeChange.Kind.ABSORBED,
+                Samples.token(),
+                Optional.of(new PartitionId(7)),
+                Optional.of(new Span(3, 5, -1)),
+                2));
+    FollowedEntry entry = new FollowedEntry(9, 1, 5, List.of(), List.of(), 3, change);
+    for (Object message :
+        List.of(
+            new FollowedPage(1, FollowedPage.Outcome.READ, 9, 1, List.of(entry), 3),
+            new LogPage(LogPage.Outcome.COMPACTED, List.of(), 10, 9, change),
+            new ReshapeResult.Decided(2, true),
+            new ReshapeResult.InProgress(),
+            new ReshapeResult.NotLeader(Optional.of(Samples.TWO)),
+            new ReshapeResult.Refused("sealed"))) {
+      var serializer = (SerializerWithStringManifest) serialization.findSerializerFor(message);
+      assertThat(
+              serialization
+                  .deserialize(
+                      serializer.toBinary(message),
+                      serializer.identifier(),
+                      serializer.manifest(message))
+                  .get())
+          .isEqualTo(message);
+    }
   }
 }

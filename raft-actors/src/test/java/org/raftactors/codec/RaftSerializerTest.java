@@ -22,7 +22,11 @@ import org.raftactors.Connect;
 import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Propose;
+import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.Read;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WakeUp;
 import org.raftactors.core.Role;
@@ -224,7 +228,11 @@ class RaftSerializerTest {
   private static String versionsOf(Object message) {
     if (message instanceof DurableState) {
       return "s 2 to 4";
-    } else if (message instanceof Written) {
+    } else if (message instanceof Written
+        || message instanceof Propose
+        || message instanceof ProposeBatch
+        || message instanceof ProposeHosted
+        || message instanceof Read) {
       return "s 1 to 2";
     }
     return message instanceof PeerMessage ? " 2" : " 1";
