@@ -456,8 +456,9 @@ class SnapshotTakerTest {
     ActorRef<SnapshotTaker.Command> taker = taker();
     taker.tell(SnapshotTaker.Take.INSTANCE);
     answer(new SnapshotTaker.Taken(Fixtures.header(10), offered));
-    assertThat(shell.expectMessageClass(SnapshotEvent.SaveFailed.class, CEILING).reason())
-        .contains("has stopped");
+    OfferedView next = new OfferedView(SnapshotView.of(new byte[1]));
+    answer(new SnapshotTaker.Taken(Fixtures.header(11), next)); // asked again, without an alarm
+    shell.expectMessageClass(SnapshotEvent.Saved.class, CEILING);
     kit.stop(taker);
   }
 
