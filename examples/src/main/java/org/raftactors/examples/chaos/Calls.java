@@ -3,9 +3,12 @@ package org.raftactors.examples.chaos;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.Reply;
 
@@ -19,9 +22,12 @@ final class Calls {
   private final Waiting waiting;
   private final Findings findings;
   private final NodeClient http = new NodeClient();
+  private final Clock clock;
+  private final Queue<SessionFailure> failures = new ConcurrentLinkedQueue<>();
 
-  Calls(ChaosCluster cluster, Waiting waiting, Findings findings) {
+  Calls(ChaosCluster cluster, Clock clock, Waiting waiting, Findings findings) {
     this.cluster = cluster;
+    this.clock = clock;
     this.waiting = waiting;
     this.findings = findings;
   }
@@ -45,7 +51,15 @@ final class Calls {
    * lost}.
    */
   JsonNode once(ChaosNode node, String name, ObjectNode arguments) {
+    long began = clock.now();
     Reply reply = http.post(node.process(), "/chaos/" + name, arguments.toString(), Map.of());
+    if (reply.status() == 200
+        && (name.equals("session") || name.equals("batch"))
+        && hasFailure(reply.json())) {
+      failures.add(
+          new SessionFailure(
+              cluster.nodes().indexOf(node), began, clock.now(), reply.body().strip()));
+    }
     return switch (reply.status()) {
       case 200 -> reply.json();
       case Reply.NOT_SENT -> arguments().put("rejected", reply.body());
@@ -57,6 +71,14 @@ final class Calls {
         yield arguments().put("lost", reply.body());
       }
     };
+  }
+
+  private static boolean hasFailure(JsonNode outcomes) {
+    return outcomes.findValue("rejected") != null || outcomes.findValue("unknown") != null;
+  }
+
+  List<SessionFailure> failures() {
+    return List.copyOf(failures);
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.NodeProcess;
@@ -27,6 +28,7 @@ public final class Chaos {
   private final ChaosCluster cluster;
   private final Waiting waiting;
   private final Findings findings = new Findings();
+  private final Ranges ranges = new Ranges();
 
   /** Of each partition, the index of its last command when its replicas last agreed. */
   private final Map<Integer, Long> lastIndexes = new HashMap<>();
@@ -141,15 +143,17 @@ public final class Chaos {
     if (!waiting.until("all nodes to be ready", cluster::allReady)) {
       throw new NotStarted();
     }
+    cluster.expected().forEach(node -> ranges.saw(cluster.map(node)));
     List<Fault> faults =
         FaultSchedule.draw(
             options.seed(), options.places(), options.faults(), options.seconds() * 1_000L);
     Clock clock = new Clock();
     Waiting pausing = new Waiting(options.patienceSeconds(), new Pauses(options, clock)::left);
     try (Load load = new Load(cluster, clock, pausing);
-        OnceLoad once = new OnceLoad(options, cluster, clock, pausing, findings);
+        OnceLoad once = new OnceLoad(options, cluster, ranges, clock, pausing, findings);
         LeaderWatch watch = new LeaderWatch(cluster, clock);
         Strikes strikes = new Strikes(cluster, options.seed(), clock);
+        Reshapes reshapes = new Reshapes(cluster, ranges, clock, waiting, findings);
         Members members = new Members(cluster, options.seed(), clock, waiting)) {
       load.start(options.seed());
       once.start();
@@ -157,15 +161,12 @@ public final class Chaos {
       if (options.membersChange()) {
         members.start();
       }
+      if (options.reshapes()) {
+        reshapes.start(options.seed());
+      }
       showProgress(clock, load, strikes, members);
       once.stop();
-      if (!strikes.awaitEnd(waiting)) {
-        findings.doubt("a fault did not come to its end");
-      }
-      String unfinished = members.awaitEnd();
-      if (!unfinished.isEmpty()) {
-        findings.violation(late("the last fault a change of members is not over: " + unfinished));
-      }
+      awaitEnd(strikes, members, reshapes);
       if (!load.stop()) {
         findings.violation("a client still waits for an answer a minute after the load");
       }
@@ -179,7 +180,8 @@ public final class Chaos {
               load.history(),
               load.samples(),
               load.placed(),
-              Stream.concat(strikes.done().stream(), members.done().stream())
+              Stream.of(strikes.done(), members.done(), reshapes.done())
+                  .flatMap(List::stream)
                   .sorted(Comparator.comparingLong(Strike::began))
                   .toList(),
               strikes.endedByThemselves(),
@@ -190,7 +192,24 @@ public final class Chaos {
       findings.doubts(strikes.problems());
       findings.doubts(members.problems());
       readLogs();
+      once.judgeSessions(recording.strikes());
+      reshapes.count(once.figures());
       return judge(recording, commands, once.figures().put("sleeps", sleeps(watch)));
+    }
+  }
+
+  private void awaitEnd(Strikes strikes, Members members, Reshapes reshapes)
+      throws InterruptedException {
+    reshapes.stop();
+    if (!strikes.awaitEnd(waiting)) {
+      findings.doubt("a fault did not come to its end");
+    }
+    String unfinished = members.awaitEnd();
+    if (!unfinished.isEmpty()) {
+      findings.violation(late("the last fault a change of members is not over: " + unfinished));
+    }
+    if (options.reshapes()) {
+      reshapes.awaitEnd();
     }
   }
 
@@ -260,12 +279,13 @@ public final class Chaos {
 
   private long agreement() throws InterruptedException {
     long commands = 0;
-    for (int partition = 1; partition <= ChaosCluster.PARTITIONS; partition++) {
-      int asked = partition;
-      waiting.until(
-          "the replicas of partition " + asked + " to agree",
-          () -> cluster.digests(asked).size() == 1);
-      Set<JsonNode> digests = cluster.digests(asked);
+    for (int asked : ranges.partitions()) {
+      Set<JsonNode> digests =
+          waiting
+              .value(
+                  "the replicas of partition " + asked + " to agree",
+                  () -> Optional.of(cluster.digests(asked)).filter(all -> all.size() == 1))
+              .orElseGet(() -> cluster.digests(asked));
       findings.replicas(asked, digests);
       JsonNode digest = digests.iterator().next();
       commands += digest.path("commands").asLong();
@@ -286,6 +306,7 @@ public final class Chaos {
   private Result judge(Recording run, long commands, ObjectNode more) throws IOException {
     Judge.judge(run, findings);
     Judge.levels(run, findings);
+    ranges.judge(run.placed(), findings);
     Findings.Verdict verdict = findings.verdict();
     long took = run.strikes().stream().filter(strike -> strike.effect().took()).count();
     ObjectNode line =

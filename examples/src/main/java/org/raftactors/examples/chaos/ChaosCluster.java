@@ -43,23 +43,23 @@ final class ChaosCluster implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       places.add(new Place(i, ports.get(i), ports.get(count + i), ports.get(2 * count + i), root));
     }
-    List<String> initial =
-        List.of(
-            "--seeds",
-            String.join(
-                ",",
-                places.subList(0, options.nodes()).stream()
-                    .map(place -> place.address(name(place)))
-                    .toList()),
-            "--partitions",
-            Integer.toString(PARTITIONS));
+    String seeds =
+        String.join(
+            ",",
+            places.subList(0, options.nodes()).stream()
+                .map(place -> place.address(name(place)))
+                .toList());
+    List<String> initial = List.of("--seeds", seeds, "--partitions", Integer.toString(PARTITIONS));
     for (Place place : places) {
       nodes.add(
           new ChaosNode(
-              place.process(options, name(place), initial),
+              place.process(
+                  options,
+                  name(place),
+                  place.number() < options.nodes() ? initial : List.of("--join", seeds)),
               place.home(),
               disk(place.home()),
-              place.number() >= options.nodes()));
+              place.number() >= options.firstNodes()));
       Map<InetAddress, Link> toThis = new HashMap<>();
       for (Place from : places) {
         if (from.number() != place.number()) {
@@ -196,13 +196,28 @@ final class ChaosCluster implements AutoCloseable {
       if (node.lost() != null) {
         losses.add(node + " is lost: " + node.lost());
       }
-      for (int partition = 1; partition <= PARTITIONS; partition++) {
+      for (JsonNode status : partitions(node).orElse(NullNode.instance)) {
+        int partition = status.get("id").asInt();
         if (node.isExpected() && hasFailed(node, partition)) {
           losses.add(node + " has failed in partition " + partition);
         }
       }
     }
     return losses;
+  }
+
+  /** Returns the partitions in a node's map, by position; none if it does not answer. */
+  List<Ranges.Partition> map(ChaosNode node) {
+    Reply reply = client.get(node.process(), "/cluster/partitions");
+    List<Ranges.Partition> all = new ArrayList<>();
+    if (reply.status() == 200) {
+      for (JsonNode each : reply.json().get("partitions")) {
+        if (each.has("first")) {
+          all.add(Ranges.Partition.of(each));
+        }
+      }
+    }
+    return all;
   }
 
   Optional<JsonNode> partitions(ChaosNode node) {
@@ -212,21 +227,23 @@ final class ChaosCluster implements AutoCloseable {
 
   /**
    * Distinct digests of a partition's replicas, a single one if all are equal. Lost nodes, and
-   * replicas that have failed since they were damaged, do not count. Where members change, there
-   * must be as many replicas as in the beginning.
+   * replicas that have failed since they were damaged, do not count. But for these, there must be
+   * as many replicas as in the beginning.
    */
   Set<JsonNode> digests(int partition) {
     Set<JsonNode> digests = new HashSet<>();
     int replicas = 0;
     for (ChaosNode node : expected()) {
-      if (hasFailed(node, partition) || (options.membersChange() && !holds(node, partition))) {
+      if (hasFailed(node, partition)
+          || (options.places() > options.nodes() && !holds(node, partition))) {
         continue;
       }
       replicas++;
       Reply reply = client.get(node.process(), "/kv-digest?partition=" + partition);
       digests.add(reply.status() == 200 ? reply.json() : refusal(node, reply));
     }
-    if (options.membersChange() && replicas != options.nodes()) {
+    long damaged = nodes.stream().filter(ChaosNode::isDamaged).count();
+    if (replicas > options.nodes() || replicas < options.nodes() - damaged) {
       digests.add(TextNode.valueOf("there are " + replicas + " replicas"));
     }
     return digests;

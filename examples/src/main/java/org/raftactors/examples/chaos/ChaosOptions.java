@@ -91,12 +91,15 @@ record ChaosOptions(
 
         --nodes N        3 or 5 (3)
         --seconds N      how long load and faults last, 10 to 86400 (60)
-        --faults LIST    of kill, terminate, pause, cut, slow, damage, full and members, with commas
-                         between (the first five). damage: a killed node's files are damaged, of one
+        --faults LIST    of kill, terminate, pause, cut, slow, damage, full, members and reshape, with
+                         commas between (the first five).
+                         damage: a killed node's files are damaged, of one
                          node of three, two of five. full: a node's disk fills up; each gets a small
                          one of its own, for which this program needs the right to mount. members:
                          nodes join and leave, up to five, and down to three; others lose their disk
-                         and are replaced. Begins with three nodes, and not together with damage
+                         and are replaced. Begins with three nodes, and not together with damage.
+                         reshape: a split, a merge, a move and a change of leaders every few seconds.
+                         Begins with three nodes, and a fourth joins
         --snapshots S    usual: the defaults; eager: a snapshot every 200 entries of a partition, and
                          hardly any log kept, so that whoever was away is sent one (usual)
         --increments N   how often one counter is incremented, with retries; the run goes on until all
@@ -118,6 +121,10 @@ record ChaosOptions(
 
   ChaosOptions {
     faults = Set.copyOf(faults);
+    if (faults.contains(Fault.Kind.RESHAPE) && nodes != 3) {
+      throw new IllegalArgumentException(
+          "--nodes is '" + nodes + "', but must be 3 if --faults has reshape");
+    }
     if (faults.contains(Fault.Kind.MEMBERS)) {
       if (nodes != 3) {
         throw new IllegalArgumentException(
@@ -134,9 +141,19 @@ record ChaosOptions(
     return faults.contains(Fault.Kind.MEMBERS);
   }
 
+  /** True if partitions split, merge and move. */
+  boolean reshapes() {
+    return faults.contains(Fault.Kind.RESHAPE);
+  }
+
+  /** Number of nodes in the beginning, with one more to which replicas can move. */
+  int firstNodes() {
+    return reshapes() ? nodes + 1 : nodes;
+  }
+
   /** Number of nodes that there may be at a time. */
   int places() {
-    return membersChange() ? MOST_NODES : nodes;
+    return membersChange() ? MOST_NODES : firstNodes();
   }
 
   static ChaosOptions parse(Path script, String... arguments) {
@@ -204,7 +221,8 @@ record ChaosOptions(
           throw new IllegalArgumentException(
               "--faults has '"
                   + name
-                  + "', but there are kill, terminate, pause, cut, slow, damage, full and members",
+                  + "', but there are kill, terminate, pause, cut, slow, damage, full, members and"
+                  + " reshape",
               e);
         }
       }

@@ -43,11 +43,18 @@ record Fault(
     /** A disk of its own that fills up, with room again afterwards. */
     FULL,
     /** Nodes join, leave, or lose their disk and are replaced. */
-    MEMBERS;
+    MEMBERS,
+    /** Partitions are split, merged and moved, and their leaders change. */
+    RESHAPE;
+
+    /** False of changes that follow each other at their own pace, and hold no message up. */
+    boolean isScheduled() {
+      return this != MEMBERS && this != RESHAPE;
+    }
 
     /** Default kinds: those that any machine permits, and that leave no lasting damage. */
     static Set<Kind> usual() {
-      return EnumSet.complementOf(EnumSet.of(DAMAGE, FULL, MEMBERS));
+      return EnumSet.complementOf(EnumSet.of(DAMAGE, FULL, MEMBERS, RESHAPE));
     }
   }
 

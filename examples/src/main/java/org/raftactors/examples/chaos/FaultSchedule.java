@@ -34,11 +34,11 @@ final class FaultSchedule {
   private FaultSchedule(long seed, int nodes, Set<Fault.Kind> kinds) {
     this.random = new Random(seed);
     this.nodes = nodes;
-    this.kinds = kinds.stream().filter(kind -> kind != Fault.Kind.MEMBERS).sorted().toList();
+    this.kinds = kinds.stream().filter(Fault.Kind::isScheduled).sorted().toList();
     // From a generator of its own: without damage, a seed gives what it always gave.
     List<Integer> all = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
     Collections.shuffle(all, new Random(~seed));
-    this.toBeDamaged = new ArrayList<>(all.subList(0, nodes / 2));
+    this.toBeDamaged = new ArrayList<>(all.subList(0, (nodes - 1) / 2));
   }
 
   static List<Fault> draw(long seed, int nodes, Set<Fault.Kind> kinds, long millis) {
@@ -123,7 +123,7 @@ final class FaultSchedule {
               between(20, 400));
       case DAMAGE -> process(number, kind, at, between(500, 2_000), List.of(toBeDamaged.get(0)));
       case FULL -> process(number, kind, at, between(4_000, 9_000), shuffledNodes().subList(0, 1));
-      case MEMBERS -> throw new IllegalStateException("not drawn here");
+      case MEMBERS, RESHAPE -> throw new IllegalStateException("not drawn here");
     };
   }
 

@@ -33,7 +33,19 @@ final class Increments {
    * @param token the place of the increment
    * @param body the whole body
    */
-  record Answer(int id, long value, Token token, String body) {}
+  record Answer(int id, long value, Token token, String body) {
+
+    /**
+     * True before any split or merge. Later, a repeated request may name an entry without effect.
+     */
+    boolean namesItsEntry() {
+      return token.generation() == 1;
+    }
+
+    boolean agreesWith(Answer other) {
+      return namesItsEntry() && other.namesItsEntry() ? equals(other) : value == other.value;
+    }
+  }
 
   private record Sent(int id, long atMillis) {}
 

@@ -15,9 +15,8 @@ final class Lateness {
   private final List<Strike> strikes;
 
   Lateness(List<Strike> strikes) {
-    // A node that joins or leaves holds no message up.
-    this.strikes =
-        strikes.stream().filter(strike -> strike.fault().kind() != Fault.Kind.MEMBERS).toList();
+
+    this.strikes = strikes.stream().filter(strike -> strike.fault().kind().isScheduled()).toList();
   }
 
   /**

@@ -7,9 +7,9 @@ import org.raftactors.Token;
  *
  * @param kind the read level
  * @param parameters of the URL of a read
- * @param lowestIndex that of its token, 0 without one
+ * @param lowestRank that of its token, 0 without one
  */
-record Level(Kind kind, String parameters, long lowestIndex) {
+record Level(Kind kind, String parameters, long lowestRank) {
 
   enum Kind {
     LINEARIZABLE,
@@ -24,7 +24,8 @@ record Level(Kind kind, String parameters, long lowestIndex) {
       new Level(Kind.STALE, "?level=stale&maxLagMs=" + Requests.MAX_LAG_MILLIS, 0);
 
   static Level atLeast(Token token) {
-    return new Level(Kind.AT_LEAST, "?level=at-least&token=" + token.asText(), token.index());
+    return new Level(
+        Kind.AT_LEAST, "?level=at-least&token=" + token.asText(), Placed.Place.of(token, 0).rank());
   }
 
   boolean isLinearizable() {

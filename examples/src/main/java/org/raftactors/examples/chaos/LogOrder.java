@@ -26,16 +26,30 @@ final class LogOrder {
   /** Of each partition: when an answer was there, the highest index that was known by then. */
   private final Map<Long, TreeMap<Long, Long>> known = new HashMap<>();
 
+  /**
+   * The same for the generations of each key, which grow from one of its partitions to the next.
+   */
+  private final Map<String, TreeMap<Long, Long>> generations = new HashMap<>();
+
+  /** The rank of each value whose write was acknowledged. */
+  private final Map<String, Long> ranks = new HashMap<>();
+
   private LogOrder(List<Placed> placed, Set<String> perhapsDeleted, Findings findings) {
     this.placed = placed;
     this.perhapsDeleted = perhapsDeleted;
     this.findings = findings;
     for (Placed one : placed.stream().sorted(Comparator.comparingLong(Placed::ended)).toList()) {
-      TreeMap<Long, Long> partition =
-          known.computeIfAbsent(one.place().partition(), number -> new TreeMap<>());
-      long highest = partition.isEmpty() ? 0 : partition.lastEntry().getValue();
-      partition.put(one.ended(), Math.max(highest, one.place().index()));
+      note(known, one.place().partition(), one.ended(), one.place().index());
+      note(generations, one.input().key(), one.ended(), one.place().generation());
+      if (one.changed()) {
+        ranks.put(Requests.seen(one.input(), one.output()), one.place().rank());
+      }
     }
+  }
+
+  private static <K> void note(Map<K, TreeMap<Long, Long>> highest, K of, long time, long value) {
+    TreeMap<Long, Long> byTime = highest.computeIfAbsent(of, any -> new TreeMap<>());
+    byTime.put(time, Math.max(byTime.isEmpty() ? 0 : byTime.lastEntry().getValue(), value));
   }
 
   static void judge(Recording run, Findings findings) {
@@ -45,6 +59,7 @@ final class LogOrder {
         .forEach(operation -> perhapsDeleted.add(operation.input().key()));
     LogOrder order = new LogOrder(run.placed(), perhapsDeleted, findings);
     order.realTime();
+    order.formerOwnersAreSilent(new Lateness(run.strikes()));
     order.readsReachTheirToken();
     order.onePlaceEach();
     order.oneTermEach();
@@ -75,11 +90,33 @@ final class LogOrder {
     findings.violations("out of order in the log", texts);
   }
 
+  /**
+   * Checks that no partition answers for a key after its successor has, but within a stale read's
+   * bound.
+   */
+  private void formerOwnersAreSilent(Lateness lateness) {
+    List<String> texts = new ArrayList<>();
+    for (Placed one : placed) {
+      long since =
+          one.level().kind() == Level.Kind.STALE
+              ? lateness.oldest(one.began() - Requests.MAX_LAG_NANOS, one.ended())
+              : one.began();
+      Map.Entry<Long, Long> last =
+          generations.getOrDefault(one.input().key(), new TreeMap<>()).lowerEntry(since);
+      if (one.level().kind() != Level.Kind.AT_LEAST
+          && last != null
+          && one.place().generation() < last.getValue()) {
+        texts.add(one + ", but its key was in generation " + last.getValue() + " before");
+      }
+    }
+    findings.violations("a former owner of a key has answered", texts);
+  }
+
   private void readsReachTheirToken() {
     findings.violations(
         "a read is older than its token",
         placed.stream()
-            .filter(one -> one.place().index() < one.level().lowestIndex())
+            .filter(one -> one.place().rank() < one.level().lowestRank())
             .map(Placed::toString)
             .toList());
   }
@@ -144,16 +181,14 @@ final class LogOrder {
       if (one.changed()) {
         changes
             .computeIfAbsent(one.input().key(), key -> new TreeMap<>())
-            .put(one.place().index(), one);
+            .put(one.place().rank(), one);
       }
     }
     List<String> texts = new ArrayList<>();
     for (Placed one : placed) {
       if (one.output() instanceof RegisterOutput.Value read) {
         Map.Entry<Long, Placed> last =
-            changes
-                .getOrDefault(one.input().key(), new TreeMap<>())
-                .floorEntry(one.place().index());
+            changes.getOrDefault(one.input().key(), new TreeMap<>()).floorEntry(one.place().rank());
         String problem = contradiction(one, read.value(), last == null ? null : last.getValue());
         if (problem != null) {
           texts.add(one + ", " + problem);
@@ -172,10 +207,14 @@ final class LogOrder {
               || perhapsDeleted.contains(read.input().key());
       return deleted ? null : "but there is " + last;
     }
-    if (read.place().shown() > read.place().index()) {
+    Long shown =
+        read.place().generation() == 1 ? Long.valueOf(read.place().shown()) : ranks.get(value);
+    if (shown == null) {
+      return null; // no answer tells in which partition it was written
+    } else if (shown > read.place().rank()) {
       return "which shows what was written later, at index " + read.place().shown();
     }
-    return last != null && last.place().index() > read.place().shown()
+    return last != null && last.place().rank() > shown
         ? "which shows index " + read.place().shown() + ", but there is " + last
         : null;
   }

@@ -26,7 +26,7 @@ final class OnceJudge {
     List<String> impossible = new ArrayList<>();
     for (Increments.Answer answer : answers) {
       Increments.Answer before = first.putIfAbsent(answer.id(), answer);
-      if (before != null && !before.equals(answer)) {
+      if (before != null && !before.agreesWith(answer)) {
         changed.add(before + ", then " + answer);
       } else if (before == null
           && (!values.add(answer.value()) || answer.value() < 1 || answer.value() > value)) {

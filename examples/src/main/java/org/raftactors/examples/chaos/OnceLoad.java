@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,9 @@ final class OnceLoad implements AutoCloseable {
   private final Calls calls;
   private final Increments increments;
   private final Trials trials;
-  private final List<StreamReader> readers = new ArrayList<>();
+  private final List<StreamReader> readers = new CopyOnWriteArrayList<>();
+  private final ChaosCluster cluster;
+  private final Ranges ranges;
   private final ExecutorService writing = Executors.newCachedThreadPool();
   private final ExecutorService reading = Executors.newCachedThreadPool();
   private final Map<String, Long> values = new HashMap<>();
@@ -46,19 +49,21 @@ final class OnceLoad implements AutoCloseable {
   private final ObjectNode figures = Calls.arguments();
 
   OnceLoad(
-      ChaosOptions options, ChaosCluster cluster, Clock clock, Waiting waiting, Findings findings) {
+      ChaosOptions options,
+      ChaosCluster cluster,
+      Ranges ranges,
+      Clock clock,
+      Waiting waiting,
+      Findings findings) {
     this.options = options;
     this.waiting = waiting;
     this.findings = findings;
     this.random = new Random(options.seed());
-    this.calls = new Calls(cluster, waiting, findings);
+    this.calls = new Calls(cluster, clock, waiting, findings);
     this.increments = new Increments(calls, waiting, clock, findings);
     this.trials = new Trials(calls, waiting, findings);
-    for (ChaosNode node : cluster.nodes()) {
-      for (int partition = 1; partition <= ChaosCluster.PARTITIONS; partition++) {
-        readers.add(new StreamReader(calls, node, partition));
-      }
-    }
+    this.cluster = cluster;
+    this.ranges = ranges;
   }
 
   void start() {
@@ -70,7 +75,15 @@ final class OnceLoad implements AutoCloseable {
         launch(writing, own -> runTrials(kind, own));
       }
     }
-    readers.forEach(reader -> launch(reading, own -> follow(reader)));
+    ranges.onEachPartition(this::stream);
+  }
+
+  private void stream(int partition) {
+    for (ChaosNode node : cluster.nodes()) {
+      StreamReader reader = new StreamReader(calls, node, partition);
+      readers.add(reader);
+      launch(reading, own -> follow(reader, partition));
+    }
   }
 
   private void launch(ExecutorService threads, Client client) {
@@ -94,8 +107,8 @@ final class OnceLoad implements AutoCloseable {
     }
   }
 
-  private void follow(StreamReader reader) throws InterruptedException {
-    while (!reading.isShutdown()) {
+  private void follow(StreamReader reader, int partition) throws InterruptedException {
+    while (!reading.isShutdown() && !ranges.isGone(partition)) {
       if (!reader.read()) {
         waiting.pass(PAUSE_MILLIS);
       }
@@ -150,7 +163,8 @@ final class OnceLoad implements AutoCloseable {
           return false;
         }
         values.put(some.get(i), answer.path("value").asLong());
-        if (answer.has("index")) {
+        if (answer.has("index")
+            && !options.reshapes()) { // else it may be one of an earlier partition
           lastWrites.add(
               new StreamJudge.Write(
                   answer.get("partition").asLong(), answer.get("index").asLong(), some.get(i)));
@@ -233,9 +247,11 @@ final class OnceLoad implements AutoCloseable {
     }
     Set<Long> incremented = new HashSet<>();
     for (Increments.Answer answer : increments.answers()) {
-      Token token = answer.token();
-      writes.add(new StreamJudge.Write(token.partition().value(), token.index(), Increments.KEY));
-      incremented.add(token.index());
+      if (answer.namesItsEntry()) {
+        Token token = answer.token();
+        writes.add(new StreamJudge.Write(token.partition().value(), token.index(), Increments.KEY));
+        incremented.add(token.index());
+      }
     }
     int gaps = readers.stream().mapToInt(StreamReader::gaps).sum();
     StreamJudge streams =
@@ -243,15 +259,29 @@ final class OnceLoad implements AutoCloseable {
             readers.stream().flatMap(reader -> reader.runs().stream()).toList(), findings);
     streams.alike();
     streams.contain(writes);
-    streams.count(commands, gaps == 0);
+    streams.count(commands, gaps == 0 && !options.reshapes());
     streams.showOnlyEffects(trials.done(), values);
-    if (unknownIncrements() == 0) {
+    streams.showAtMost(Increments.KEY, values.getOrDefault(Increments.KEY, 0L));
+    if (unknownIncrements() == 0
+        && increments.answers().stream().allMatch(Increments.Answer::namesItsEntry)) {
       streams.showOnlyAt(Increments.KEY, incremented);
     }
     if (streams.commands() == 0) {
       findings.doubt("no stream has emitted anything");
     }
     figures.put("streamedCommands", streams.commands()).put("streamGaps", gaps);
+  }
+
+  /** Judges the requests of sessions that were answered with anything but a result. */
+  void judgeSessions(List<Strike> strikes) {
+    List<SessionFailure> failures = calls.failures();
+    figures.put("sessionFailed", failures.size());
+    findings.violations(
+        "a request of a session has failed, and no fault explains it",
+        failures.stream()
+            .filter(each -> !each.isExplainedBy(strikes))
+            .map(SessionFailure::toString)
+            .toList());
   }
 
   /** Returns what the judging has counted. */

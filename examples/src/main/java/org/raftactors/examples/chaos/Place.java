@@ -71,6 +71,10 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     if (options.faults().contains(Fault.Kind.FULL)) {
       settings.addAll(SmallDisk.SETTINGS);
     }
+    if (options.reshapes()) {
+      // A partition with a lost replica is neither split nor merged before its repair.
+      settings.add("raft-actors.node.repair-after=15s");
+    }
     if (options.sleep()) {
       settings.add("raft-actors.sleep.after=200ms");
     }

@@ -1,5 +1,6 @@
 package org.raftactors.examples.chaos;
 
+import org.raftactors.Token;
 import org.raftactors.testkit.linearizability.RegisterInput;
 import org.raftactors.testkit.linearizability.RegisterOutput;
 
@@ -22,12 +23,38 @@ record Placed(
    * @param partition id of the partition
    * @param term of the entry
    * @param index of the entry that was written; for a read, of the last one that it saw
-   * @param shown index of the write whose value a read shows, 0 for no value and for a write
+   * @param shown index of the write whose value a read shows, 0 for no value and for a write. It
+   *     may be one of an earlier partition of the key
+   * @param generation of the partition there
    */
-  record Place(long partition, long term, long index, long shown) {
+  record Place(long partition, long term, long index, long shown, long generation) {
+
+    private static final int INDEX_BITS = 40;
+
+    /** A place in a partition whose range has never changed. */
+    Place(long partition, long term, long index, long shown) {
+      this(partition, term, index, shown, 1);
+    }
+
+    static Place of(Token token, long shown) {
+      return new Place(
+          token.partition().value(), token.term(), token.index(), shown, token.generation());
+    }
+
+    /** Orders the places of one key over all of its partitions: by generation, then by index. */
+    long rank() {
+      return ((generation - 1) << INDEX_BITS) + index;
+    }
+
     @Override
     public String toString() {
-      return "index " + index + " (term " + term + ") of partition " + partition;
+      return "index "
+          + index
+          + " (term "
+          + term
+          + ") of partition "
+          + partition
+          + (generation == 1 ? "" : " in generation " + generation);
     }
   }
 

@@ -82,10 +82,7 @@ final class Requests {
     } catch (IllegalArgumentException e) {
       return without(Sample.Outcome.WRONG);
     }
-    return new Answer(
-        Sample.Outcome.SUCCEEDED,
-        output,
-        new Placed.Place(token.partition().value(), token.term(), token.index(), shown));
+    return new Answer(Sample.Outcome.SUCCEEDED, output, Placed.Place.of(token, shown));
   }
 
   private static Answer succeeded(RegisterInput input, Reply reply) {
@@ -108,13 +105,15 @@ final class Requests {
               json.get("swapped").asBoolean(), actual.isNull() ? null : actual.asText());
     }
     Answer answer = placed(reply, output, 0);
+    Placed.Place inHeader = answer.place();
     Placed.Place inBody =
         new Placed.Place(
             json.get("partition").asLong(),
             json.get("term").asLong(),
             json.get("index").asLong(),
-            0);
-    return inBody.equals(answer.place()) ? answer : without(Sample.Outcome.WRONG);
+            0,
+            inHeader == null ? 1 : inHeader.generation());
+    return inBody.equals(inHeader) ? answer : without(Sample.Outcome.WRONG);
   }
 
   /** Value of the key right after an operation; empty if it was absent. */

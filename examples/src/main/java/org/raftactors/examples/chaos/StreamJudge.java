@@ -99,7 +99,7 @@ final class StreamJudge {
    * Checks the number of commands.
    *
    * @param applied by the replicas
-   * @param whole true if no stream has met a compacted log
+   * @param whole true if no stream has met a compacted log, or one that was merged away
    */
   void count(long applied, boolean whole) {
     if (whole ? commands() != applied : commands() > applied) {
@@ -134,6 +134,16 @@ final class StreamJudge {
     }
     findings.violations("a stream has a command without effect, or out of order", surplus);
     findings.violations("a timer fired before it was due", early);
+  }
+
+  /**
+   * Checks that a key is in the streams of all its partitions no more often than it was changed.
+   */
+  void showAtMost(String key, long times) {
+    long shown = elements().filter(element -> element.key().equals(key)).count();
+    if (shown > times) {
+      findings.violation("the streams have %s %d times instead of %d".formatted(key, shown, times));
+    }
   }
 
   /** Checks that a key is in the streams only at the given indexes. */

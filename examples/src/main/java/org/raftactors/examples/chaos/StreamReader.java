@@ -34,7 +34,7 @@ final class StreamReader {
     arguments.put("partition", partition);
   }
 
-  /** Runs a stream for a while; false if the node does not answer. */
+  /** Runs a stream for a while; false if the node does not answer, or has nothing. */
   boolean read() {
     JsonNode answer = calls.once(node, "stream", arguments.put("millis", runMillis));
     if (!answer.isArray()) {
@@ -65,7 +65,7 @@ final class StreamReader {
       runs.add(new StreamRun(node.toString(), partition, index, elements));
     }
     index = reached;
-    return true;
+    return !answer.isEmpty();
   }
 
   /** True if its node runs, and it has not yet reached the last command of its partition. */

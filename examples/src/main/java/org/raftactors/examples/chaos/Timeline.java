@@ -34,9 +34,15 @@ final class Timeline {
       processes(node);
     }
     connections();
-    for (int partition = 1; partition <= ChaosCluster.PARTITIONS; partition++) {
-      leaders(partition);
+    if (run.options().reshapes()) {
+      reshapes();
     }
+    run.claims().stream()
+        .map(LeaderWatch.Claim::partition)
+        .filter(id -> id > 0)
+        .distinct()
+        .sorted()
+        .forEach(this::leaders);
     operations();
     latencies();
     return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\">%n%s</svg>%n"
@@ -86,6 +92,7 @@ final class Timeline {
       case DAMAGE -> "#5d4037";
       case FULL -> "#827717";
       case MEMBERS -> "#1b5e20";
+      case RESHAPE -> "#1565c0";
     };
   }
 
@@ -106,6 +113,14 @@ final class Timeline {
         bar(strike, colour(strike.fault()));
       }
     }
+    top += ROW;
+  }
+
+  private void reshapes() {
+    label("reshaping");
+    run.strikes().stream()
+        .filter(strike -> strike.fault().kind() == Fault.Kind.RESHAPE)
+        .forEach(strike -> bar(strike, colour(strike.fault())));
     top += ROW;
   }
 

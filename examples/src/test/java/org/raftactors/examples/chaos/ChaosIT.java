@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.examples.process.SharedClasses;
 
 /**
- * A minute of kills, pauses, cuts and damaged files, while snapshots are taken and sent all the
- * time; {@code -Dchaos.seed} draws another one. Longer runs, with all kinds of faults, are for the
- * command line: {@code bin/chaos}.
+ * A minute of kills, pauses, cuts and damaged files, while partitions split, merge and move, and
+ * snapshots are taken and sent all the time; {@code -Dchaos.seed} draws another one. Longer runs,
+ * with all kinds of faults, are for the command line: {@code bin/chaos}.
  */
 class ChaosIT {
 
@@ -26,7 +26,7 @@ class ChaosIT {
             "--seconds",
             "60",
             "--faults",
-            "kill,pause,cut,damage",
+            "kill,pause,cut,damage,reshape",
             "--snapshots",
             "eager",
             "--seed",

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class FaultScheduleTest {
 
   private static final Set<Fault.Kind> USUAL = Fault.Kind.usual();
-  private static final Set<Fault.Kind> ALL = EnumSet.complementOf(EnumSet.of(Fault.Kind.MEMBERS));
+  private static final Set<Fault.Kind> ALL =
+      EnumSet.complementOf(EnumSet.of(Fault.Kind.MEMBERS, Fault.Kind.RESHAPE));
 
   @Test
   void schedule_isTheSame_withTheSameSeed() {

@@ -84,6 +84,24 @@ class LogOrderTest {
   }
 
   @Test
+  void judge_followsAKey_acrossASplit() {
+    put("a", "1", at(90), 1, 2);
+    read("a", "1", new Placed.Place(4, 2, 2, 90, 2), 3, 4);
+    put("a", "2", new Placed.Place(4, 2, 3, 0, 2), 5, 6);
+    assertThat(judge()).isEmpty();
+    read("a", "1", new Placed.Place(4, 2, 3, 90, 2), 7, 8);
+    assertViolation("does not show the last write", "which shows index 90");
+  }
+
+  @Test
+  void judge_findsAParentThatAnswers_afterItsChildHas() {
+    put("a", "1", at(90), 1, 2);
+    put("a", "2", new Placed.Place(4, 2, 3, 0, 2), 3, 4);
+    read("a", "1", at(90, 90), 5, 6);
+    assertViolation("a former owner", "was in generation 2");
+  }
+
+  @Test
   void judge_findsALaterWriteAtAnEarlierIndex() {
     put("a", "1", at(9), 1, 2);
     put("b", "2", at(8), 3, 4);
