@@ -3,6 +3,8 @@ package org.raftactors.inspect;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
+import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
 
@@ -19,14 +21,20 @@ public final class PastState<Q, R> implements Closeable {
   private final LogPosition position;
   private final Instant timestamp;
   private final boolean committed;
+  private final Optional<KeyRange> range;
   private boolean closed;
 
   PastState(
-      StateMachine<?, Q, R> machine, LogPosition position, Instant timestamp, boolean committed) {
+      StateMachine<?, Q, R> machine,
+      LogPosition position,
+      Instant timestamp,
+      boolean committed,
+      Optional<KeyRange> range) {
     this.machine = machine;
     this.position = position;
     this.timestamp = timestamp;
     this.committed = committed;
+    this.range = range;
   }
 
   /** {@return the last entry that it includes} */
@@ -42,6 +50,11 @@ public final class PastState<Q, R> implements Closeable {
   /** {@return true if all entries in it are known to be committed} */
   public boolean isCommitted() {
     return committed;
+  }
+
+  /** {@return the keys that it holds; empty if no split or merge had changed them} */
+  public Optional<KeyRange> range() {
+    return range;
   }
 
   /**

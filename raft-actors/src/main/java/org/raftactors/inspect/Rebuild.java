@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.EntryContext;
 import org.raftactors.core.hosted.Body;
@@ -17,6 +18,8 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.RestoreFailedException;
@@ -57,7 +60,11 @@ final class Rebuild<C, Q, R> {
     try {
       feed(start, index);
       return new PastState<>(
-          machine, position, Instant.ofEpochMilli(timestampMillis), index <= replica.commitIndex());
+          machine,
+          position,
+          Instant.ofEpochMilli(timestampMillis),
+          index <= replica.commitIndex(),
+          hosted.range().map(KeyRange::of));
     } catch (IOException | RuntimeException | Error e) {
       try {
         machine.close();
@@ -105,6 +112,7 @@ final class Rebuild<C, Q, R> {
           });
     } else {
       hosted.pass(entry);
+      reshape(entry);
     }
     if (entry.kind() == EntryKind.COMMAND) {
       Payload payload = entry.payload();
@@ -122,13 +130,35 @@ final class Rebuild<C, Q, R> {
   private void apply(LogEntry entry, Body body) {
     for (int i = 0; i < body.commands().size(); i++) {
       Command bytes = body.commands().get(i);
-      ApplyContext context = new EntryContext(replica.partition(), entry).of(body, i);
+      ApplyContext context =
+          new EntryContext(replica.partition(), hosted.fence().generation(), entry).of(body, i);
       C command =
           call(
               "the codec cannot read",
               entry,
               () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
       call("the state machine cannot apply", entry, () -> machine.apply(context, command));
+    }
+  }
+
+  private void reshape(LogEntry entry) {
+    Attachment attachment = Attachment.of(entry);
+    if (attachment instanceof Attachment.Split split) {
+      hosted.split(split, Birth.SEED.index());
+      try {
+        machine.split(KeyRange.of(split.moved())).close();
+      } catch (Exception e) {
+        throw new UncheckedIOException(
+            failure(
+                "the state machine cannot split at index %d (%s)".formatted(entry.index(), e), e));
+      }
+    } else if (attachment instanceof Attachment.Absorb absorb) {
+      throw new UncheckedIOException(
+          failure(
+              ("partition %d was merged into it at index %d, and that state is not in the log: name"
+                      + " an earlier index, or one from the next snapshot on")
+                  .formatted(absorb.source(), entry.index()),
+              null));
     }
   }
 

@@ -15,6 +15,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.Span;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.SnapshotInfo;
 
@@ -125,6 +126,17 @@ public final class ReplicaData {
    */
   public boolean isIntact(SnapshotInfo snapshot) throws IOException {
     return files.isIntact(snapshot);
+  }
+
+  /**
+   * Reads the key range in a snapshot.
+   *
+   * @param snapshot an intact one
+   * @return empty if no split or merge had changed it
+   * @throws IOException if it cannot be read
+   */
+  public Optional<Span> range(SnapshotInfo snapshot) throws IOException {
+    return files.range(snapshot);
   }
 
   /** {@return the lowest index whose state can be built; empty if no snapshot joins the log} */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
@@ -66,16 +65,10 @@ public final class ReplicaWriter {
    * @param source the other replica, which stays as it is
    * @param log its usable part
    * @param entries stands at the first entry of that
-   * @param generation that it goes on in, unsealed; above that of the log if that is sealed
-   * @param isUndone tells the splits whose keys stay in this partition
+   * @param range that it goes on with
    * @throws IOException if something cannot be read or written
    */
-  public void copy(
-      ReplicaSpec source,
-      UsableLog log,
-      EntrySpool entries,
-      long generation,
-      Predicate<Attachment.Split> isUndone)
+  public void copy(ReplicaSpec source, UsableLog log, EntrySpool entries, NewRange range)
       throws IOException {
     SnapshotBase base = new SnapshotBase(log.start(), members().withFence(log.firstFence()));
     try (JournalAppender journal = newJournal()) {
@@ -86,17 +79,14 @@ public final class ReplicaWriter {
         for (long index = previous.index() + 1;
             index <= log.last().index() && bytes < EVENT_BYTES;
             index++) {
-          LogEntry entry = withOwnMembers(entries.next(index), isUndone);
+          LogEntry entry = withOwnMembers(entries.next(index), range);
           batch.add(entry);
           bytes += entry.sizeBytes();
         }
         journal.append(event(base, previous, batch));
         previous = batch.get(batch.size() - 1).position();
       }
-      Written end =
-          log.lastFence().admits(generation)
-              ? end(base, previous, log.lastMillis())
-              : opening(base, previous, log.lastMillis(), generation);
+      Written end = end(base, previous, log.lastMillis(), log.lastFence(), range);
       journal.append(
           log.snapshot().filter(SnapshotInfo::hosted).isPresent() ? end.onHostedBase() : end);
     }
@@ -109,14 +99,14 @@ public final class ReplicaWriter {
     }
   }
 
-  private LogEntry withOwnMembers(LogEntry entry, Predicate<Attachment.Split> isUndone) {
+  private LogEntry withOwnMembers(LogEntry entry, NewRange range) {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return entry;
     }
     Attachment attachment = Attachment.of(entry);
     if (attachment instanceof Attachment.Split split) {
       attachment =
-          isUndone.test(split)
+          split.child() == range.undoneChild()
               ? null
               : new Attachment.Split(
                   split.plan(),
@@ -157,16 +147,12 @@ public final class ReplicaWriter {
   /**
    * Writes a replica without a state.
    *
-   * @param generation that it begins in
+   * @param range that it begins with
    * @throws IOException if it cannot be written
    */
-  public void empty(long generation) throws IOException {
+  public void empty(NewRange range) throws IOException {
     try (JournalAppender journal = newJournal()) {
-      SnapshotBase base = baseAt(LogPosition.ZERO);
-      journal.append(
-          Fence.INITIAL.admits(generation)
-              ? end(base, LogPosition.ZERO, 0)
-              : opening(base, LogPosition.ZERO, 0, generation));
+      journal.append(end(baseAt(LogPosition.ZERO), LogPosition.ZERO, 0, Fence.INITIAL, range));
     }
   }
 
@@ -201,10 +187,23 @@ public final class ReplicaWriter {
     return new Configuration(spec.initialVoters(), spec.initialLearners());
   }
 
-  /** Ends a log with the entry that opens a later generation. */
-  private Written opening(SnapshotBase base, LogPosition last, long millis, long generation) {
-    LogPosition at = new LogPosition(last.index() + 1, term);
-    return event(base, last, List.of(fencing(at, millis, new Fence(generation, false), null)));
+  /** Ends a log with the entries that lead from its fence to its new range. */
+  private Written end(
+      SnapshotBase base, LogPosition last, long millis, Fence fence, NewRange range) {
+    if (fence.admits(range.generation())) {
+      return end(base, last, millis);
+    }
+    List<LogEntry> entries = new ArrayList<>();
+    int cuts = range.cuts().size();
+    for (int i = 0; i <= cuts; i++) {
+      entries.add(
+          fencing(
+              new LogPosition(last.index() + 1 + i, term),
+              millis,
+              new Fence(range.generation() - cuts + i, false),
+              i < cuts ? range.cuts().get(i) : null));
+    }
+    return event(base, last, entries);
   }
 
   private Written end(SnapshotBase base, LogPosition last, long millis) {

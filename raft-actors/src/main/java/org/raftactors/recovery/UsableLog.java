@@ -15,6 +15,7 @@ import org.raftactors.core.membership.Configurations;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.Span;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.UnreadableDataException;
@@ -30,6 +31,7 @@ public final class UsableLog {
   private final ReplicaData replica;
   private final Optional<SnapshotInfo> snapshot;
   private final List<LogEntry> fenceChanges = new ArrayList<>();
+  private Optional<Span> firstRange = Optional.empty();
   private boolean endsBeforeMerge;
   private LogPosition last;
   private long lastMillis;
@@ -62,6 +64,9 @@ public final class UsableLog {
       }
     }
     UsableLog log = new UsableLog(replica, newest);
+    if (newest.isPresent() && !log.firstFence().equals(Fence.INITIAL)) {
+      log.firstRange = replica.range(newest.get());
+    }
     if (log.start().index() < replica.base().index()) {
       log.damage =
           "its log begins after index "
@@ -96,6 +101,11 @@ public final class UsableLog {
     }
     last = entry.position();
     lastMillis = Math.max(lastMillis, entry.timestampMillis());
+  }
+
+  /** {@return the range before the first entry; empty if no split or merge had changed it} */
+  public Optional<Span> firstRange() {
+    return firstRange;
   }
 
   /** {@return the fence before the first entry} */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
+import org.raftactors.core.reshape.Span;
 
 /**
  * The snapshot files of a replica that does not run. Creates and removes nothing, not even drafts.
@@ -66,6 +68,19 @@ public final class ReadOnlySnapshots {
       return true;
     } catch (UnusableSnapshotException e) {
       return false;
+    }
+  }
+
+  /**
+   * Reads the key range in a snapshot.
+   *
+   * @param snapshot an intact one
+   * @return empty if no split or merge had changed it
+   * @throws IOException if it cannot be read
+   */
+  public Optional<Span> range(SnapshotInfo snapshot) throws IOException {
+    try (SnapshotStore.Content content = store.open(snapshot.name())) {
+      return ForeignSnapshot.open(snapshot.name(), content).hostedState(0).range();
     }
   }
 

@@ -19,6 +19,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
+import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.UnreadableDataException;
 
@@ -133,6 +134,26 @@ public final class NodeData implements AutoCloseable {
     Optional<ClusterMap> map = level < ClusterMap.RESHAPE_LEVEL ? Optional.empty() : files.map();
     return map.map(known -> known.partitions().at(position).id())
         .orElseGet(() -> keys.initialPartition(position));
+  }
+
+  /**
+   * Tells whether a key belonged to a partition at some index. Splits and merges change that.
+   *
+   * @param partition any; one that goes by its name holds every key
+   * @param state of that partition
+   * @param key as it is given to {@link RaftClient}
+   * @return false if the state knows nothing of the key, since another partition held it
+   * @throws IOException if the node's record is damaged, or it has none yet
+   */
+  public boolean holds(PartitionId partition, PastState<?, ?> state, String key)
+      throws IOException {
+    KeySpace keys = new KeySpace(files.record().partitions());
+    return state
+        .range()
+        .map(range -> range.contains(key))
+        .orElse(
+            partition.value() > keys.partitions()
+                || keys.initialPartition(keys.position(key)).equals(partition));
   }
 
   /**

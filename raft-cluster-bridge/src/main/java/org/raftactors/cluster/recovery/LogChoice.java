@@ -3,7 +3,6 @@ package org.raftactors.cluster.recovery;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,36 +45,16 @@ final class LogChoice {
     return Optional.ofNullable(best).map(Candidate::log);
   }
 
-  /** Returns the decision if the best log holds other keys than the partition is to have. */
-  PlannedPartition misfit(String fallback, boolean accepted) {
-    Candidate chosen = Objects.requireNonNull(best);
-    String text =
-        ("p%d: ALL OF ITS DATA IS LOST. Its log on %s ends in generation %d, and its range there"
-             + " does not fit the surviving map and logs: a split or merge lies between them. Add a"
-             + " survivor, or restore a backup instead; otherwise it begins empty on %s.")
-            .formatted(
-                partition,
-                chosen.survivor().node(),
-                chosen.log().lastStage().generation(),
-                fallback);
-    return new PlannedPartition(
-        partition, fallback, "", 0, 0, 0, nextTerm(), Loss.TOTAL, accepted, text + damages());
-  }
-
-  private long nextTerm() {
-    return 1 + candidates.stream().mapToLong(each -> each.log().term()).max().orElse(0);
-  }
-
   /**
    * Returns the decision.
    *
    * @param fallback the node for a partition that begins empty
    * @param accepted true if the operator accepts a loss that is certain
-   * @param undone splits and merges, behind which another partition may have taken writes of its
+   * @param change of its range in words, if any: another partition may have taken writes of its
    *     keys
    */
-  PlannedPartition planned(String fallback, boolean accepted, List<String> undone) {
-    long term = nextTerm();
+  PlannedPartition planned(String fallback, boolean accepted, String change) {
+    long term = 1 + candidates.stream().mapToLong(each -> each.log().term()).max().orElse(0);
     if (best == null) {
       String text =
           partition == 0
@@ -84,12 +63,12 @@ final class LogChoice {
               : "p%d: ALL OF ITS DATA IS LOST, as no survivor has a log of it that can be used. It begins empty on %s."
                   .formatted(partition, fallback);
       return new PlannedPartition(
-          partition, fallback, "", 0, 0, 0, term, Loss.TOTAL, accepted, text + damages());
+          partition, fallback, "", 0, 0, 0, term, Loss.TOTAL, accepted, text + change + damages());
     }
     SurvivingLog log = best.log();
     boolean isCut = !log.damage().isEmpty() || !isOfNewestCluster(log) || lacksCommits(log);
     Loss loss =
-        isCut ? Loss.PARTIAL : isComplete(log) && undone.isEmpty() ? Loss.NONE : Loss.POSSIBLE;
+        isCut ? Loss.PARTIAL : isComplete(log) && change.isEmpty() ? Loss.NONE : Loss.POSSIBLE;
     return new PlannedPartition(
         partition,
         best.survivor().node(),
@@ -100,10 +79,7 @@ final class LogChoice {
         term,
         loss,
         accepted || loss != Loss.PARTIAL,
-        kept(best)
-            + lost(log, loss)
-            + (undone.isEmpty() ? "" : " Undone: " + String.join(", ", undone) + ".")
-            + damages());
+        kept(best) + lost(log, loss) + change + damages());
   }
 
   /** Tells whether a damaged replica proves that more was committed than a log holds. */

@@ -19,11 +19,15 @@ import org.raftactors.cluster.rollback.NotesActor;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.Span;
 import org.raftactors.recovery.EntrySpool;
+import org.raftactors.recovery.NewRange;
 import org.raftactors.recovery.ReplicaWriter;
 import org.raftactors.recovery.UsableLog;
 
@@ -159,7 +163,11 @@ final class PlanApplication {
         Objects.requireNonNull(map.partition(new PartitionId(planned.partition())));
     ReplicaWriter writer = store.writer(spec(partition.id()), planned.term());
     if (planned.replica() == 0) {
-      writer.empty(partition.generation());
+      // An empty log has its initial range. It gets any other by giving the rest of all keys away.
+      Optional<PositionRange> initial = RecoveredMap.initialRange(map, partition.id());
+      PositionRange held =
+          initial.filter(range -> initial.equals(partition.range())).orElse(RangeChoice.ALL);
+      writer.empty(newRange(partition, HeldKeys.INITIAL, held));
       return;
     }
     ReplicaSpec source =
@@ -168,13 +176,43 @@ final class PlanApplication {
     if (log.damage().isEmpty()) {
       store.requireUnchanged(source.persistenceId(), log.replica().log().sequenceNumber());
     }
+    HeldKeys keys = HeldKeys.of(log);
     writer.copy(
         source,
         log,
         spool,
-        partition.generation(),
-        split ->
-            partition.range().filter(range -> range.contains(split.moved().first())).isPresent());
+        newRange(partition, keys, keys.range(partition.id(), map).orElse(RangeChoice.ALL)));
+  }
+
+  /** Compares the range that a log holds with the one that the plan gives it. */
+  private NewRange newRange(MappedPartition partition, HeldKeys keys, PositionRange held) {
+    PositionRange wanted = partition.range().orElse(held);
+    Optional<HeldKeys.Split> undone =
+        keys.lastSplit().filter(split -> !held.contains(wanted.last()));
+    long last = undone.map(HeldKeys.Split::moved).orElse(held).last();
+    List<Attachment.Split> cuts = new ArrayList<>();
+    if (held.first() != wanted.first()) {
+      cuts.add(cut(span(wanted.first(), last), span(held.first(), wanted.first() - 1)));
+    }
+    if (last != wanted.last()) {
+      cuts.add(cut(span(wanted.first(), wanted.last()), span(wanted.last() + 1, last)));
+    }
+    return new NewRange(partition.generation(), undone.map(HeldKeys.Split::child).orElse(0L), cuts);
+  }
+
+  /** Makes a split whose child is gone, so that its keys are dropped. */
+  private Attachment.Split cut(Span kept, Span dropped) {
+    return new Attachment.Split(
+        map.lastPlan(),
+        map.lastPartition(),
+        kept,
+        dropped,
+        List.of(RecoveredMap.FOUNDER),
+        List.of());
+  }
+
+  private Span span(long first, long last) {
+    return new Span(map.initialPartitions(), first, last);
   }
 
   private ReplicaSpec spec(PartitionId partition) {

@@ -9,14 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.recovery.LogChoice.Candidate;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.RecoveredMap;
 
@@ -72,20 +70,15 @@ final class RecoveryPlanner {
     List<PlannedPartition> partitions = new ArrayList<>();
     boolean hadMap = survivors.stream().anyMatch(Survivor::hadMap);
     if (hadMap) {
-      partitions.add(
-          system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM), List.of()));
+      partitions.add(system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM), ""));
     }
     boolean isNeeded = hadMap && !system.hasMajority();
-    RangeChoice ranges = new RangeChoice(old, bestLogs(old, system));
+    RangeChoice ranges = new RangeChoice(old, bestLogs(), newest.lineage());
     SortedMap<PartitionId, RecoveredMap.Founding> founders = new TreeMap<>();
-    for (PartitionId partition : partitionIds(old, ranges)) {
+    for (PartitionId partition : ranges.partitions()) {
       LogChoice choice = choice(partition);
-      boolean isAccepted = accepted.contains(partition);
       PlannedPartition planned =
-          ranges.fits(partition)
-                  && choice.log().stream().allMatch(log -> isComparable(log, old, system))
-              ? choice.planned(newest.node(), isAccepted, ranges.undone(partition))
-              : choice.misfit(newest.node(), isAccepted);
+          choice.planned(newest.node(), accepted.contains(partition), ranges.change(partition));
       partitions.add(planned);
       founders.put(partition, ranges.founding(partition, new NodeId(planned.node())));
       isNeeded |= !choice.hasMajority();
@@ -107,7 +100,7 @@ final class RecoveryPlanner {
             .toList(),
         warnings(isNeeded),
         partitions,
-        RecoveryFiles.encode(RecoveredMap.of(old, after, founders)));
+        RecoveryFiles.encode(RecoveredMap.of(old, after, founders, ranges.lastPartition())));
   }
 
   private LogChoice choice(PartitionId partition) {
@@ -115,39 +108,13 @@ final class RecoveryPlanner {
         partition.value(), newest.lineage(), logs.getOrDefault(partition.value(), List.of()));
   }
 
-  private Map<PartitionId, SurvivingLog> bestLogs(ClusterMap map, LogChoice system) {
+  private Map<PartitionId, SurvivingLog> bestLogs() {
     Map<PartitionId, SurvivingLog> best = new HashMap<>();
     logs.keySet().stream()
+        .filter(id -> id > 0)
         .map(PartitionId::new)
-        .forEach(
-            id ->
-                choice(id)
-                    .log()
-                    .filter(log -> isComparable(log, map, system))
-                    .ifPresent(log -> best.put(id, log)));
+        .forEach(id -> choice(id).log().ifPresent(log -> best.put(id, log)));
     return best;
-  }
-
-  /** Beyond the map's own, the generations of a log from another recovery may mean other ranges. */
-  private boolean isComparable(SurvivingLog log, ClusterMap map, LogChoice system) {
-    MappedPartition mapped = map.partition(new PartitionId(log.partition()));
-    return log.cluster().equals(system.log().map(SurvivingLog::cluster).orElse(newest.cluster()))
-        || log.lastStage().generation() == (mapped == null ? 1 : mapped.generation());
-  }
-
-  /** Lists the partitions that go on, with those that were created after the map. */
-  private Set<PartitionId> partitionIds(ClusterMap map, RangeChoice ranges) {
-    Set<PartitionId> ids = new TreeSet<>(ranges.partitions());
-    logs.keySet().stream()
-        .map(PartitionId::new)
-        .filter(
-            id ->
-                id.value() > map.lastPartition()
-                    || (map.partition(id) == null
-                        && !map.isGone(id)
-                        && choice(id).log().isPresent()))
-        .forEach(ids::add);
-    return ids;
   }
 
   /** Lists the nodes of a map, and those that have joined after it. */

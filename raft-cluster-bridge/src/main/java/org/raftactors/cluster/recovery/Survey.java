@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -25,9 +24,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.Whereabouts;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.recovery.UsableLog;
@@ -110,9 +107,9 @@ final class Survey {
     String cluster = history.cluster().clusterId();
     Set<StoredReplica> children = new TreeSet<>();
     for (SurvivingLog log : logs.keySet()) {
-      log.stages().stream()
-          .filter(stage -> stage.child() != 0)
-          .forEach(stage -> children.add(new StoredReplica(stage.child(), log.replica())));
+      log.keys()
+          .splits()
+          .forEach(split -> children.add(new StoredReplica(split.child(), log.replica())));
     }
     for (MappedPartition partition : map.partitions().all()) {
       MappedReplica here = partition.replicaOn(new NodeId(node));
@@ -167,21 +164,7 @@ final class Survey {
         Math.max(log.commitIndex(), replica.commitIndex()),
         log.voters().stream().map(set -> set.stream().map(ReplicaId::value).toList()).toList(),
         damage,
-        stages(log));
-  }
-
-  private static List<SurvivingLog.Stage> stages(UsableLog log) {
-    List<SurvivingLog.Stage> stages = new ArrayList<>();
-    stages.add(stage(log.firstFence(), null));
-    log.fenceChanges()
-        .forEach(entry -> stages.add(stage(entry.configuration().fence(), Attachment.of(entry))));
-    return stages;
-  }
-
-  private static SurvivingLog.Stage stage(Fence fence, @Nullable Attachment attachment) {
-    return attachment instanceof Attachment.Split split
-        ? new SurvivingLog.Stage(fence.generation(), false, split.child(), split.moved().first())
-        : new SurvivingLog.Stage(fence.generation(), fence.sealed(), 0, 0);
+        HeldKeys.of(log));
   }
 
   /** Applies all that the best log of the system partition holds. The first release had none. */

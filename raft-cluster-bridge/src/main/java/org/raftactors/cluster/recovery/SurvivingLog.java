@@ -17,7 +17,7 @@ import org.raftactors.core.log.LogPosition;
  *     beyond the last entry
  * @param voters each set of voters that may have counted since that index
  * @param damage reason why the replica had more than that; empty if it had not
- * @param stages its fences in order, that of its snapshot first
+ * @param keys that it holds
  */
 record SurvivingLog(
     String cluster,
@@ -29,46 +29,7 @@ record SurvivingLog(
     long commitIndex,
     List<List<Long>> voters,
     String damage,
-    List<Stage> stages) {
-
-  /**
-   * A generation of the partition.
-   *
-   * @param generation its number
-   * @param sealed true if the partition takes no requests in it
-   * @param child the partition that the entry which began it splits off; 0 if there is no such
-   *     entry
-   * @param boundary the first position of that child
-   */
-  record Stage(long generation, boolean sealed, long child, long boundary) {}
-
-  /** The log of a partition whose range has never changed. */
-  SurvivingLog(
-      String cluster,
-      long partition,
-      long replica,
-      long term,
-      LogPosition last,
-      long lastMillis,
-      long commitIndex,
-      List<List<Long>> voters,
-      String damage) {
-    this(
-        cluster,
-        partition,
-        replica,
-        term,
-        last,
-        lastMillis,
-        commitIndex,
-        voters,
-        damage,
-        List.of(new Stage(1, false, 0, 0)));
-  }
-
-  Stage lastStage() {
-    return stages.get(stages.size() - 1);
-  }
+    HeldKeys keys) {
 
   boolean isVoter() {
     return voters.stream().anyMatch(set -> set.contains(replica));

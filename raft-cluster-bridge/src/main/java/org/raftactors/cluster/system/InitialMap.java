@@ -70,7 +70,7 @@ final class InitialMap {
     return new MappedPartition(id, range, Optional.empty(), 1, genesis, replicas, replicas.size());
   }
 
-  private static PositionRange range(KeySpace keys, PartitionId id) {
+  static PositionRange range(KeySpace keys, PartitionId id) {
     long last =
         id.value() == keys.partitions()
             ? -1

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -39,9 +40,13 @@ public final class RecoveredMap {
    * @param old the newest map that has survived
    * @param nodes all that are known; those that are up have survived
    * @param founders the beginning of each partition, also of such as the old map does not know yet
+   * @param lastPartition the highest id that was given
    */
   public static ClusterMap of(
-      ClusterMap old, List<MappedNode> nodes, SortedMap<PartitionId, Founding> founders) {
+      ClusterMap old,
+      List<MappedNode> nodes,
+      SortedMap<PartitionId, Founding> founders,
+      long lastPartition) {
     List<MappedPartition> partitions = new ArrayList<>();
     founders.forEach((id, founding) -> partitions.add(founded(id, founding, old.partition(id))));
     boolean isReshaped = partitions.stream().anyMatch(each -> each.generation() > 1);
@@ -53,7 +58,7 @@ public final class RecoveredMap {
         InitialMap.system(
             nodes.stream().filter(node -> node.standing() == NodeStanding.UP).toList()),
         PartitionTable.of(partitions),
-        Math.max(old.lastPartition(), founders.lastKey().value()),
+        lastPartition,
         old.lastPlan(),
         old.settings());
   }
@@ -106,9 +111,13 @@ public final class RecoveredMap {
     return node.besideOthers().leading(true).as(survives ? NodeStanding.UP : NodeStanding.GONE);
   }
 
-  /** Tells whether a map still has each plan that was closed in its cluster. */
-  public static boolean hasAllPlans(ClusterMap map) {
-    return map.ended().size() < ClusterMap.KEPT_PLANS;
+  /**
+   * Returns the range that a partition was created with; empty if it came later than its cluster.
+   */
+  public static Optional<PositionRange> initialRange(ClusterMap map, PartitionId partition) {
+    return partition.value() > map.initialPartitions()
+        ? Optional.empty()
+        : Optional.of(InitialMap.range(new KeySpace(map.initialPartitions()), partition));
   }
 
   private static MappedPartition founded(

@@ -43,7 +43,16 @@ class RecoveryPlannerTest {
       long term,
       List<List<Long>> voters) {
     return new SurvivingLog(
-        cluster, partition, replica, term, new LogPosition(index, term), 0, 0, voters, "");
+        cluster,
+        partition,
+        replica,
+        term,
+        new LogPosition(index, term),
+        0,
+        0,
+        voters,
+        "",
+        HeldKeys.INITIAL);
   }
 
   private static SurvivingLog log(long replica, long index, long term) {

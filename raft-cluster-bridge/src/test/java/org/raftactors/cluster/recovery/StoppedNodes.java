@@ -25,6 +25,8 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.AttachmentFormat;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.inspect.ReplicaData;
@@ -96,6 +98,39 @@ public final class StoppedNodes {
     try (OfflineStore store = new OfflineStore(config(node), 0)) {
       store.append(
           journal, new Written(state.hardState(), state.base(), last, entries, state.commitHint()));
+    }
+  }
+
+  /** Ends a log with a split, seal or merge that its replica has not applied. */
+  public static void appendReshaping(Path node, PartitionId partition, Attachment attachment)
+      throws IOException {
+    DurableState state;
+    String journal;
+    try (NodeFiles files = NodeFiles.open(node)) {
+      ReplicaData replica = files.replica(partition).orElseThrow();
+      state = replica.log().state();
+      journal =
+          OfflineStore.spec(files.record().clusterId(), partition.value(), replica.id().value())
+              .persistenceId();
+    }
+    Configuration members = state.configurations().latest();
+    Fence fence =
+        new Fence(members.fence().generation() + 1, attachment instanceof Attachment.Seal);
+    byte[] bytes =
+        ConfigurationFormat.writeEntry(
+            members.withFence(fence), AttachmentFormat.write(attachment));
+    LogPosition last = state.last();
+    LogEntry entry =
+        new LogEntry(
+            last.index() + 1,
+            last.term(),
+            state.lastTimestampMillis(),
+            EntryKind.CONFIGURATION,
+            Payload.of(bytes));
+    try (OfflineStore store = new OfflineStore(config(node), 0)) {
+      store.append(
+          journal,
+          new Written(state.hardState(), state.base(), last, List.of(entry), state.commitHint()));
     }
   }
 

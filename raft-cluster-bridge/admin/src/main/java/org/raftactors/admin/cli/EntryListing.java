@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.reshape.Attachment;
 import org.raftactors.inspect.ReplicaData;
 
 /** Prints a range of a log while it is read: a line of text or a JSON object for each entry. */
@@ -67,7 +69,9 @@ final class EntryListing {
   private String text(LogEntry entry, boolean committed) {
     String content = payloads ? payload(entry) : "";
     if (entry.kind() == EntryKind.CONFIGURATION) {
-      content = ReplicaListing.roles(entry.configuration()).toString();
+      content =
+          ReplicaListing.roles(entry.configuration())
+              + reshaping(entry).map(text -> " " + text).orElse("");
     }
     return ROW.formatted(
             entry.index(),
@@ -98,7 +102,19 @@ final class EntryListing {
                 ids.forEach(id -> members.add(id.value()));
               });
     }
+    reshaping(entry).ifPresent(text -> one.put("reshaping", text));
     return (payloads ? one.put("payload", payload(entry)) : one).toString();
+  }
+
+  private static Optional<String> reshaping(LogEntry entry) {
+    Attachment attachment = Attachment.of(entry);
+    if (attachment instanceof Attachment.Split split) {
+      return Optional.of("gives %s to partition %d".formatted(split.moved(), split.child()));
+    } else if (attachment instanceof Attachment.Absorb absorb) {
+      return Optional.of(
+          "takes %s from partition %d".formatted(absorb.absorbed(), absorb.source()));
+    }
+    return Optional.ofNullable(attachment).map(seal -> "sealed for plan " + seal.plan());
   }
 
   private static String kind(LogEntry entry) {

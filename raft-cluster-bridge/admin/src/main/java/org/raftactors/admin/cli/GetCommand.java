@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.raftactors.Codec;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.inspect.Finding;
@@ -27,7 +28,7 @@ record GetCommand<C, Q, R>(
 
   @Override
   public String usage() {
-    return "get KEY --data-dir DIR [--as-of INDEX] [--uncommitted] [--json]";
+    return "get KEY --data-dir DIR [--partition N] [--as-of INDEX] [--uncommitted] [--json]";
   }
 
   @Override
@@ -36,7 +37,8 @@ record GetCommand<C, Q, R>(
     reads a key from the directory of a stopped node, as of an index of its
     partition: by default the last one that is known there to be committed. With
     --uncommitted up to the end of the log. A KEY with a hyphen first stands
-    behind --. Changes nothing.
+    behind --. --partition names one that had the key before a split or merge, or
+    one that goes by its name. Changes nothing.
     """;
   }
 
@@ -46,13 +48,17 @@ record GetCommand<C, Q, R>(
         new CommandLine(
             name(),
             arguments,
-            StoppedNodes.names("--data-dir", "--as-of"),
+            StoppedNodes.names("--data-dir", "--as-of", "--partition"),
             Set.of("--json", "--uncommitted"),
             "one key");
     OptionalLong asOf =
         line.has("--as-of") ? OptionalLong.of(line.number("--as-of")) : OptionalLong.empty();
     try (NodeData data = StoppedNodes.open(line.path("--data-dir"), line)) {
-      ReplicaData replica = data.replica(data.partitionOf(line.operand()));
+      ReplicaData replica =
+          data.replica(
+              line.has("--partition")
+                  ? new PartitionId(line.number("--partition"))
+                  : data.partitionOf(line.operand()));
       List<Finding> findings =
           Stream.concat(data.problems().stream(), replica.damage().stream()).toList();
       findings.forEach(each -> context.output().complain(StoppedNodes.text(each)));
@@ -70,6 +76,14 @@ record GetCommand<C, Q, R>(
               ? replica.asOfUncommitted(
                   asOf.orElse(replica.last().index()), commands, application.factory())
               : replica.asOf(asOf.orElse(replica.commitIndex()), commands, application.factory())) {
+        if (!data.holds(replica.partition(), state, line.operand())) {
+          context
+              .output()
+              .complain(
+                  "partition %d did not hold this key at index %d: name the one that did with --partition"
+                      .formatted(replica.partition().value(), state.position().index()));
+          return false;
+        }
         print(replica, state, line, context.output());
       }
       return true;

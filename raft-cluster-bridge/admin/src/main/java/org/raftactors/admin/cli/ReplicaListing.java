@@ -16,6 +16,7 @@ import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -62,6 +63,11 @@ record ReplicaListing(
                                 .collect(Collectors.joining(", "))));
               }
             });
+    Fence fence = replica.members().fence();
+    if (!fence.equals(Fence.INITIAL)) {
+      output.say(
+          "  range     generation " + fence.generation() + (fence.sealed() ? ", sealed" : ""));
+    }
     output.say(
         "  log       base %s, commit %d, last %s"
             .formatted(text(replica.base()), replica.commitIndex(), text(replica.last())));
@@ -101,6 +107,8 @@ record ReplicaListing(
 
   private void put(ObjectNode one, ReplicaData replica) {
     one.put("damaged", replica.damage().isPresent())
+        .put("generation", replica.members().fence().generation())
+        .put("sealed", replica.members().fence().sealed())
         .put("term", replica.term())
         .put("votedFor", replica.votedFor().map(ReplicaId::value).orElse(null));
     roles(replica)

@@ -1,0 +1,13 @@
+package org.raftactors.recovery;
+
+import java.util.List;
+import org.raftactors.core.reshape.Attachment;
+
+/**
+ * The keys that a recovered log goes on with.
+ *
+ * @param generation that it goes on in, unsealed
+ * @param undoneChild the child of a split whose keys stay; 0 if there is none
+ * @param cuts splits that give away what others hold, in the generations just before that one
+ */
+public record NewRange(long generation, long undoneChild, List<Attachment.Split> cuts) {}

@@ -1,0 +1,67 @@
+package org.raftactors.cluster.recovery;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.PositionRange;
+import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.reshape.Span;
+import org.raftactors.recovery.UsableLog;
+
+/**
+ * The keys of a surviving log, by its snapshot and its entries.
+ *
+ * @param generation at its end
+ * @param sealed true if it takes no requests there
+ * @param since a committed generation in which it had these keys, or that of its last split
+ * @param ranges its range; none if no split or merge has changed that
+ * @param splits those behind its snapshot, in order
+ */
+record HeldKeys(
+    long generation, boolean sealed, long since, List<PositionRange> ranges, List<Split> splits) {
+
+  static final HeldKeys INITIAL = new HeldKeys(1, false, 1, List.of(), List.of());
+
+  /** An entry that gives a range to a child. */
+  record Split(long generation, long child, PositionRange moved) {}
+
+  static HeldKeys of(UsableLog log) {
+    Optional<Span> range = log.firstRange();
+    Fence fence = log.firstFence();
+    long since = fence.generation();
+    List<Split> splits = new ArrayList<>();
+    for (LogEntry entry : log.fenceChanges()) {
+      fence = entry.configuration().fence();
+      if (Attachment.of(entry) instanceof Attachment.Split split) {
+        range = Optional.of(split.kept());
+        since = fence.generation();
+        splits.add(new Split(since, split.child(), range(split.moved())));
+      }
+    }
+    return new HeldKeys(
+        fence.generation(),
+        fence.sealed(),
+        since,
+        range.map(HeldKeys::range).stream().toList(),
+        splits);
+  }
+
+  private static PositionRange range(Span span) {
+    return new PositionRange(span.first(), span.last());
+  }
+
+  /** Returns the range at the log's end; empty for a partition that goes by its name. */
+  Optional<PositionRange> range(PartitionId partition, ClusterMap map) {
+    return ranges.stream().findFirst().or(() -> RecoveredMap.initialRange(map, partition));
+  }
+
+  /** Returns the split that began the last generation, if one did. */
+  Optional<Split> lastSplit() {
+    return splits.stream().filter(each -> each.generation() == generation).findFirst();
+  }
+}

@@ -1,0 +1,105 @@
+package org.raftactors.cluster.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PositionRange;
+import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.cluster.system.ReshapedMaps;
+import org.raftactors.core.log.LogPosition;
+
+class RangeChoiceTest {
+
+  private static final NodeId NODE = new NodeId("n1");
+  private static final PartitionId P1 = new PartitionId(1);
+  private static final PartitionId P2 = new PartitionId(2);
+  private static final PositionRange LOW = new PositionRange(0, 9);
+  private static final PositionRange HIGH = new PositionRange(10, -1);
+  private static final ClusterMap ONE =
+      RecoveredMap.assumed(new NodeRecord("c", 1, Map.of("n1", "s1"), ""));
+
+  private final Map<PartitionId, SurvivingLog> logs = new HashMap<>();
+
+  private void survives(
+      PartitionId id,
+      long generation,
+      boolean sealed,
+      PositionRange range,
+      HeldKeys.Split... splits) {
+    HeldKeys keys = new HeldKeys(generation, sealed, generation, List.of(range), List.of(splits));
+    logs.put(
+        id,
+        new SurvivingLog("c", id.value(), 1, 1, new LogPosition(5, 1), 0, 5, List.of(), "", keys));
+  }
+
+  /** A table cannot be made of ranges that do not tile the key space. */
+  private PartitionTable recovered(ClusterMap map) {
+    RangeChoice choice = new RangeChoice(map, logs, List.of("c"));
+    SortedMap<PartitionId, RecoveredMap.Founding> founders = new TreeMap<>();
+    choice.partitions().forEach(id -> founders.put(id, choice.founding(id, NODE)));
+    return RecoveredMap.of(map, map.nodes(), founders, choice.lastPartition()).partitions();
+  }
+
+  @Test
+  void split_isUndone_unlessItsChildHasSurvived() {
+    survives(P1, 2, false, LOW, new HeldKeys.Split(2, 2, HIGH));
+    assertThat(recovered(ONE).all()).extracting(MappedPartition::id).containsExactly(P1);
+    survives(P2, 2, false, HIGH);
+    assertThat(recovered(ONE).at(10).id()).isEqualTo(P2);
+  }
+
+  @Test
+  void sealedSource_isReopened_unlessItWasAbsorbed() {
+    survives(P1, 2, false, LOW);
+    survives(P2, 3, true, HIGH);
+    assertThat(recovered(ONE).at(10))
+        .matches(owner -> owner.id().equals(P2) && owner.generation() > 3);
+    survives(P1, 4, false, RangeChoice.ALL);
+    assertThat(recovered(ONE).all()).extracting(MappedPartition::id).containsExactly(P1);
+  }
+
+  @Test
+  void key_goesToItsLatestLogOrToAnEmptyPartition_whenLogsAndMapEndAnywhere() {
+    for (int seed = 0; seed < Integer.getInteger("recovery.seeds", 100); seed++) {
+      Random random = new Random(seed);
+      List<ClusterMap> maps = ReshapedMaps.draw(random, 8);
+      logs.clear();
+      for (int i = random.nextInt(12); i > 0; i--) {
+        MappedPartition then =
+            maps.get(random.nextInt(maps.size())).partitions().at(random.nextLong());
+        survives(then.id(), then.generation(), false, then.range().orElseThrow());
+      }
+      ClusterMap map = maps.get(random.nextInt(maps.size()));
+      PartitionTable table = recovered(map);
+      assertThat(table.at(0).id()).isEqualTo(P1);
+      for (long position : random.longs(20).toArray()) {
+        MappedPartition owner = table.at(position);
+        assertThat(owner.generation())
+            .as("seed %d", seed)
+            .isGreaterThanOrEqualTo(map.partitions().at(position).generation());
+        if (logs.containsKey(owner.id())) {
+          assertThat(
+                  logs.values().stream()
+                      .filter(log -> log.keys().ranges().get(0).contains(position))
+                      .max(Comparator.comparingLong(log -> log.keys().generation()))
+                      .map(SurvivingLog::partition))
+              .as("seed %d", seed)
+              .contains(owner.id().value());
+        }
+      }
+    }
+  }
+}
