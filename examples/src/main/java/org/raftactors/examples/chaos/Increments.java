@@ -43,7 +43,7 @@ final class Increments {
     }
 
     boolean agreesWith(Answer other) {
-      return namesItsEntry() && other.namesItsEntry() ? equals(other) : value == other.value;
+      return (namesItsEntry() && other.namesItsEntry()) ? equals(other) : value == other.value;
     }
   }
 

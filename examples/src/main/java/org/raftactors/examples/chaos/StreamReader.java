@@ -47,8 +47,7 @@ final class StreamReader {
     for (JsonNode json : answer) {
       Token token = Token.parse(json.get("token").asText());
       if (json.has("compacted")) {
-        gaps.incrementAndGet();
-      } else {
+        gaps.incrementAndGet(); } else if (json.has("key")) {
         List<Long> amounts = new ArrayList<>();
         json.get("by").forEach(by -> amounts.add(by.asLong()));
         elements.add(

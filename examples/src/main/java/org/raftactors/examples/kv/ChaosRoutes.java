@@ -1,5 +1,7 @@
 package org.raftactors.examples.kv;
 
+import org.raftactors.LogEvent;
+import org.raftactors.PartitionGoneException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -164,12 +166,12 @@ final class ChaosRoutes extends AllDirectives {
             });
   }
 
-  /** Follows a partition for a while. A compacted log is the last element. */
+  /** Follows a partition for a while. A compacted log is the last element; a split or merge has only a token. */
   private CompletionStage<JsonNode> stream(JsonNode arguments, Duration time) {
-    Source<Committed<KvCommand>, ?> source =
+    Source<LogEvent<KvCommand>, ?> source =
         arguments.has("after")
-            ? streams.after(Token.parse(arguments.get("after").asText()))
-            : streams.fromStart(new PartitionId(arguments.get("partition").asLong()));
+            ? streams.eventsAfter(Token.parse(arguments.get("after").asText()))
+            : streams.eventsFromStart(new PartitionId(arguments.get("partition").asLong()));
     ArrayNode elements = Answers.object().arrayNode();
     return source
         .take(MAX_ELEMENTS)
@@ -179,15 +181,16 @@ final class ChaosRoutes extends AllDirectives {
             (done, failure) -> {
               if (failure != null && Answers.cause(failure) instanceof LogCompactedException gap) {
                 elements.addObject().put("token", gap.earliest().asText()).put("compacted", true);
-              } else if (failure != null) {
+              } else if (failure != null && !(Answers.cause(failure) instanceof PartitionGoneException)) {
                 throw new CompletionException(Answers.cause(failure));
               }
               return elements;
             });
   }
 
-  private static void describe(Committed<KvCommand> element, ObjectNode json) {
-    json.put("token", element.token().asText())
+  private static void describe(LogEvent<KvCommand> event, ObjectNode json) { json.put("token", event.token().asText());
+if (!(event instanceof Committed<KvCommand> element)) { return; }
+json
         .put("millis", element.timestamp().toEpochMilli())
         .put("key", element.commands().get(0).key());
     ArrayNode added = json.putArray("by");
