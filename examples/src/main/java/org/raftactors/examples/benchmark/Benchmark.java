@@ -104,6 +104,8 @@ public final class Benchmark {
       case FAILOVER -> new FailoverScenario(options, cluster, results).run();
       case RESTART -> new RestartScenario(options, cluster, results).run();
       case SLEEP -> new SleepScenario(options, cluster, results).run();
+      case SPLIT -> new ElasticScenario(options, cluster, results).split();
+      case JOIN -> new ElasticScenario(options, cluster, results).join();
       case IDLE -> new IdleScenario(options, cluster, results).run();
     };
   }

@@ -77,7 +77,7 @@ final class BenchmarkCluster implements AutoCloseable {
   private void issueCertificates() throws IOException {
     try {
       ThrowAwayCa ca = new ThrowAwayCa(root);
-      for (int i = 1; i <= NODES; i++) {
+      for (int i = 1; i <= NODES + 1; i++) {
         ca.issue("n" + i);
       }
     } catch (GeneralSecurityException e) {
@@ -107,26 +107,37 @@ final class BenchmarkCluster implements AutoCloseable {
     if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
       jvm.add("-Draft-actors.node.client.linger=0ms");
     }
-    if (options.scenario() != Scenario.IDLE && options.scenario() != Scenario.SLEEP) {
+    if (options.scenario() != Scenario.IDLE
+        && options.scenario() != Scenario.SLEEP
+        && !options.scenario().isElastic()) {
       // These scenarios gather the leaders of all partitions on the first node.
       jvm.add("-Draft-actors.node.eager-partitions=" + options.partitions());
       jvm.add("-Draft-actors.leader-balancing.enabled=off");
     }
     jvm.add("-Draft-actors.node.describe-timeout=20s"); // a thousand replicas may start at once
+    if (i > NODES) {
+      jvm.add("-Draft-actors.node.join=on");
+    }
     jvm.addAll(options.jvm());
     return ServerProcess.java(
         "n" + i,
         root.resolve("n" + i + ".log"),
         jvm,
-        BenchmarkServer.class,
+        options.scenario().isElastic() ? ElasticServer.class : BenchmarkServer.class,
         List.of(
             "n" + i,
-            seeds,
+            i > NODES ? seeds + ",n" + i + "@127.0.0.1:" + FreePorts.find(1).get(0) : seeds,
             data.toString(),
             Integer.toString(options.partitions()),
             Integer.toString(options.keys()),
             options.mode().name(),
             Integer.toString(options.applyMicros())));
+  }
+
+  /** Starts a fourth node. */
+  ServerProcess join() throws IOException {
+    nodes.add(start(NODES + 1));
+    return nodes.get(NODES);
   }
 
   /** A process that loads the first node over HTTP. */

@@ -87,22 +87,7 @@ final class BenchmarkServer {
    */
   public static void main(String[] arguments) throws Exception {
     Sayings sayings = new Sayings();
-    List<String> seeds = List.of(arguments[1].split(",", -1));
-    String address =
-        seeds.stream()
-            .filter(seed -> seed.startsWith(arguments[0] + "@"))
-            .findFirst()
-            .orElseThrow();
-    NodeConfig config =
-        new NodeConfig(
-            arguments[0],
-            "127.0.0.1",
-            Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)),
-            "127.0.0.1",
-            seeds,
-            Path.of(arguments[2]),
-            Integer.parseInt(arguments[3]));
-    Config loaded = config.load();
+    Config loaded = configuration(arguments);
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "benchmark", loaded);
     Map<PartitionId, Tally> tallies = new ConcurrentHashMap<>();
     RaftNode node = RaftNode.get(system);
@@ -125,6 +110,28 @@ final class BenchmarkServer {
     long election = loaded.getDuration("raft-actors.partition.election-timeout-min").toMillis();
     sayings.say("ready " + election + " " + http);
     sayings.obey(server::obey);
+  }
+
+  /**
+   * Reads the first arguments of a node: its id, seeds, data directory and number of partitions.
+   */
+  static Config configuration(String[] arguments) {
+    List<String> seeds = List.of(arguments[1].split(",", -1));
+    String address =
+        seeds.stream()
+            .filter(seed -> seed.startsWith(arguments[0] + "@"))
+            .findFirst()
+            .orElseThrow();
+    NodeConfig config =
+        new NodeConfig(
+            arguments[0],
+            "127.0.0.1",
+            Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)),
+            "127.0.0.1",
+            seeds,
+            Path.of(arguments[2]),
+            Integer.parseInt(arguments[3]));
+    return config.load();
   }
 
   private void obey(List<String> words) throws Exception {

@@ -51,6 +51,10 @@ final class OptionRules {
               "--chart"),
           Scenario.REQUESTS,
           Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
+          Scenario.SPLIT,
+          Set.of("--mebibytes", "--rate", "--prewarm", "--measure"),
+          Scenario.JOIN,
+          Set.of("--mebibytes", "--rate", "--prewarm", "--measure"),
           Scenario.SLEEP,
           Set.of("--prewarm", "--warm", "--measure"),
           Scenario.IDLE,
@@ -98,6 +102,11 @@ final class OptionRules {
     refuse(
         options.scenario() == Scenario.OVERLOAD && !byClient,
         "--scenario overload needs --mode client or session");
+    refuse(
+        options.scenario().isElastic() && (options.rate() == 0 || options.partitions() < 2),
+        "--scenario "
+            + wordOf(options.scenario())
+            + " needs a --rate above 0, and two --partitions at least");
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),

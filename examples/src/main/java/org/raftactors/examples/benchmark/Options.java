@@ -18,6 +18,7 @@ import java.util.List;
  * @param absence true if a follower is down during the warm-up of each cell, and comes back for its
  *     measurement
  * @param entries length of the log before a restart, in entries
+ * @param mebibytes size of the state that is split, or of all that a new node gets its share of
  * @param classArchive true if restarted nodes load their classes from an archive
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
@@ -44,6 +45,7 @@ record Options(
     int applyMicros,
     boolean absence,
     long entries,
+    int mebibytes,
     boolean classArchive,
     boolean tls,
     boolean sync,
@@ -60,8 +62,8 @@ record Options(
 
   static final String USAGE =
       """
-      Usage: benchmark [--scenario load|failover|restart|idle|overload|requests]
-                       [--cells PAYLOAD:WINDOW,...] [--apply-micros N]
+      Usage: benchmark [--scenario load|failover|restart|idle|overload|requests|sleep|split|join]
+                       [--cells PAYLOAD:WINDOW,...] [--apply-micros N] [--mebibytes N]
                        [--mode embedded|client|session|http] [--reads PERCENT] [--read-level LEVEL]
                        [--rate N] [--partitions N] [--keys N] [--absence] [--entries N]
                        [--class-archive] [--sync on|off] [--prewarm SECONDS] [--prewarm-window N] [--warm SECONDS]
@@ -88,6 +90,12 @@ record Options(
                              again 0.5 times as much, each for --measure seconds; --chart draws it
         --scenario requests  for each cell, by a client: plain writes, writes in a session, and reads
                              of each level
+        --scenario split     the first of 4 --partitions is filled with values of 1 KiB, then split and
+                             merged five times while a session writes to all at --rate (1000): the
+                             longest wait of its keys, and the latency of the others until a second
+                             after the change, beside that of --measure quiet seconds
+        --scenario join      a fourth node joins 16 --partitions under the same load: the time until it
+                             has its share. Needs four times --mebibytes on disk, but not in memory
 
       An option that would have no effect is refused.
 
@@ -107,6 +115,7 @@ record Options(
         --absence           the third node is killed before a cell's warm-up and comes back when it is
                             measured; the line says after how many seconds it had what it had missed
         --entries N         length of the log before a restart (1000000)
+        --mebibytes N       size of the partition that is split (100), or of all before a join (1024)
         --class-archive     a node leaves an archive of its classes when it stops, and all have it when
                             they are restarted, as src-docs/operating.md advises
         --tls               the nodes talk to each other by mutual TLS, with a throw-away CA

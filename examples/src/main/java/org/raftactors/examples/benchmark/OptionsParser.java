@@ -32,6 +32,7 @@ final class OptionsParser {
   private int applyMicros;
   private boolean absence;
   private int entries = 1_000_000;
+  private int mebibytes;
   private boolean classArchive;
   private boolean tls;
   private boolean sync = true;
@@ -78,6 +79,7 @@ final class OptionsParser {
       case "--keys" -> keys = integer(name, value, 0, 10_000_000);
       case "--apply-micros" -> applyMicros = integer(name, value, 0, 1_000_000);
       case "--entries" -> entries = integer(name, value, 1, 99_999_999);
+      case "--mebibytes" -> mebibytes = integer(name, value, 1, 1_000_000);
       case "--sync" -> sync = word(name, value, Switch.class) == Switch.ON;
       case "--prewarm" -> prewarm = integer(name, value, 0, 3600);
       case "--prewarm-window" -> prewarmWindow = integer(name, value, 1, 1_000_000);
@@ -93,9 +95,29 @@ final class OptionsParser {
 
   private Options options() {
     OptionRules.check(scenario, given);
+    if (scenario.isElastic()) {
+      elasticDefaults();
+    }
     Options options = build();
     OptionRules.check(options, given);
     return options;
+  }
+
+  private void elasticDefaults() {
+    boolean joins = scenario == Scenario.JOIN;
+    if (!given.contains("--partitions")) {
+      partitions = joins ? 16 : 4;
+    }
+    if (!given.contains("--mebibytes")) {
+      mebibytes = joins ? 1_024 : 100;
+    }
+    if (!given.contains("--rate")) {
+      rate = 1_000;
+    }
+    if (joins) { // the small log of the ballast must not take the place of its snapshots
+      jvm.add(0, "-Draft-actors.partition.log-kept-entries=0");
+      jvm.add(0, "-Draft-actors.partition.log-kept-bytes=0");
+    }
   }
 
   private Options build() {
@@ -132,6 +154,7 @@ final class OptionsParser {
         applyMicros,
         absence,
         entries,
+        mebibytes,
         classArchive,
         tls,
         sync,

@@ -21,12 +21,23 @@ enum Scenario {
   REQUESTS("256:1,256:256"),
 
   /** Many partitions that start, rest and wake. */
-  SLEEP("256:1024");
+  SLEEP("256:1024"),
+
+  /** Waits of keys while their partition is split and merged, and latency of the others. */
+  SPLIT("256:1"),
+
+  /** Time until a fourth node has its share of the replicas. */
+  JOIN("256:1");
 
   private final String cells;
 
   Scenario(String cells) {
     this.cells = cells;
+  }
+
+  /** True if partitions change in it. */
+  boolean isElastic() {
+    return this == SPLIT || this == JOIN;
   }
 
   /** The cells that are loaded if the command line names none. */

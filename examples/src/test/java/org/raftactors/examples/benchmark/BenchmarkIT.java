@@ -169,6 +169,16 @@ class BenchmarkIT {
 
   @Test
   @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
+  void splitAndJoin_areMeasured() throws Exception {
+    String small = " --mebibytes 8 --partitions 4 --rate 50 --prewarm 0 --measure 1";
+    assertThat(run("--scenario split" + small))
+        .extracting(line -> line.path("kind").asText())
+        .startsWith("quiet", "split", "merge");
+    assertThat(run("--scenario join" + small).get(1).path("moved_partitions").asInt()).isEqualTo(3);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
   void restart_isMeasured() throws Exception {
     JsonNode line = run("--scenario restart --cells 16:8 --entries 20 --class-archive").get(0);
     assertThat(line.path("applied").asLong()).isGreaterThanOrEqualTo(20);

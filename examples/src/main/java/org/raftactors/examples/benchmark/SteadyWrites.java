@@ -1,0 +1,75 @@
+package org.raftactors.examples.benchmark;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.RaftSession;
+import org.raftactors.monitoring.Histogram;
+
+/**
+ * Writes of one session at a fixed rate, to keys of all partitions in turn. Each latency counts
+ * from the time at which its write was due. One thread writes; answers come on any.
+ */
+final class SteadyWrites {
+
+  private static final int VALUE_BYTES = 16;
+  private static final long BEAT_NANOS = 200_000;
+
+  private final RaftSession<String, String> session;
+  private final Predicate<String> isAffected;
+  private final Recorder affected = new Recorder(2);
+  private final Recorder others = new Recorder(2);
+  private final LongAdder failed = new LongAdder();
+  private final Semaphore answered = new Semaphore(0);
+
+  /** Keeps the latencies of the affected keys apart from those of the others. */
+  SteadyWrites(RaftSession<String, String> session, Predicate<String> isAffected) {
+    this.session = session;
+    this.isAffected = isAffected;
+  }
+
+  /** Writes until something has ended, waits for all answers, and returns the figures. */
+  ObjectNode until(CompletableFuture<?> end, long rate) throws InterruptedException {
+    long start = System.nanoTime();
+    int sent = 0;
+    while (!end.isDone()) {
+      long due = start + (long) (sent * 1e9 / (double) rate);
+      if (due <= System.nanoTime()) {
+        write(ClientTarget.key(sent++), due);
+      } else {
+        LockSupport.parkNanos(BEAT_NANOS);
+      }
+    }
+    double seconds = (System.nanoTime() - start) / 1e9;
+    answered.acquire(sent); // each has a deadline
+    Histogram rest = others.getIntervalHistogram();
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("seconds", Results.thousandths(seconds))
+        .put("writes", sent)
+        .put("errors", failed.sumThenReset())
+        .put("longest_wait_ms", affected.getIntervalHistogram().getMaxValue() / 1000)
+        .put("others_p50_us", rest.getValueAtPercentile(50))
+        .put("others_p99_us", rest.getValueAtPercentile(99));
+  }
+
+  private void write(String key, long due) {
+    Recorder latencies = isAffected.test(key) ? affected : others;
+    var unused =
+        session
+            .propose(key, key + " " + VALUE_BYTES)
+            .whenComplete(
+                (outcome, failure) -> {
+                  latencies.recordValue((System.nanoTime() - due) / 1000);
+                  if (!(outcome instanceof ProposalResult.Committed)) {
+                    failed.increment();
+                  }
+                  answered.release();
+                });
+  }
+}
