@@ -54,6 +54,26 @@ public final class ReplicaData {
         new ReadOnlySnapshots(snapshotDirectory, spec));
   }
 
+  /**
+   * Reads a replica that has a snapshot to begin with, and has never started. Internal.
+   *
+   * @param spec the replica
+   * @param journal its empty journal
+   * @param snapshotDirectory of all replicas
+   * @return the replica; a damaged one if that snapshot is gone
+   * @throws IOException if its snapshots cannot be listed
+   */
+  public static ReplicaData unstarted(
+      ReplicaSpec spec, StoredJournal journal, Path snapshotDirectory) throws IOException {
+    ReplicaData found = read(spec, journal, snapshotDirectory);
+    return found.snapshots.isEmpty()
+        ? found
+        : new ReplicaData(
+            spec,
+            StoredLog.on(found.snapshots.get(0).header().base(), spec.partition(), journal),
+            found.files);
+  }
+
   /** {@return its partition} */
   public PartitionId partition() {
     return spec.partition();

@@ -12,6 +12,7 @@ import org.raftactors.codec.StoredFormats;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 
@@ -41,6 +42,13 @@ public final class StoredLog {
       Finding found = e.damageOrThrow().in(partition);
       log.damage = log.sequenceNumber == 0 ? found : found.at(log.state.last().index() + 1);
     }
+    return log;
+  }
+
+  /** Makes the log of a replica that has written no event yet. */
+  static StoredLog on(SnapshotBase base, PartitionId partition, StoredJournal journal) {
+    StoredLog log = new StoredLog(partition, journal);
+    log.state = DurableState.initial(base);
     return log;
   }
 

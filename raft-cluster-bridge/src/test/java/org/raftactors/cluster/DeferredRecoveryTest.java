@@ -11,10 +11,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
+import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.RecoveryPlan;
+import org.raftactors.inspect.ReplicaData;
 
 /** A restored replica that has not been started has a snapshot, and no journal. */
 class DeferredRecoveryTest {
@@ -49,6 +51,14 @@ class DeferredRecoveryTest {
       restored.up("n1", PARTITIONS, DEFERRED);
       restored.awaitReady();
       restored.down("n1");
+
+      try (NodeData data = NodeData.open(elsewhere.resolve("n1"))) {
+        assertThat(data.verify()).isEmpty();
+        ReplicaData last = data.replica(LAST);
+        try (var state = last.asOf(last.commitIndex(), PlainCodecs.TEXT, id -> new Register())) {
+          assertThat(state.query(key)).isEqualTo("kept");
+        }
+      }
 
       ClusterRecovery survivor = ClusterRecovery.of(elsewhere.resolve("n1"));
       RecoveryPlan plan = ClusterRecovery.plan(List.of(survivor.collect()), Set.of());

@@ -47,7 +47,8 @@ final class StreamReader {
     for (JsonNode json : answer) {
       Token token = Token.parse(json.get("token").asText());
       if (json.has("compacted")) {
-        gaps.incrementAndGet(); } else if (json.has("key")) {
+        gaps.incrementAndGet();
+      } else if (json.has("key")) {
         List<Long> amounts = new ArrayList<>();
         json.get("by").forEach(by -> amounts.add(by.asLong()));
         elements.add(

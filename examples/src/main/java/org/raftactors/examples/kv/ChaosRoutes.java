@@ -1,7 +1,5 @@
 package org.raftactors.examples.kv;
 
-import org.raftactors.LogEvent;
-import org.raftactors.PartitionGoneException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,6 +21,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.Committed;
 import org.raftactors.LogCompactedException;
+import org.raftactors.LogEvent;
+import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RaftStreams;
@@ -166,7 +166,10 @@ final class ChaosRoutes extends AllDirectives {
             });
   }
 
-  /** Follows a partition for a while. A compacted log is the last element; a split or merge has only a token. */
+  /**
+   * Follows a partition for a while. A compacted log is the last element; a split or merge has only
+   * a token.
+   */
   private CompletionStage<JsonNode> stream(JsonNode arguments, Duration time) {
     Source<LogEvent<KvCommand>, ?> source =
         arguments.has("after")
@@ -181,17 +184,20 @@ final class ChaosRoutes extends AllDirectives {
             (done, failure) -> {
               if (failure != null && Answers.cause(failure) instanceof LogCompactedException gap) {
                 elements.addObject().put("token", gap.earliest().asText()).put("compacted", true);
-              } else if (failure != null && !(Answers.cause(failure) instanceof PartitionGoneException)) {
+              } else if (failure != null
+                  && !(Answers.cause(failure) instanceof PartitionGoneException)) {
                 throw new CompletionException(Answers.cause(failure));
               }
               return elements;
             });
   }
 
-  private static void describe(LogEvent<KvCommand> event, ObjectNode json) { json.put("token", event.token().asText());
-if (!(event instanceof Committed<KvCommand> element)) { return; }
-json
-        .put("millis", element.timestamp().toEpochMilli())
+  private static void describe(LogEvent<KvCommand> event, ObjectNode json) {
+    json.put("token", event.token().asText());
+    if (!(event instanceof Committed<KvCommand> element)) {
+      return;
+    }
+    json.put("millis", element.timestamp().toEpochMilli())
         .put("key", element.commands().get(0).key());
     ArrayNode added = json.putArray("by");
     element

@@ -88,6 +88,9 @@ final class NodeCheck {
     if (!notes.forgotten().isEmpty()) {
       add(Finding.damage(directory, notes.forgotten()));
     }
+    for (ReplicaData restored : node.unstarted(spec -> true)) {
+      findings.addAll(restored.verify());
+    }
     NodeRecord cluster = node.record();
     for (StoredReplica lost :
         LostJournals.of(

@@ -8,15 +8,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
+import org.raftactors.cluster.rollback.LostJournals;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.NotesActor;
 import org.raftactors.cluster.rollback.StoredReplica;
@@ -164,14 +167,48 @@ public final class NodeFiles implements AutoCloseable {
   }
 
   /**
-   * All replicas with a journal, by partition and id: also removed ones, and that of the system
-   * partition.
+   * All replicas with a journal or a restored state, by partition and id: also removed ones, and
+   * that of the system partition.
    */
   public List<ReplicaData> replicas() throws IOException {
-    return replicas(record().clusterId());
+    return ownReplicas(spec -> true);
   }
 
-  /** The same for a cluster that the store belongs to, or has belonged to. */
+  private List<ReplicaData> ownReplicas(Predicate<ReplicaSpec> wanted) throws IOException {
+    return Stream.concat(
+            replicas(record().clusterId(), wanted).stream(), unstarted(wanted).stream())
+        .sorted(Comparator.comparing(ReplicaData::partition).thenComparing(ReplicaData::id))
+        .toList();
+  }
+
+  /**
+   * Reads the replicas that have got a snapshot from a backup, and have never written a journal.
+   */
+  List<ReplicaData> unstarted(Predicate<ReplicaSpec> wanted) throws IOException {
+    List<ReplicaData> found = new ArrayList<>();
+    for (RecordEvent event : RecordEvent.sinceRecovery(events())) {
+      if (event instanceof RecordEvent.Restored restored) {
+        List<String> founders = List.copyOf(record().stores().keySet());
+        ReplicaId id = new ReplicaId(founders.indexOf(node()) + 1L);
+        Set<StoredReplica> begun =
+            LostJournals.of(node(), founders, record().partitions(), notes(), Set.of());
+        Set<String> journals = Set.copyOf(persistenceIds());
+        for (long partition : restored.positions().keySet()) {
+          ReplicaSpec spec =
+              new ReplicaSpec(restored.clusterId(), new PartitionId(partition), id, List.of());
+          if (wanted.test(spec)
+              && !journals.contains(spec.persistenceId())
+              && !begun.contains(new StoredReplica(partition, id.value()))) {
+            found.add(
+                ReplicaData.unstarted(spec, journal(spec.persistenceId()), snapshotsOf(spec)));
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Those with a journal, of a cluster that the store belongs to, or has belonged to. */
   public List<ReplicaData> replicas(String clusterId) throws IOException {
     return replicas(clusterId, spec -> true);
   }
@@ -191,7 +228,7 @@ public final class NodeFiles implements AutoCloseable {
 
   /** The newest replica of a partition that was not removed. */
   public Optional<ReplicaData> replica(PartitionId partition) throws IOException {
-    return replicas(record().clusterId(), spec -> spec.partition().equals(partition)).stream()
+    return ownReplicas(spec -> spec.partition().equals(partition)).stream()
         .filter(each -> !each.isRemoved())
         .max(Comparator.comparing(ReplicaData::id));
   }

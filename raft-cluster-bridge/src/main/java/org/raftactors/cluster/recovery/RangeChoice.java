@@ -159,15 +159,20 @@ final class RangeChoice {
     if (range.isEmpty()) {
       return log != null && log.keys().sealed() ? " Its removal is undone." : "";
     }
-    boolean isAsMapped = mapped != null && mapped.range().equals(range) && (log == null || fits(log.keys(), mapped));
-return isAsMapped ? "" : " A split or merge has survived in part only: it now holds " + range.get() + ".";
+    boolean isAsMapped =
+        mapped != null && mapped.range().equals(range) && (log == null || fits(log.keys(), mapped));
+    return isAsMapped
+        ? ""
+        : " A split or merge has survived in part only: it now holds " + range.get() + ".";
   }
 
   private boolean fits(HeldKeys keys, MappedPartition mapped) {
-return !keys.sealed() && keys.generation() >= mapped.generation() && keys.range(mapped.id(), map).equals(mapped.range());
-}
+    return !keys.sealed()
+        && keys.generation() >= mapped.generation()
+        && keys.range(mapped.id(), map).equals(mapped.range());
+  }
 
-/** Tells how a partition begins. Also after a step back, the generation of its keys grows. */
+  /** Tells how a partition begins. Also after a step back, the generation of its keys grows. */
   RecoveredMap.Founding founding(PartitionId id, NodeId node) {
     SurvivingLog log = logs.get(id);
     long generation = lastGeneration == 1 ? 1 : lastGeneration + CUTS + 1;
