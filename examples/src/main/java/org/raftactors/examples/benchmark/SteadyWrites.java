@@ -9,7 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftSession;
-import org.raftactors.monitoring.Histogram;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /**
  * Writes of one session at a fixed rate, to keys of all partitions in turn. Each latency counts
