@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,6 +32,10 @@ final class Backups {
 
   /** Longest wait for a leader of the system partition. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private static final String NO_MAP =
+      "p0: no leader of the system partition has confirmed which partitions there are: most of the"
+          + " nodes must be up";
 
   private final ActorSystem<?> system;
   private final NodeSettings settings;
@@ -87,7 +92,12 @@ final class Backups {
    */
   private CompletionStage<ClusterMap> confirmedMap(Duration within) {
     return state.releases().toUpgrade(state.map()).isEmpty()
-        ? changes.get().orElseThrow().latest(within.compareTo(PATIENCE) < 0 ? within : PATIENCE)
+        ? changes
+            .get()
+            .orElseThrow()
+            .latest(within.compareTo(PATIENCE) < 0 ? within : PATIENCE)
+            .exceptionallyCompose(
+                failure -> CompletableFuture.failedStage(new IOException(NO_MAP, failure)))
         : CompletableFuture.completedStage(state.map());
   }
 

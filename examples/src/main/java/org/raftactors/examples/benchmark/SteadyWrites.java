@@ -7,10 +7,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import org.raftactors.ProposalResult;
-import org.raftactors.cluster.RaftSession;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.RaftSession;
 
 /**
  * Writes of one session at a fixed rate, to keys of all partitions in turn. Each latency counts

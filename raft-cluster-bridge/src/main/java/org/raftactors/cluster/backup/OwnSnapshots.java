@@ -66,11 +66,16 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
     return AskPattern.<RaftPartition.Command, SnapshotResult>ask(
             replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system.scheduler())
         .thenApplyAsync(
-            result -> open(replica.spec(), result), SnapshotLimits.get(system).blocking());
+            result -> open(system, settings.get(), replica.spec(), result),
+            SnapshotLimits.get(system).blocking());
   }
 
-  /** On a thread that may block. The replica may delete it at any time, which harms no reader. */
-  private SnapshotStore.Content open(ReplicaSpec spec, SnapshotResult result) {
+  /**
+   * Opens a snapshot that was asked for, on a thread that may block. The replica may delete it at
+   * any time, which harms no reader.
+   */
+  public static SnapshotStore.Content open(
+      ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec, SnapshotResult result) {
     if (result instanceof SnapshotResult.NotTaken no) {
       if (no.reason() == SnapshotResult.Reason.UNSUPPORTED) {
         throw new UnsupportedOperationException(no.detail());
@@ -82,7 +87,7 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
             ? taken.snapshot()
             : ((SnapshotResult.NothingNew) result).snapshot();
     try {
-      return Snapshots.openOne(system, settings.get(), spec, stored.name());
+      return Snapshots.openOne(system, settings, spec, stored.name());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

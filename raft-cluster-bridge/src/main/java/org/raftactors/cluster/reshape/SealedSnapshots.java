@@ -1,7 +1,6 @@
 package org.raftactors.cluster.reshape;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -17,11 +16,11 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.cluster.backup.OwnSnapshots;
 import org.raftactors.cluster.backup.SnapshotLender;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.TimerLimit;
 
 /**
@@ -90,21 +89,8 @@ final class SealedSnapshots implements SnapshotLender.Snapshots {
         new ReplicaSpec(state.clusterId(), partition, replica.id(), List.of(replica.id()));
     return AskPattern.<RaftPartition.Command, SnapshotResult>ask(
             replica.actor(), TakeSnapshot::asItIs, TimerLimit.cut(within), system.scheduler())
-        .thenApplyAsync(result -> open(spec, result), SnapshotLimits.get(system).blocking());
-  }
-
-  private SnapshotStore.Content open(ReplicaSpec spec, SnapshotResult result) {
-    if (result instanceof SnapshotResult.NotTaken no) {
-      throw new IllegalStateException(no.reason() + ": " + no.detail());
-    }
-    SnapshotResult.Stored stored =
-        result instanceof SnapshotResult.Taken taken
-            ? taken.snapshot()
-            : ((SnapshotResult.NothingNew) result).snapshot();
-    try {
-      return Snapshots.openOne(system, settings, spec, stored.name());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+        .thenApplyAsync(
+            result -> OwnSnapshots.open(system, settings, spec, result),
+            SnapshotLimits.get(system).blocking());
   }
 }
