@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,12 @@ final class LogOrder {
   private final Findings findings;
 
   /** Of each partition: when an answer was there, the highest index that was known by then. */
-  private final Map<Long, TreeMap<Long, Long>> known = new HashMap<>();
+  private final Map<Long, NavigableMap<Long, Long>> known = new HashMap<>();
 
   /**
    * The same for the generations of each key, which grow from one of its partitions to the next.
    */
-  private final Map<String, TreeMap<Long, Long>> generations = new HashMap<>();
+  private final Map<String, NavigableMap<Long, Long>> generations = new HashMap<>();
 
   /** The rank of each value whose write was acknowledged. */
   private final Map<String, Long> ranks = new HashMap<>();
@@ -47,8 +48,9 @@ final class LogOrder {
     }
   }
 
-  private static <K> void note(Map<K, TreeMap<Long, Long>> highest, K of, long time, long value) {
-    TreeMap<Long, Long> byTime = highest.computeIfAbsent(of, any -> new TreeMap<>());
+  private static <K> void note(
+      Map<K, NavigableMap<Long, Long>> highest, K of, long time, long value) {
+    NavigableMap<Long, Long> byTime = highest.computeIfAbsent(of, any -> new TreeMap<>());
     byTime.put(time, Math.max(byTime.isEmpty() ? 0 : byTime.lastEntry().getValue(), value));
   }
 
