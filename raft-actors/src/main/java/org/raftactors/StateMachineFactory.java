@@ -6,7 +6,8 @@ import java.util.Optional;
  * Makes the state machine of a replica. Called each time a replica starts, takes over a snapshot of
  * its leader, or finds a snapshot damaged while it restores it: then the instance before is
  * {@linkplain StateMachine#close closed}, and nothing uses it any more. For one replica, on one
- * thread at a time, which may be one that blocks.
+ * thread at a time, which may be one that blocks. A merge makes one more, see {@link
+ * #createTemporary}.
  *
  * @param <C> commands
  * @param <Q> queries

@@ -38,7 +38,7 @@ final class MachineWatch {
     log.error(
         "{}: {}; it goes on voting and acknowledging",
         blueprint.label(),
-        words(message, "the replica's status has the codec's message"));
+        words(message, "the replica's status has the reason"));
     unanswered.abandonEntries();
     core.machineBlocked(now);
   }

@@ -92,7 +92,7 @@ final class StateMachineHost<C, Q, R> {
   /** A committed entry that cannot be applied stands behind {@link #position}. */
   private boolean blocked;
 
-  /** The source that this entry absorbs, if it is for want of that. */
+  /** The source of the merge at which it is blocked, if it is. */
   private @Nullable MergeSource lacked;
 
   /** Null while another state is taken over. */

@@ -63,7 +63,7 @@ final class ReshapingCluster implements AutoCloseable {
   final List<ReshapingNode> nodes;
   final CompletableFuture<Done> settled = new CompletableFuture<>();
 
-  /** True if the election timeouts of newborn replicas never end. */
+  /** True if the first election timeout of a newborn replica never ends. */
   volatile boolean childrenAreLate;
 
   ReshapingCluster(TestSystem kit, int size, boolean ownStorage) {

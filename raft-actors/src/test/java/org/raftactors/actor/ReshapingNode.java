@@ -86,7 +86,7 @@ final class ReshapingNode {
             ReplicaClock.ofSystem(),
             () ->
                 birth != null && cluster.childrenAreLate
-                    ? new Never()
+                    ? new LateFirst()
                     : hurries ? new SoonFirst(new SplittableRandom()) : new SplittableRandom(),
             cause -> {},
             SnapshotLimits::get,
@@ -107,16 +107,21 @@ final class ReshapingNode {
     replicas.put(partition, cluster.kit.spawn(PartitionParent.create(blueprint, Map.of())));
   }
 
-  /** Draws election timeouts that no test outlasts. */
-  private static final class Never implements RandomGenerator {
+  /** Draws a first election timeout that no test outlasts. */
+  private static final class LateFirst implements RandomGenerator {
+    private final RandomGenerator later = new SplittableRandom();
+    private boolean drawn;
+
     @Override
     public long nextLong(long least, long bound) {
-      return nextLong();
+      long timeout = drawn ? later.nextLong(least, bound) : Duration.ofHours(1).toNanos();
+      drawn = true;
+      return timeout;
     }
 
     @Override
     public long nextLong() {
-      return Duration.ofHours(1).toNanos();
+      return later.nextLong();
     }
   }
 
