@@ -6,6 +6,7 @@ import static org.raftactors.cluster.TestCluster.done;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
 import org.raftactors.ProposalResult;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
@@ -16,7 +17,15 @@ final class Tally implements StateMachine<String, String, String> {
   static final RaftApplication<String, String, String> APPLICATION =
       RaftApplication.of(Register.APPLICATION.codecs(), partition -> new Tally());
 
-  private final Register counts = new Register();
+  private final StateMachine<String, String, String> counts;
+
+  Tally() {
+    this(new Register());
+  }
+
+  private Tally(StateMachine<String, String, String> counts) {
+    this.counts = counts;
+  }
 
   @Override
   public String apply(ApplyContext context, String name) {
@@ -38,6 +47,21 @@ final class Tally implements StateMachine<String, String, String> {
   @Override
   public void restore(SnapshotReader in) throws IOException {
     counts.restore(in);
+  }
+
+  @Override
+  public boolean isDivisible() {
+    return true;
+  }
+
+  @Override
+  public Tally split(KeyRange moving) {
+    return new Tally(counts.split(moving));
+  }
+
+  @Override
+  public void merge(StateMachine<String, String, String> other) {
+    counts.merge(((Tally) other).counts);
   }
 
   /** Awaits an outcome that must be committed. */

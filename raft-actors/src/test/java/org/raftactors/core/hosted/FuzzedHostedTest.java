@@ -50,7 +50,9 @@ class FuzzedHostedTest {
     fuzz(
         Images::bytes,
         bytes -> Images.restore(bytes, 1_000).image(),
-        List.of(HostedFormatsTest.sample().table.image()));
+        List.of(
+            HostedFormatsTest.sample().table.image(),
+            HostedFormatsTest.sample().table.split(8, position -> true).image()));
   }
 
   @Test

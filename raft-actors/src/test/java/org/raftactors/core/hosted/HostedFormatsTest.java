@@ -105,6 +105,17 @@ class HostedFormatsTest {
   }
 
   @Test
+  void closedLane_keepsItsBytes() {
+    byte[] image =
+        bytes(
+            "02 00000075 00 #1000001 03 #7 #1 #90 #89 #2 #0 00000001 #1 #2 02 #2 #5 00000012 00 #0"
+                + " #0 61");
+    assertThat(Images.bytes(sample().table.split(8, position -> position == 5).image()))
+        .isEqualTo(image);
+    assertThat(Images.bytes(Images.restore(image, 1_000).image())).isEqualTo(image);
+  }
+
+  @Test
   void answers_keepTheirBytes() {
     assertThat(LongStream.range(0, 12).mapToObj(code -> Kind.of((int) code)).toList())
         .hasToString(

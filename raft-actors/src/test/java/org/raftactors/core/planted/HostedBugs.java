@@ -32,7 +32,7 @@ final class HostedBugs {
               edit(LANE, "case EXPIRED ->", "case ABSENT ->")),
           bug(
               "lane-id-chosen-by-the-client",
-              TWICE + "|" + ORDER,
+              TWICE + "|" + ORDER + "|" + UNTRUE,
               edit(LANE, "private final long ttlMillis;", "private long ttlMillis;"),
               edit(LANE, "(partition, outcome.index())", "(partition, ttlMillis++)"),
               edit(
@@ -82,7 +82,10 @@ final class HostedBugs {
               "ids-not-in-the-snapshot",
               DIFFER,
               edit("ImageWriter", "receipts(RowKind.ID, rows.ids());", "")),
-          bug("ids-never-expire", "never forgotten", edit("TableState", "ids.expire(clock);", "")),
+          bug(
+              "ids-never-expire",
+              "never forgotten|.* is no duration",
+              edit("TableState", "ids.expire(clock);", "")),
           bug(
               "decided-ticket-forgotten-at-once",
               TWICE + "|" + NOT_OPEN + "|" + UNTRUE,
@@ -127,24 +130,19 @@ final class HostedBugs {
               edit("ImageWriter", "deferred(RowKind.TIMER, rows.timers());", "")),
           bug(
               "lanes-stay-open-over-a-split",
-              TWICE + "|" + ORDER,
+              TWICE + "|" + ORDER + "|" + DIFFER,
               edit("LaneState", "closed || number", "number"),
               edit(
                   "LaneState",
                   "head = Math.max(head, number);",
-                  "if (closed && number > head) lost = lost.plus(number, number); head ="
-                      + " Math.max(head, number);")),
+                  "if (closed && number > head) { Ranges own = Ranges.EMPTY; for (int i = 0; i <"
+                      + " lost.count(); i++) own = own.plus(lost.first(i), lost.last(i)); lost ="
+                      + " own.plus(number, number); } head = Math.max(head, number);")),
           bug(
               "records-not-moved",
               TWICE + "|" + DIFFER + "|refused but",
-              edit("HostedTable", "part(rows, moves)", "part(rows, moves).withoutRecords()"),
-              edit(
-                  "HostedImage",
-                  "Rows withoutLanes() {",
-                  "Rows withoutRecords() { return new Rows(lastEntryMillis, lanes.stream().map(l ->"
-                      + " new LaneRow(l.id(), true, l.ttlMillis(), l.leftMillis(), l.head(),"
-                      + " l.floor(), Ranges.EMPTY, List.of())).toList(), ids, openTickets,"
-                      + " settledTickets, timers); } Rows withoutLanes() {")),
+              edit("Reshaping", "applied,", "Ranges.EMPTY,"),
+              edit("Reshaping", "owns.test(row.position())", "false")),
           bug(
               "new-owner-not-asked",
               TWICE + "|" + ORDER,

@@ -119,13 +119,15 @@ class FollowingTest implements Routes, HostedGate {
   void read_goesToTheNewOwnerWithItsToken() {
     ReadLevel level = ReadLevel.atLeast(TOKEN);
     var read = client.read(KEYS, UPPER, new byte[1], level, EVER.multipliedBy(2));
-    tell(next(first, Read.class).replyTo(), new WrongGeneration(WHOLE.id(), 0, 1, 2, false));
+    next(first, Read.class); // never answered
     publish(PARENT, CHILD);
 
     Read again = next(second, Read.class);
     assertThat(again.generation()).isEqualTo(2);
     assertThat(again.level()).isEqualTo(level);
-    tell(again.replyTo(), new ReadResult.Answered<>(new byte[0], new Token(CHILD.id(), 2, 2, 2)));
+    tell(again.replyTo(), new WrongGeneration(CHILD.id(), 0, 2, 3, true));
+    publish(range(1, 4, 0, -1));
+    tell(next(first, Read.class).replyTo(), new ReadResult.Answered<>(new byte[0], TOKEN));
     assertThat(read).succeedsWithin(LONG).isInstanceOf(ReadResult.Answered.class);
   }
 
