@@ -14,7 +14,8 @@ import org.raftactors.actor.LeaderWorkers;
  * Leadership#fencingToken()} with every effect.
  *
  * <p>An actor that fails is stopped and made anew, with the back-off of a crashed replica. One that
- * stops by itself is done for its term.
+ * stops by itself is done for its term. On a node, each split or merge of its partition makes it
+ * anew.
  */
 @FunctionalInterface
 public interface LeaderWork {
@@ -36,6 +37,22 @@ public interface LeaderWork {
    * @return a behavior to spawn; stopping it stops the work
    */
   static Behavior<Void> supervisor(
+      PartitionSettings settings,
+      BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
+      LeaderWork work) {
+    return LeaderWorkers.create(settings, replicas, work);
+  }
+
+  /**
+   * The same parent, for partitions whose ranges change.
+   *
+   * @param settings give the back-off after a failure
+   * @param replicas selects among the replicas of the actor system, present and future
+   * @param work makes the actors
+   * @return a behavior that makes the actor of each partition anew whose id it is told, also one
+   *     that is done
+   */
+  static Behavior<PartitionId> renewingSupervisor(
       PartitionSettings settings,
       BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
       LeaderWork work) {

@@ -39,6 +39,7 @@ public final class LeaderWorkers {
     Duration backoff;
     long startedAt;
     boolean due = true;
+    boolean outdated;
 
     Worker(Leadership leadership, Duration backoff) {
       this.leadership = leadership;
@@ -75,9 +76,10 @@ public final class LeaderWorkers {
    * @param settings give the back-off
    * @param replicas selects the replicas that count
    * @param work makes the actors
+   * @param <M> {@link PartitionId}, to have the actor of that partition made anew; or nothing
    * @return a behavior that can be spawned anywhere
    */
-  public static Behavior<Void> create(
+  public static <M> Behavior<M> create(
       PartitionSettings settings,
       BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
       LeaderWork work) {
@@ -94,6 +96,7 @@ public final class LeaderWorkers {
     leaderships.listen(listener);
     return Behaviors.receive(Object.class)
         .onMessage(Changed.class, changed -> reconcile(changed.partition()))
+        .onMessage(PartitionId.class, this::renew)
         .onMessage(BackedOff.class, over -> onBackedOff(over.partition()))
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(
@@ -105,6 +108,14 @@ public final class LeaderWorkers {
         .build();
   }
 
+  private Behavior<Object> renew(PartitionId partition) {
+    Worker worker = workers.get(partition);
+    if (worker != null) {
+      worker.outdated = true;
+    }
+    return reconcile(partition);
+  }
+
   private Behavior<Object> reconcile(PartitionId partition) {
     Leadership wanted =
         leaderships.of(partition).entrySet().stream()
@@ -113,7 +124,7 @@ public final class LeaderWorkers {
             .max(Comparator.comparingLong(Leadership::term))
             .orElse(null);
     Worker old = workers.get(partition);
-    if (old != null && !old.leadership.equals(wanted)) {
+    if (old != null && (old.outdated || !old.leadership.equals(wanted))) {
       if (old.actor != null) {
         context.stop(old.actor);
         return Behaviors.same(); // its successor waits for its termination

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -20,6 +21,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.node.MapListeners;
+import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.system.ClusterMap;
 
 /**
@@ -42,14 +46,19 @@ public final class RaftLeaders {
   private final ActorSystem<?> system;
   private final PartitionSettings settings;
   private final ReplicaFinder replicas;
+  private final NodeState state;
+  private final MapListeners maps;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Set<LeaderWait> waits = ConcurrentHashMap.newKeySet();
   private final AtomicLong registrations = new AtomicLong();
 
-  RaftLeaders(ActorSystem<?> system, PartitionSettings settings, ReplicaFinder replicas) {
+  RaftLeaders(
+      ActorSystem<?> system, PartitionSettings settings, NodeState state, ReplicaFinder replicas) {
     this.system = system;
     this.settings = settings;
     this.replicas = replicas;
+    this.state = state;
+    this.maps = MapListeners.of(state);
     // The scheduler drops their next rounds then.
     var unused = system.getWhenTerminated().thenRun(() -> waits.forEach(LeaderWait::abandon));
   }
@@ -92,7 +101,8 @@ public final class RaftLeaders {
   }
 
   /**
-   * Runs an actor for each partition that this node leads, now or later. Call it on every node.
+   * Runs an actor for each partition that this node leads, now or later. Call it on every node. The
+   * actor is made anew when this node learns of a split or merge of its partition.
    *
    * @param name unique on this node: 1 to 100 letters, digits, dots, dashes and underscores
    * @param work makes the actors; gives {@code Behaviors.stopped()} for a partition that needs none
@@ -122,7 +132,14 @@ public final class RaftLeaders {
   private Behavior<Done> owner(String name, LeaderWork work, CompletableFuture<Done> stopped) {
     return Behaviors.setup(
         context -> {
-          context.spawn(LeaderWork.supervisor(settings, RaftLeaders::isOfApplication, work), name);
+          AtomicReference<ClusterMap> known = new AtomicReference<>(state.map());
+          ActorRef<PartitionId> workers =
+              context.spawn(
+                  LeaderWork.renewingSupervisor(settings, this::isOfApplication, work), name);
+          maps.follow(
+              context.getExecutionContext(),
+              map -> PartitionViews.reshaped(known.getAndSet(map), map).forEach(workers::tell),
+              stopped);
           return Behaviors.receive(Done.class)
               .onAnyMessage(stop -> Behaviors.stopped())
               .onSignal(
@@ -136,10 +153,12 @@ public final class RaftLeaders {
         });
   }
 
-  /** False for the system partition, and for replicas that run as plain actors beside the node. */
-  private static boolean isOfApplication(
-      PartitionId partition, ActorRef<RaftPartition.Command> replica) {
-    return !partition.equals(ClusterMap.SYSTEM)
+  /**
+   * False for the system partition, for one that the map lacks or has merged away, and for replicas
+   * that run as plain actors beside the node.
+   */
+  private boolean isOfApplication(PartitionId partition, ActorRef<RaftPartition.Command> replica) {
+    return PartitionViews.find(state.map(), partition).isPresent()
         && replica.path().parent().name().equals(Addresses.NODE);
   }
 }

@@ -165,7 +165,8 @@ public final class RaftNode implements Extension {
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
-    this.leaders = new RaftLeaders(system, partitionSettings, new ReplicaFinder(state, routes));
+    this.leaders =
+        new RaftLeaders(system, partitionSettings, state, new ReplicaFinder(state, routes));
     this.cluster =
         new RaftCluster(
             state,

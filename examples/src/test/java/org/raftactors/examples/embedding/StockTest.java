@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,12 +17,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.ClusterPartition;
@@ -47,6 +50,7 @@ class StockTest {
 
   private final Map<PartitionId, ClusterPartition> known = new ConcurrentHashMap<>();
   private final List<PartitionPlan> plans = new CopyOnWriteArrayList<>();
+  private final Set<ClusterPartition> worked = ConcurrentHashMap.newKeySet();
   private volatile boolean factoryFails;
   private ActorSystem<Void> system;
   private RaftNode node;
@@ -107,7 +111,9 @@ class StockTest {
   @Test
   void stock_outlivesASplitAFailedMergeAndAMerge() throws Exception {
     List<String> articles = IntStream.range(0, 20).mapToObj(i -> "article-" + i).toList();
+    node.leaders().run("look", this::noteRange);
     addOne(client, articles, 1);
+    awaitWorkForEachRange();
 
     // #split
     ClusterPartitions partitions = node.cluster().partitions();
@@ -123,6 +129,7 @@ class StockTest {
     PartitionId child = ((PartitionChange.Done) get(end)).partition();
     assertThat(articles.stream().map(node::partitionFor)).containsOnly(P1, child);
     addOne(client, articles, 2);
+    awaitWorkForEachRange();
 
     factoryFails = true;
     PartitionChange failed = endOf(partitions.merge(P1, child));
@@ -132,6 +139,7 @@ class StockTest {
 
     assertThat(endOf(partitions.merge(child, P1))).isEqualTo(new PartitionChange.Done(P1));
     addOne(client, articles, 4);
+    awaitWorkForEachRange();
     await()
         .atMost(CEILING)
         .untilAsserted(
@@ -152,6 +160,25 @@ class StockTest {
       assertThat(created).isEqualTo(new PartitionChange.Done(id));
       addOne(client.forPartition(id), List.of("article-1"), 1);
       assertThat(endOf(partitions.remove("returns"))).isEqualTo(created);
+    }
+  }
+
+  private Behavior<Void> noteRange(Leadership leadership) {
+    node.cluster().partitions().get(leadership.partition()).ifPresent(worked::add);
+    return worked.size() > 1 ? Behaviors.stopped() : Behaviors.empty();
+  }
+
+  /** Actors that run, and those that are done, have to begin anew. */
+  private void awaitWorkForEachRange() {
+    for (ClusterPartition now : node.cluster().partitions().list()) {
+      await()
+          .atMost(CEILING)
+          .until(
+              () ->
+                  worked.stream()
+                      .anyMatch(
+                          then ->
+                              then.id().equals(now.id()) && then.generation() == now.generation()));
     }
   }
 

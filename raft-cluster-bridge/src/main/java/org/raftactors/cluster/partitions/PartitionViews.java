@@ -92,6 +92,19 @@ public final class PartitionViews {
     return map.partitions().all().stream().mapToLong(each -> each.id().value()).max().orElse(0);
   }
 
+  /** The partitions that have come, gone or got another generation from one map to another. */
+  public static List<PartitionId> reshaped(ClusterMap old, ClusterMap map) {
+    return Stream.concat(old.partitions().all().stream(), map.partitions().all().stream())
+        .map(MappedPartition::id)
+        .filter(id -> generation(old, id) != generation(map, id))
+        .distinct()
+        .toList();
+  }
+
+  private static long generation(ClusterMap map, PartitionId id) {
+    return find(map, id).map(MappedPartition::generation).orElse(0L);
+  }
+
   /** The first event of a listener. */
   static PartitionEvent first(ClusterMap map) {
     return new PartitionEvent(all(map), List.of(), List.of(), PlanViews.open(map));
