@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -235,16 +236,18 @@ public final class ClusterPartitions {
    * @return the decision
    */
   public CompletionStage<PartitionChange> create(String name, int factor) {
-    return reports
-        .refresh()
-        .thenCompose(
-            fresh ->
-                request(
-                    wishes ->
-                        wishes.create(
-                            name,
-                            factor,
-                            map -> state.placement().place(map, 1, Math.max(0, factor)).get(0))));
+    CompletionStage<?> polled =
+        running().isPresent()
+            ? reports.refresh()
+            : CompletableFuture.completedStage(Done.getInstance());
+    return polled.thenCompose(
+        fresh ->
+            request(
+                wishes ->
+                    wishes.create(
+                        name,
+                        factor,
+                        map -> state.placement().place(map, 1, Math.max(0, factor)).get(0))));
   }
 
   /**

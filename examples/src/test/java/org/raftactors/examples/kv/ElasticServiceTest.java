@@ -40,8 +40,7 @@ class ElasticServiceTest {
       """
       pekko.cluster.jmx.enabled = off
       pekko.remote.artery.advanced.shutdown-flush-timeout = 100ms
-      pekko.coordinated-shutdown.run-by-actor-system-terminate = off
-      raft-actors.node.form-cluster = off
+      raft-actors.node { form-cluster = off, hand-over-timeout = 100ms }
       raft-actors.reshaping.merge-max-bytes = 64 KiB
       """;
 

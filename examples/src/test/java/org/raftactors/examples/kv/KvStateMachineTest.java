@@ -16,6 +16,9 @@ import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
+import org.raftactors.testkit.Operation;
+import org.raftactors.testkit.SimulationReport;
+import org.raftactors.testkit.StateMachineSimulation;
 
 class KvStateMachineTest {
 
@@ -154,6 +157,28 @@ class KvStateMachineTest {
 
     machine.merge(child);
     assertThat(digest(machine).content()).isEqualTo(content);
+  }
+
+  @Test
+  void results_areTheSame_despiteSplitsAndMerges() {
+    SimulationReport report =
+        StateMachineSimulation.of(
+                KvCodecs.ALL,
+                KvStateMachine::new,
+                (random, number) -> {
+                  String key = "k" + random.nextInt(6);
+                  return switch (random.nextInt(4)) {
+                    case 0 -> Operation.command(new KvCommand.Add(key, 1));
+                    case 1 -> Operation.command(new KvCommand.CompareAndSet(key, "1", "5"));
+                    case 2 -> Operation.command(new KvCommand.Delete(key));
+                    default -> Operation.query(new KvQuery.Get(key));
+                  };
+                })
+            .operations(60)
+            .splitsAndMerges(KvCommand::key, query -> ((KvQuery.Get) query).key())
+            .seeds(1, 2)
+            .run();
+    assertThat(report.committed()).isPositive();
   }
 
   @SuppressWarnings("ArrayRecordComponent")

@@ -51,7 +51,8 @@ public final class PlanViews {
         .filter(plan -> plan.id() == id)
         .findFirst()
         .map(PlanViews::of)
-        .or(() -> open(map).stream().filter(plan -> plan.id() == id).findFirst());
+        .or(() -> open(map).stream().filter(plan -> plan.id() == id).findFirst())
+        .or(() -> openOf(map.system()).filter(plan -> plan.id() == id));
   }
 
   /** The plans that have begun, gone on or ended from one map to a later one. */
@@ -142,7 +143,8 @@ public final class PlanViews {
         Optional.empty(),
         text,
         stage == Stage.GIVEN_UP
-            ? Optional.of("the new replica has not caught up: see to its node, then ask again")
+            ? Optional.of(
+                "the new replica was damaged, or its node silent or leaving: choose another node")
             : Optional.empty(),
         Optional.empty());
   }

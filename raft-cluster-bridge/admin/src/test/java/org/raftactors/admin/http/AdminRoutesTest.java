@@ -222,7 +222,7 @@ class AdminRoutesTest {
         "stay?node= | node id '' must be",
         "drain?node=n%202 | node id 'n 2' must be",
         "leave?node=n2&force=yes | parameter force is 'yes', but must be true or false",
-        "replicate | parameter factor is '', but must be a number",
+        "replicate | parameter factor is missing",
         "replicate?factor=-1 | parameter factor is '-1', but must be a number"
       })
   void badRequests_changeNothing(String request, String message) throws Exception {

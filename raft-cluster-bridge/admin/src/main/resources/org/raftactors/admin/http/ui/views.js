@@ -60,11 +60,12 @@ export function nodes(data) {
     tag(CONDITIONS[node.condition] ?? 'warning', node.condition),
     node.state !== 'up' && tag('info', node.state),
     node.drained && tag('info', 'drained'),
+    node.zone && element('div', {class: 'narrow muted wraps'}, node.zone),
   ];
   return [heading('Nodes'), table([
     ['Node', node => element('strong', {}, node.id)],
     ['State', state],
-    ...data.nodes.some(node => node.zone) ? [['Zone', node => node.zone ?? UNKNOWN, 'wraps']] : [],
+    ...data.nodes.some(node => node.zone) ? [['Zone', node => node.zone ?? UNKNOWN, 'wraps wide']] : [],
     ['Address', node => node.address, 'wide'],
     ['Replicas', node => number(node.replicas), 'number wide'],
     ['Leads', node => number(node.leaders), 'number'],
@@ -103,7 +104,7 @@ export function plans(data) {
   const open = new Map(data.partitions.filter(each => each.plan || each.move).map(each => [each.plan?.id ?? `p${each.id}`, each]));
   return open.size === 0 ? [] : [heading('Open plans'), table([
     ['Plan', ({plan}) => plan?.id ?? UNKNOWN],
-    ['Partition', ({id}) => link(id)],
+    ['Partition', ({id, plan}) => link(plan?.partition ?? id)],
     ['Stage', ({plan}) => tag(plan?.failure ? 'warning' : 'info', plan?.stage ?? 'copying')],
     ['Change', ({plan, move}) => move ? `move a replica ${move}` : [plan.text, plan.failure && `; ${plan.failure}`], 'wraps'],
     ['Replicas', ({replicas}) => replicas.map(replicaTag), 'wide'],
