@@ -9,7 +9,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.raftactors.PartitionId;
@@ -24,6 +23,7 @@ import org.raftactors.cluster.balance.BalanceMessage.Poll;
 import org.raftactors.cluster.balance.BalanceMessage.Polled;
 import org.raftactors.cluster.balance.BalanceMessage.Reply;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.system.MappedReplica;
@@ -213,7 +213,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
       return this;
     }
     var unused =
-        AskPattern.<RaftPartition.Command, TransferOutcome>ask(
+        DirectAsk.<RaftPartition.Command, TransferOutcome>stage(
                 replica,
                 replyTo -> new TransferLeadership(target, replyTo),
                 TRANSFER_PATIENCE,

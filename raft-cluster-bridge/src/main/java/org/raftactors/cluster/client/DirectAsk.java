@@ -1,6 +1,8 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -15,9 +17,23 @@ import scala.jdk.javaapi.FutureConverters;
  * {@link AskPattern} would run whatever depends on it on the default executor of {@code
  * CompletableFuture}: a new thread for each answer on a machine with one or two processors.
  */
-final class DirectAsk {
+public final class DirectAsk {
 
   private DirectAsk() {}
+
+  /** The same as a stage. All that depends on it directly must be quick. */
+  public static <M, A> CompletionStage<A> stage(
+      ActorRef<M> actor, Function<ActorRef<A>, M> message, Duration timeout, Scheduler scheduler) {
+    CompletableFuture<A> stage = new CompletableFuture<>();
+    Future<A> answer = FutureConverters.asScala(AskPattern.ask(actor, message, timeout, scheduler));
+    answer.onComplete(
+        outcome ->
+            outcome.isSuccess()
+                ? stage.complete(outcome.get())
+                : stage.completeExceptionally(outcome.failed().get()),
+        ExecutionContext.parasitic$.MODULE$);
+    return stage;
+  }
 
   /**
    * Asks.

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.TransferLeadership;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -156,7 +156,7 @@ public final class HandOver {
       return;
     }
     var unused =
-        AskPattern.<RaftPartition.Command, TransferOutcome>ask(
+        DirectAsk.<RaftPartition.Command, TransferOutcome>stage(
                 task.replica(),
                 replyTo -> new TransferLeadership(task.successor(), replyTo),
                 Duration.ofNanos(left),
