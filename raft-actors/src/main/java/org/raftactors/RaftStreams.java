@@ -17,8 +17,8 @@ import org.raftactors.stream.LogSource;
  * <p>A stream never completes. It reads from one replica, moves to another if that one fails or is
  * cut off, and waits while none serves. It keeps one page in memory, and its replica keeps the rest
  * of the log for it, up to {@code raft-actors.partition.log-kept-for-readers-bytes}. It fails with
- * a {@link LogStreamException}, or with what the codec throws. So it does at a split or a merge,
- * which only {@link #eventsAfter} passes.
+ * a {@link LogStreamException}, or with what the codec throws. Only a stream of {@link
+ * #eventsAfter} goes on at a split or a merge.
  *
  * @param <C> commands
  */

@@ -106,8 +106,7 @@ final class TimerFiring {
       Payload entry = due.removeFirst();
       ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
       HostedRequest nobody = new HostedRequest(own, 0, null);
-      // The entry of a timer that has moved to a child meanwhile finds none here, and has no
-      // effect.
+      // If the timer has moved to a child meanwhile, this entry has no effect.
       long generation = core.latestFence().generation();
       core.propose(new Proposal(entry, nobody, EntryKind.HOSTED, generation), now);
       proposedIndex = core.lastProposedIndex();

@@ -184,6 +184,8 @@ class FencedRequestsTest {
     }
     assertThat(allKinds(0, before)).allMatch(request -> isRejected(answer(send(request))));
     assertThat(partition.ledger(R1).applied()).hasSize(1);
+    assertThat(((WrongGeneration) ask(plain(1))).isBehind()).isFalse();
+    assertThat(((WrongGeneration) ask(plain(3))).isBehind()).isTrue();
     assertThat(allKinds(2, before)).map(request -> served(request).generation()).containsOnly(2L);
     assertThat(ask(to -> new ProposeBatch(7, List.of(COMMAND, COMMAND), to.narrow(), 1)))
         .isEqualTo(new WrongGeneration(P1, 7, 1, 2, false));
