@@ -27,7 +27,8 @@ record ReportedSight(
 
   @Override
   public boolean isLost(PartitionId partition, MappedReplica replica) {
-    return heard.isLost(partition, replica);
+    NodeId node = replica.node();
+    return (!isPresent(node) || isDamaged(partition, node)) && heard.isLost(partition, replica);
   }
 
   @Override

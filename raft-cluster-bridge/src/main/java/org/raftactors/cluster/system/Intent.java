@@ -5,6 +5,11 @@ import org.raftactors.PartitionId;
 /** A change that the {@link Planner} wants: it can begin, or it waits. */
 public sealed interface Intent {
 
+  /** Tells whether it can begin now, or as soon as others have ended. */
+  default boolean isImminent() {
+    return !(this instanceof Wait wait) || wait.obstacle() == Obstacle.TURN;
+  }
+
   /**
    * A change that can begin.
    *

@@ -3,6 +3,7 @@ package org.raftactors.cluster.system;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class Occupancy {
   private final Map<NodeId, Integer> arriving = new HashMap<>();
   private final Map<NodeId, Long> arrivingBytes = new HashMap<>();
   private final Map<NodeId, Integer> departing = new HashMap<>();
+  private final Set<NodeId> staying = new HashSet<>();
   private int moves;
 
   Occupancy(ClusterMap map, Planner.Sight sight) {
@@ -41,6 +43,9 @@ final class Occupancy {
     for (MappedNode node : map.nodes()) {
       if (node.standing() == NodeStanding.UP && sight.isPresent(node.id())) {
         loads.put(node.id(), 0);
+      }
+      if (node.standing() == NodeStanding.UP || node.standing() == NodeStanding.JOINING) {
+        staying.add(node.id());
       }
       if (!node.zone().isEmpty()) {
         zones.put(node.id(), node.zone());
@@ -103,6 +108,18 @@ final class Occupancy {
       count += zone != null && !other.equals(node) && zone.equals(zones.get(other)) ? 1 : 0;
     }
     return count;
+  }
+
+  /** Tells whether two of these nodes are in one zone. */
+  boolean shareZones(List<NodeId> among) {
+    Set<String> seen = new HashSet<>();
+    for (NodeId node : among) {
+      String zone = zones.get(node);
+      if (zone != null && !seen.add(zone)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Orders nodes by their fitness for a voter beside others, the best first. */
@@ -171,10 +188,7 @@ final class Occupancy {
   }
 
   private boolean isLeaving(NodeId id) {
-    MappedNode node = map.node(id);
-    return node == null
-        || node.standing() == NodeStanding.LEAVING
-        || node.standing() == NodeStanding.GONE;
+    return !staying.contains(id);
   }
 
   /**

@@ -74,6 +74,12 @@ public final class Planner {
     }
   }
 
+  /**
+   * Most changes that are passed over since it is not their turn. Theirs comes before that of the
+   * rest.
+   */
+  private static final int MOST_PASSED = 256;
+
   private final ClusterMap map;
 
   private Planner(ClusterMap map) {
@@ -88,9 +94,14 @@ public final class Planner {
   /** The next step, made for this map and allowed by it; empty if none can be taken now. */
   public static Optional<Intent.Step> step(ClusterMap map, Sight sight, MoveLimits limits) {
     return intents(map, sight, limits)
+        .filter(Intent::isImminent)
+        .filter(
+            each ->
+                !(each instanceof Intent.Step step)
+                    || after(map, step.command()).version() > map.version())
+        .limit(MOST_PASSED)
         .filter(Intent.Step.class::isInstance)
         .map(Intent.Step.class::cast)
-        .filter(step -> after(map, step.command()).version() > map.version())
         .findFirst();
   }
 
@@ -147,7 +158,7 @@ public final class Planner {
             planner::nodes,
             new SystemPlacement(map, sight, nodes)::intents,
             repairs::intents,
-            () -> new Rebalancing(repairs).intents())
+            () -> new Rebalancing(map, sight, limits, nodes, repairs.whole()).intents())
         .flatMap(Supplier::get)
         .map(planner::afterItsLevel);
   }

@@ -38,22 +38,25 @@ final class Rebalancing {
   private final List<MappedPartition> movable;
   private final Set<PartitionId> held;
 
-  Rebalancing(Repairs repairs) {
-    this.map = repairs.map();
-    this.sight = repairs.sight();
-    this.limits = repairs.limits();
-    this.nodes = repairs.nodes();
-    this.movable =
-        map.partitions().all().stream()
-            .filter(each -> !each.isBusy() && repairs.isWhole(each))
-            .toList();
+  Rebalancing(
+      ClusterMap map,
+      Planner.Sight sight,
+      MoveLimits limits,
+      Occupancy nodes,
+      List<MappedPartition> whole) {
+    this.map = map;
+    this.sight = sight;
+    this.limits = limits;
+    this.nodes = nodes;
+    this.movable = whole.stream().filter(each -> !each.isBusy()).toList();
     this.held = Holds.of(map, sight.now());
   }
 
   /** The first step, if there is one, behind the waits that were met on the way to it. */
   Stream<Intent> intents() {
     List<Intent> intents = new ArrayList<>();
-    if (!collect(movable, this::spread, intents)) {
+    if (!nodes.shareZones(map.nodes().stream().map(MappedNode::id).toList())
+        || !collect(movable, this::spread, intents)) {
       collect(unevenPairs(), this::evenOut, intents);
     }
     return intents.stream();
@@ -65,28 +68,25 @@ final class Rebalancing {
     for (T candidate : candidates) {
       Optional<Intent> intent = rule.apply(candidate);
       intent.ifPresent(intents::add);
-      if (intent.filter(Rebalancing::isImminent).isPresent()) {
+      if (intent.filter(Intent::isImminent).isPresent()) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean isImminent(Intent intent) {
-    return !(intent instanceof Intent.Wait wait) || wait.obstacle() == Obstacle.TURN;
-  }
-
   private Optional<Intent> spread(MappedPartition partition) {
     List<NodeId> voters = votersBeside(partition, null);
+    if (!nodes.shareZones(voters)) {
+      return Optional.empty();
+    }
     NodeId from =
         Collections.max(
             voters,
             Comparator.comparingInt((NodeId node) -> nodes.neighbours(node, voters))
                 .thenComparingInt(nodes::load));
     int neighbours = nodes.neighbours(from, voters);
-    if (neighbours == 0) {
-      return Optional.empty();
-    }
+
     return nodes.without(partition).stream()
         .filter(node -> !sight.isSuspected(node) && nodes.neighbours(node, voters) < neighbours)
         .min(
@@ -125,7 +125,7 @@ final class Rebalancing {
     for (MappedPartition partition : movable) {
       if (fits(partition, way)) {
         Intent intent = move(partition, way, reason);
-        if (isImminent(intent)) {
+        if (intent.isImminent()) {
           return Optional.of(intent);
         }
         first = first == null ? intent : first;
@@ -139,8 +139,15 @@ final class Rebalancing {
     if (old == null || old.role() != VOTER || partition.replicaOn(way.to()) != null) {
       return false;
     }
-    List<NodeId> others = votersBeside(partition, old);
-    return nodes.neighbours(way.to(), others) <= nodes.neighbours(way.from(), others);
+    int crowding = 0;
+    for (MappedReplica other : partition.replicas()) {
+      if (other.role() == VOTER && !other.id().equals(old.id())) {
+        String zone = nodes.zone(other.node());
+        crowding += !zone.isEmpty() && zone.equals(nodes.zone(way.to())) ? 1 : 0;
+        crowding -= !zone.isEmpty() && zone.equals(nodes.zone(way.from())) ? 1 : 0;
+      }
+    }
+    return crowding <= 0;
   }
 
   private Intent move(MappedPartition partition, Way way, String reason) {

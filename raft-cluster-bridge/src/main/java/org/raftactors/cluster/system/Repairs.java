@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -23,7 +22,7 @@ import org.raftactors.cluster.system.Intent.Obstacle;
  * Plans the moves that give each partition as many voters as its replication factor says, on nodes
  * that stay. None gets fewer than that because a node is silent.
  */
-record Repairs(ClusterMap map, Planner.Sight sight, MoveLimits limits, Occupancy nodes) {
+final class Repairs {
 
   /** Needs of a partition, the most urgent first. */
   private enum Need {
@@ -34,20 +33,31 @@ record Repairs(ClusterMap map, Planner.Sight sight, MoveLimits limits, Occupancy
     NONE
   }
 
+  private final ClusterMap map;
+  private final Planner.Sight sight;
+  private final MoveLimits limits;
+  private final Occupancy nodes;
+  private final List<MappedPartition> whole = new ArrayList<>();
+  private final List<MappedPartition> needy = new ArrayList<>();
+
+  Repairs(ClusterMap map, Planner.Sight sight, MoveLimits limits, Occupancy nodes) {
+    this.map = map;
+    this.sight = sight;
+    this.limits = limits;
+    this.nodes = nodes;
+    map.partitions().all().stream()
+        .filter(each -> each.move().isEmpty() && !each.isRetired())
+        .collect(Collectors.groupingBy(this::need, TreeMap::new, Collectors.toList()))
+        .forEach((need, partitions) -> (need == Need.NONE ? whole : needy).addAll(partitions));
+  }
+
   Stream<Intent> intents() {
-    Map<Need, List<MappedPartition>> needs =
-        map.partitions().all().stream()
-            .filter(each -> each.move().isEmpty() && !each.isRetired())
-            .collect(Collectors.groupingBy(this::need, TreeMap::new, Collectors.toList()));
-    needs.remove(Need.NONE);
-    // A list first: a stream within a stream would plan for all, where one step is asked for.
-    List<MappedPartition> needy = needs.values().stream().flatMap(List::stream).toList();
     return needy.stream().flatMap(each -> repair(each).stream());
   }
 
-  /** Tells whether a partition has all that it needs. */
-  boolean isWhole(MappedPartition partition) {
-    return need(partition) == Need.NONE;
+  /** The partitions that do not move, and have all that they need. */
+  List<MappedPartition> whole() {
+    return whole;
   }
 
   private Need need(MappedPartition partition) {
@@ -77,7 +87,12 @@ record Repairs(ClusterMap map, Planner.Sight sight, MoveLimits limits, Occupancy
         .forEach(replica -> intents.add(replace(partition, replica)));
     int voters = voters(partition).size();
     int factor = map.factorOf(partition);
-    String reason = "its replication factor is " + factor + " and it has " + voters;
+    String reason =
+        "its replication factor is "
+            + factor
+            + " and it has "
+            + voters
+            + (voters == 1 ? " voter" : " voters");
     if (voters < factor) {
       intents.add(
           toFreeNode(partition, null, reason)
