@@ -11,6 +11,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.SystemCommand;
 
 /** The machines of one schedule and their surroundings. Size and habits are drawn from the seed. */
@@ -36,7 +37,7 @@ final class Cluster {
   private int powerCuts;
   private int interruptions;
 
-  Cluster(Timeline time) {
+  Cluster(Timeline time, boolean reshaping) {
     this.time = time;
     network = new Network(time);
     // Longer than a node without a system replica needs to hear of its next one.
@@ -44,9 +45,9 @@ final class Cluster {
     slowestWrite = time.oneOf(List.of(5, 50, 400));
     interruptions = time.oneOf(List.of(0, 1, 4));
     giveUpAfter = Duration.ofSeconds(time.oneOf(List.of(3, 15, 60)));
-    slowestFile = time.oneOf(List.of(20, 500, 6_000));
-    powerCuts = time.oneOf(List.of(0, 0, 10));
-    losesFiles = time.percent(20);
+    slowestFile = time.oneOf(List.of(20, 500, 4_000));
+    powerCuts = reshaping ? time.oneOf(List.of(0, 10, 20)) : 0;
+    losesFiles = reshaping && time.percent(40);
     clients = new Clients(this);
     List<MappedNode> nodes = new ArrayList<>();
     for (int left = time.oneOf(List.of(3, 3, 3, 4, 5)); left > 0; left--) {
@@ -95,12 +96,13 @@ final class Cluster {
 
   /** Time for a snapshot, a seed or a staged copy. */
   long fileDelay() {
-    return time.upTo(slowestFile);
+    return slowestFile / 2 + time.upTo(slowestFile / 2);
   }
 
   /** Kills all nodes soon after a plan has entered a phase, now and then. */
-  private void perhapsCutPower() {
-    if (time.percent(powerCuts)) {
+  private void perhapsCutPower(Plan plan) {
+    boolean endsSource = plan.kind() == Plan.Kind.MERGE && plan.phase() == Plan.Phase.DONE;
+    if (time.percent(endsSource ? 5 * powerCuts : powerCuts)) {
       time.after(time.upTo(1_000), this::cutPower);
     }
   }

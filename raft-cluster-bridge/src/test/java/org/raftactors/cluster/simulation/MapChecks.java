@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class MapChecks {
 
   final KeyChecks keys;
   private final Timeline time;
-  private final Runnable planAdvanced;
+  private final Consumer<Plan> planAdvanced;
   private final List<ClusterMap> maps = new ArrayList<>();
   private final Map<PartitionId, LogChecks> logs = new HashMap<>();
   private final Set<StoredReplica> given = new HashSet<>();
@@ -40,7 +41,7 @@ final class MapChecks {
   /** Each partition as it was before its open move. */
   private final Map<PartitionId, MappedPartition> rested = new HashMap<>();
 
-  MapChecks(Timeline time, ClusterMap initial, Runnable planAdvanced) {
+  MapChecks(Timeline time, ClusterMap initial, Consumer<Plan> planAdvanced) {
     this.keys = new KeyChecks(time, initial);
     this.planAdvanced = planAdvanced;
     this.time = time;
@@ -87,7 +88,7 @@ final class MapChecks {
     time.note(
         "map %d: %s, %s is %s"
             .formatted(newest().version(), plan.title(), plan.kind(), plan.phase()));
-    planAdvanced.run();
+    planAdvanced.accept(plan);
   }
 
   private void changed(MappedNode node) {

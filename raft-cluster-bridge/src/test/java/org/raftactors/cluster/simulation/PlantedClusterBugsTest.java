@@ -137,10 +137,11 @@ class PlantedClusterBugsTest {
     try (URLClassLoader buggy = bug.plant(directory)) {
       Method violation =
           buggy.loadClass(Schedule.class.getName()).getMethod("violation", long.class);
-      long seed = 0;
+      long seed = ReshapingBugs.ALL.contains(bug) ? 0 : -1;
       String found = "";
-      while (!found.contains(bug.breaks().name()) && seed < MOST_SCHEDULES) {
-        found = ((Optional<?>) violation.invoke(null, ++seed)).map(String::valueOf).orElse(found);
+      while (!found.contains(bug.breaks().name()) && seed < 2L * MOST_SCHEDULES) {
+        seed += 2;
+        found = ((Optional<?>) violation.invoke(null, seed)).map(String::valueOf).orElse(found);
       }
 
       assertThat(found).contains(bug.breaks().name());

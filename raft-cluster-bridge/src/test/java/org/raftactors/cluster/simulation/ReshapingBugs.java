@@ -21,13 +21,13 @@ final class ReshapingBugs {
               "unseeded.isEmpty()"),
           new ClusterBug(
               "split-closed-before-its-child-commits",
-              Promise.CONVERGENCE,
+              Promise.EVERY_PLAN_ENDS,
               "system/PlanProgress.java",
               "leader(target()).isPresent()",
               "true"),
           new ClusterBug(
               "child-campaigns-without-its-seed",
-              Promise.LEADER_COMPLETENESS,
+              Promise.STATE_MACHINE_SAFETY,
               "system/MappedPartition.java",
               "if (genesis.origin().isPresent())",
               "if (false)"),
@@ -57,7 +57,7 @@ final class ReshapingBugs {
               "generation >= Math.max("),
           new ClusterBug(
               "decided-merge-abandoned",
-              Promise.ONE_OWNER,
+              Promise.MAP_FOLLOWS_THE_LOGS,
               "system/PhaseRules.java",
               "case ABANDONED -> now == Phase.PLANNED",
               "case ABANDONED -> now == Phase.PLANNED || now == Phase.DECIDED"),
@@ -75,7 +75,7 @@ final class ReshapingBugs {
               "false"),
           new ClusterBug(
               "source-ends-before-the-survivor-has-saved",
-              Promise.CONVERGENCE,
+              Promise.EVERY_PLAN_ENDS,
               "system/PlanProgress.java",
               "report.snapshotGeneration() >= plan.targetGeneration()",
               "true"),

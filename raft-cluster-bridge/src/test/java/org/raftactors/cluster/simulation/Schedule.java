@@ -6,7 +6,10 @@ import java.util.function.Consumer;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Plan;
 
-/** One run of a cluster: writes, requests and faults, and then healing until all is at rest. */
+/**
+ * One run of a cluster: writes, requests and faults, and then healing until all is at rest. Even
+ * seeds dwell on splits and merges, odd ones on nodes that come and go.
+ */
 public final class Schedule {
 
   private static final long ROUND = 1_000;
@@ -20,10 +23,12 @@ public final class Schedule {
   private final Cluster cluster;
   private final Operator operator;
   private final int snapshots;
+  private final boolean reshaping;
 
   Schedule(long seed) {
     time = new Timeline(seed);
-    cluster = new Cluster(time);
+    reshaping = seed % 2 == 0;
+    cluster = new Cluster(time, reshaping);
     operator = new Operator(cluster);
     snapshots = time.oneOf(List.of(0, 2, 10));
   }
@@ -44,10 +49,10 @@ public final class Schedule {
 
   void play() {
     Nemesis nemesis = new Nemesis(cluster);
-    int faults = time.oneOf(List.of(4, 10, 25));
-    int requests = time.oneOf(List.of(10, 25, 60));
+    int faults = time.oneOf(reshaping ? List.of(2, 4, 10) : List.of(4, 10, 25));
+    int requests = reshaping ? 10 : time.oneOf(List.of(10, 25, 60));
     Reshaper reshaper = new Reshaper(time);
-    int reshapes = time.oneOf(List.of(0, 40, 100));
+    int reshapes = reshaping ? 100 : time.oneOf(List.of(0, 40));
     for (int round = 0; round < FAULTY_ROUNDS; round++) {
       perhaps(faults, nemesis::strike);
       perhaps(requests, operator::act);
