@@ -115,8 +115,7 @@ final class OptionsParser {
       rate = 1_000;
     }
     if (joins) { // the small log of the ballast must not take the place of its snapshots
-      jvm.add(0, "-Draft-actors.partition.log-kept-entries=0");
-      jvm.add(0, "-Draft-actors.partition.log-kept-bytes=0");
+      jvm.add(0, "-Draft-actors.partition.log-kept-entries=1");
     }
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.HdrHistogram.Histogram;
@@ -25,7 +25,7 @@ final class SteadyWrites {
   private final Predicate<String> isAffected;
   private final Recorder affected = new Recorder(2);
   private final Recorder others = new Recorder(2);
-  private final LongAdder failed = new LongAdder();
+  private final AtomicLong failed = new AtomicLong();
   private final Semaphore answered = new Semaphore(0);
 
   /** Keeps the latencies of the affected keys apart from those of the others. */
@@ -53,7 +53,7 @@ final class SteadyWrites {
         .objectNode()
         .put("seconds", Results.thousandths(seconds))
         .put("writes", sent)
-        .put("errors", failed.sumThenReset())
+        .put("errors", failed.get())
         .put("longest_wait_ms", affected.getIntervalHistogram().getMaxValue() / 1000)
         .put("others_p50_us", rest.getValueAtPercentile(50))
         .put("others_p99_us", rest.getValueAtPercentile(99));
@@ -67,8 +67,10 @@ final class SteadyWrites {
             .whenComplete(
                 (outcome, failure) -> {
                   latencies.recordValue((System.nanoTime() - due) / 1000);
-                  if (!(outcome instanceof ProposalResult.Committed)) {
-                    failed.increment();
+                  if (!(outcome instanceof ProposalResult.Committed)
+                      && failed.getAndIncrement() == 0) {
+                    System.err.println(
+                        "benchmark: a write has failed: " + (failure == null ? outcome : failure));
                   }
                   answered.release();
                 });

@@ -184,12 +184,18 @@ final class ChaosRoutes extends AllDirectives {
             (done, failure) -> {
               if (failure != null && Answers.cause(failure) instanceof LogCompactedException gap) {
                 elements.addObject().put("token", gap.earliest().asText()).put("compacted", true);
-              } else if (failure != null
-                  && !(Answers.cause(failure) instanceof PartitionGoneException)) {
+              } else if (failure != null && !isAbsent(Answers.cause(failure))) {
                 throw new CompletionException(Answers.cause(failure));
               }
               return elements;
             });
+  }
+
+  /** True if the partition was merged away, or is a child that this node's map still lacks. */
+  private static boolean isAbsent(Throwable failure) {
+    return failure instanceof PartitionGoneException
+        || (failure instanceof IllegalArgumentException
+            && String.valueOf(failure.getMessage()).contains(" is none of "));
   }
 
   private static void describe(LogEvent<KvCommand> event, ObjectNode json) {
