@@ -21,6 +21,18 @@ final class Arrivals {
   private final Map<PartitionId, Integer> graces = new ConcurrentHashMap<>();
   private final Map<PartitionId, PartitionId> parents = new ConcurrentHashMap<>();
 
+  private volatile boolean hadItsShare;
+
+  /** Notes that the node has all the replicas that it is to get. Called on any thread. */
+  void markShareComplete() {
+    hadItsShare = true;
+  }
+
+  /** Tells whether it had them once in this run: a later replica takes nothing from its service. */
+  boolean hadItsShare() {
+    return hadItsShare;
+  }
+
   /** Begins the grace of a partition that was just created or split off. */
   void add(PartitionId partition) {
     graces.put(partition, GRACE);

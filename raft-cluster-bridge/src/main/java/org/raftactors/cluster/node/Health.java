@@ -8,6 +8,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.StartProgress;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.storage.MissedEnd;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -53,8 +54,19 @@ public final class Health {
   public static List<String> byTheMap(NodeState state) {
     List<String> problems = new ArrayList<>(expected(state));
     problems.addAll(state.arrivals().problems());
+    aheadOfTheMap(state).ifPresent(problems::add);
     withoutMajority(state).ifPresent(problems::add);
     return problems;
+  }
+
+  /** After a start, a partition that came late cannot run before the map has caught up. */
+  private static Optional<String> aheadOfTheMap(NodeState state) {
+    return Optional.ofNullable(
+            state.stored().higher(new StoredReplica(state.map().lastPartition(), Long.MAX_VALUE)))
+        .map(
+            replica ->
+                "p%d has data here, and waits for a newer map from the system partition"
+                    .formatted(replica.partition()));
   }
 
   /** A replica at rest does not notice that the other voters are gone. */
@@ -99,6 +111,15 @@ public final class Health {
           "the node takes the place of %s, which still counts in some partitions"
               .formatted(replaced.get().id()));
     }
+    List<String> missing =
+        state.arrivals().hadItsShare() ? List.of() : missingShare(state, map, self);
+    if (missing.isEmpty()) {
+      state.arrivals().markShareComplete();
+    }
+    return missing;
+  }
+
+  private static List<String> missingShare(NodeState state, ClusterMap map, NodeId self) {
     List<PartitionId> coming = new ArrayList<>();
     for (MappedPartition partition : map.partitions().moving()) {
       MappedReplica mine = partition.replicaOn(self);

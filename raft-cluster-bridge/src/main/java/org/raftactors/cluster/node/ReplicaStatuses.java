@@ -20,6 +20,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -55,7 +56,20 @@ public final class ReplicaStatuses {
   /** Leaves out partitions that are just coming or going: they do so on all their nodes at once. */
   private static boolean serves(NodeState state, PartitionId id) {
     MappedPartition partition = state.map().partition(id);
-    return partition != null && !partition.isRetired() && !state.arrivals().isInGrace(id);
+    return partition != null
+        && !partition.isRetired()
+        && !state.arrivals().isInGrace(id)
+        && !movesIn(state, partition);
+  }
+
+  /** Tells whether an open move adds the replica here to a node that serves already. */
+  private static boolean movesIn(NodeState state, MappedPartition partition) {
+    MappedReplica mine = partition.replicaOn(state.presence().self());
+    return state.arrivals().hadItsShare()
+        && mine != null
+        && partition.move().isPresent()
+        && mine.id().value() == partition.lastReplica()
+        && !partition.genesis().isFounder(mine.id());
   }
 
   private static Set<PartitionId> watched(ActorSystem<?> system, NodeState state) {
