@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +43,13 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.PartitionTable;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.reshape.Birth;
+import org.raftactors.reshape.ReshapeWatch;
+import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.SnapshotInfo;
 
 /** The replicas on node n1, which are dummies, while the map changes. */
 class HostingTest {
@@ -52,9 +60,13 @@ class HostingTest {
   /** Partition 3 of the first map. */
   private static final MappedPartition THREE = partition(3, MIDDLE, -1, 2, 1, 2);
 
+  /** The first of the partitions that splits make. */
+  private static final PartitionId CHILD = new PartitionId(10);
+
+  private final Map<Long, ReshapeWatch> watches = new ConcurrentHashMap<>();
   private final ActorTestKit kit = ActorTestKit.create();
 
-  /** Starts, stops and deletions of replicas, as partition/replica. */
+  /** Starts, stops and deletions of replicas, as partition/replica; a star marks a birth. */
   private final List<String> log = new CopyOnWriteArrayList<>();
 
   /** Deletions that have begun. */
@@ -105,6 +117,12 @@ class HostingTest {
               return Behaviors.same();
             })
         .onMessage(
+            NodeCommand.ParentAdvanced.class,
+            advanced -> {
+              hosting.startChildren();
+              return Behaviors.same();
+            })
+        .onMessage(
             NodeCommand.Tick.class,
             tick -> {
               hosting.tick();
@@ -149,9 +167,12 @@ class HostingTest {
   private Behavior<RaftPartition.Command> replica(ReplicaSpec spec, ReplicaLookup lookup) {
     assertThat(lookup.find(new ReplicaId(2))).isPresent();
     assertThat(lookup.find(spec.self())).isEmpty();
-    assertThat(spec.founding()).isEqualTo(spec.self().value() <= 2);
+    boolean isChild = spec.partition().value() >= CHILD.value();
+    assertThat(spec.founding()).isEqualTo(spec.self().value() <= 2 && !isChild);
+    assertThat(spec.initialVoters().isEmpty()).isEqualTo(isChild);
+    watches.put(spec.partition().value(), lookup.reshapeWatch());
     String name = spec.partition() + "/" + spec.self();
-    log.add("+" + name);
+    log.add((lookup.birth().isPresent() ? "*" : "+") + name);
     return Behaviors.receive(RaftPartition.Command.class)
         .onSignal(
             PostStop.class,
@@ -319,5 +340,103 @@ class HostingTest {
     finishDeletion();
     awaitOrder(node);
     assertThat(state.persistenceIds()).doesNotContain("c|1|1").contains("c|1|3");
+  }
+
+  /** Partition 1 has split off p10 in generation 2, and that p11 in generation 3. */
+  private static ClusterMap afterSplits(long version, long... replicasOfParent) {
+    return map(
+        version,
+        11,
+        partition(1, 0, 9, 2, replicasOfParent),
+        THREE,
+        child(10, 10, 19, 1, 2),
+        child(11, 20, MIDDLE - 1, 10, 3));
+  }
+
+  private static MappedPartition child(
+      long id, long first, long last, long parent, long generation) {
+    MappedPartition plain = partition(id, first, last, 2, 1, 2);
+    Genesis.Origin origin = new Genesis.Origin(new PartitionId(parent), generation);
+    Genesis genesis = new Genesis(plain.genesis().voters(), List.of(), Optional.of(origin));
+    return new MappedPartition(
+        plain.id(), plain.range(), plain.name(), generation, genesis, plain.replicas(), 2);
+  }
+
+  private ReshapeWatch watch(long partition) {
+    return Objects.requireNonNull(watches.get(partition));
+  }
+
+  private static Birth birth() {
+    ReplicaId one = new ReplicaId(1);
+    SnapshotHeader header =
+        new SnapshotHeader(
+            "c", CHILD, Birth.base(Configuration.ofVoters(List.of(one))), 0, OptionalLong.empty());
+    return new Birth(
+        ReplicaSpec.ofChild("c", CHILD, one),
+        new SnapshotInfo("1", header, 1, "", false),
+        false,
+        null);
+  }
+
+  @Test
+  void children_wait_untilTheirParentsArePastTheSplit() throws Exception {
+    ActorRef<NodeCommand> node = start(afterSplits(5, 1, 2));
+    awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
+    assertThat(state.arrivals().problems()).contains("p10 waits until p1 has applied its split");
+    assertThat(watch(1).wantsSeed(CHILD)).isCompletedWithValue(true);
+
+    watch(1).born(birth());
+    awaitOrder(node, "*p10/r1");
+    assertThat(watch(1).wantsSeed(CHILD)).isCompletedWithValue(false);
+
+    watch(10).passed(new Fence(2, false));
+    awaitOrder(node);
+    watch(10).passed(new Fence(3, false));
+    awaitOrder(node, "+p11/r1");
+    assertThat(state.arrivals().problems()).isEmpty();
+  }
+
+  @Test
+  void child_joins_onceItsParentHasLeftAndStopped() throws Exception {
+    ActorRef<NodeCommand> node = start(afterSplits(5, 1, 2));
+    awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
+    change(node, afterSplits(6, 2));
+    awaitOrder(node, "-p1/r1", "xp1/r1", "+p10/r1");
+  }
+
+  @Test
+  void childWithAJournal_getsNoSeedAndDoesNotWait() throws Exception {
+    ActorRef<NodeCommand> node = start(map(0, 2, 1, 2), new StoredReplica(10, 1));
+    awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
+    assertThat(Health.byTheMap(state)).anyMatch(text -> text.startsWith("p10 has data here"));
+    assertThat(watch(1).wantsSeed(CHILD)).isCompletedWithValue(false);
+    change(node, afterSplits(5, 1, 2));
+    awaitOrder(node, "+p10/r1");
+  }
+
+  @Test
+  void birthAndSettlement_wait_forALaggingMap() throws Exception {
+    ActorRef<NodeCommand> node = start(map(0, 2, 1, 2));
+    awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
+    CompletionStage<?> settled = watch(1).settled(CHILD);
+    watch(1).born(birth());
+    watch(1).passed(new Fence(2, false));
+    change(node, map(1, 2, 1, 2));
+    awaitOrder(node);
+    assertThat(settled).isNotDone();
+
+    change(node, afterSplits(5, 1, 2));
+    awaitOrder(node, "*p10/r1");
+    assertThat(settled).isCompleted();
+  }
+
+  @Test
+  void seed_isDeleted_ifItsChildIsGone() throws Exception {
+    ActorRef<NodeCommand> node = start(map(0, 2, 1, 2));
+    awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
+    watch(1).born(birth());
+    change(node, map(9, 10, partition(1, 0, MIDDLE - 1, 2, 1, 2), THREE));
+    awaitOrder(node, "xp10/r1");
+    assertThat(watch(1).wantsSeed(CHILD)).isCompletedWithValue(false);
   }
 }

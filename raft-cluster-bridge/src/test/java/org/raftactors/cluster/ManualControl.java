@@ -1,0 +1,174 @@
+package org.raftactors.cluster;
+
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.awaitility.core.ConditionFactory;
+import org.raftactors.ChangeMembers;
+import org.raftactors.MembersResult;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.ProposalResult;
+import org.raftactors.Propose;
+import org.raftactors.RaftPartition;
+import org.raftactors.Reshape;
+import org.raftactors.ReshapeResult;
+import org.raftactors.cluster.node.Addresses;
+import org.raftactors.cluster.reshape.PlanSteps;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.MoveStep;
+import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.core.Role;
+
+/** Takes the place of a cluster's controllers, so that a test can stop a plan before any step. */
+final class ManualControl {
+
+  private final TestCluster cluster;
+  private List<InternalActorRef> suspended = List.of();
+
+  ManualControl(TestCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  static ConditionFactory soon(String what) {
+    return await(what).atMost(LONG).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
+  }
+
+  void suspendControllers() {
+    suspended = controllers().toList();
+    suspended.forEach(InternalActorRef::suspend);
+  }
+
+  void resumeControllers() {
+    suspended.forEach(controller -> controller.resume(null));
+  }
+
+  private Stream<InternalActorRef> controllers() {
+    return cluster.all().stream()
+        .flatMap(node -> Stream.of("raft-reshapes", "raft-moves").map(name -> find(node, name)));
+  }
+
+  private static InternalActorRef find(TestCluster.Running node, String name) {
+    return (InternalActorRef)
+        done(node.system().classicSystem().actorSelection("/system/" + name).resolveOne(LONG));
+  }
+
+  /** The newest map of any node. */
+  ClusterMap map() {
+    return cluster.all().stream()
+        .map(each -> each.node().map())
+        .max(Comparator.comparingLong(ClusterMap::version))
+        .orElseThrow();
+  }
+
+  MappedPartition partition(PartitionId id) {
+    return Objects.requireNonNull(map().partition(id));
+  }
+
+  /**
+   * Leads a plan on until its next step is such a one, which is not taken, or until it is closed.
+   */
+  void advancePlan(long id, Predicate<PlanStep> stop) {
+    Map<NodeId, ActorSystem<?>> nodes = new HashMap<>();
+    cluster.all().forEach(each -> nodes.put(done(each.started()).node(), each.system()));
+    String clusterId = done(cluster.all().get(0).started()).clusterId();
+    soon("plan " + id)
+        .until(
+            () -> {
+              ClusterMap map = map();
+              Optional<PlanStep> step =
+                  map.plan(id)
+                      .map(plan -> PlanSteps.next(nodes, clusterId, map, plan))
+                      .filter(stop.negate());
+              step.ifPresent(this::take);
+              return step;
+            },
+            Optional::isEmpty);
+  }
+
+  void take(PlanStep step) {
+    if (step instanceof PlanStep.Append append) {
+      this.<ReshapeResult>tell(
+          append.partition(), replyTo -> new Reshape(append.change(), replyTo));
+    } else if (step instanceof PlanStep.Tell tell) {
+      propose(tell.command(map().version()));
+    }
+  }
+
+  /** The same for the move of a partition. */
+  void advanceMove(PartitionId id, Predicate<MoveStep> stop) {
+    soon("move of " + id)
+        .until(
+            () -> {
+              MappedPartition partition = partition(id);
+              if (partition.move().isEmpty()) {
+                return true;
+              }
+              Optional<MoveStep> step =
+                  leader(id)
+                      .map(status -> MoveStep.next(map(), partition, status, replica -> false));
+              step.filter(stop.negate()).ifPresent(next -> take(id, next));
+              return step.filter(stop).isPresent();
+            });
+  }
+
+  private void take(PartitionId id, MoveStep step) {
+    if (step instanceof MoveStep.Change change) {
+      this.<MembersResult>tell(
+          id,
+          replyTo ->
+              new ChangeMembers(
+                  change.expectedIndex(), change.voters(), change.learners(), replyTo));
+    } else if (step instanceof MoveStep.Settle settle) {
+      propose(settle.command(map().version(), id));
+    }
+  }
+
+  private Optional<PartitionStatus> leader(PartitionId id) {
+    return cluster.all().stream()
+        .flatMap(each -> done(each.node().partitions()).stream())
+        .filter(status -> status.partition().equals(id) && status.role() == Role.LEADER)
+        .max(Comparator.comparingLong(PartitionStatus::term));
+  }
+
+  private void propose(SystemCommand command) {
+    this.<ProposalResult<SystemAnswer>>tell(
+        ClusterMap.SYSTEM, replyTo -> Propose.of(SystemMachine.CODECS.command(), command, replyTo));
+  }
+
+  /** Tells all replicas, of which only the leader acts. */
+  private <T> void tell(PartitionId id, Function<ActorRef<T>, RaftPartition.Command> message) {
+    for (TestCluster.Running each : cluster.all()) {
+      MappedReplica replica = partition(id).replicaOn(done(each.started()).node());
+      if (replica != null) {
+        String name =
+            "p-"
+                + id.value()
+                + (partition(id).genesis().isFounder(replica.id()) ? "" : "-" + replica.id());
+        ActorRefResolver.get(each.system())
+            .resolveActorRef(each.system().address() + "/system/" + Addresses.NODE + "/" + name)
+            .tell(message.apply(each.system().ignoreRef()));
+      }
+    }
+  }
+}

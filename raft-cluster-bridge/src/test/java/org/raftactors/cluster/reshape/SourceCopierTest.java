@@ -1,0 +1,194 @@
+package org.raftactors.cluster.reshape;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.cluster.TestCluster.done;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionSettings;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotView;
+import org.raftactors.cluster.backup.LendingMessage;
+import org.raftactors.cluster.backup.Loan;
+import org.raftactors.cluster.backup.SnapshotLender;
+import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.storage.StagedCopy;
+import org.raftactors.cluster.storage.StagedFiles;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.reshape.MergeSource;
+import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.Snapshots;
+
+class SourceCopierTest {
+
+  private static final PartitionId SOURCE = new PartitionId(7);
+  private static final Fence SEAL = new Fence(4, true);
+  private static final StagedCopy COPY =
+      new StagedCopy(3, new MergeSource(SOURCE, 4), new PartitionId(2), 5);
+  private static final long PIECE = 1024;
+
+  private static final ActorTestKit kit = ActorTestKit.create();
+
+  @TempDir private Path directory;
+
+  private PartitionSettings settings;
+  private StagedFiles files;
+  private SourceCopier copier;
+
+  /** Positions that the last lender was asked for. */
+  private final List<Long> fetched = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void prepare() {
+    String config =
+        """
+        raft-actors.partition { read-journal-plugin-id = unused, snapshot-chunk-bytes = 1 KiB }
+        raft-actors.partition.snapshot-directory = "%s"
+        """
+            .formatted(directory);
+    settings =
+        PartitionSettings.of(ConfigFactory.parseString(config).withFallback(ConfigFactory.load()));
+    files = new StagedFiles(settings.snapshots(), "s1");
+    copier = new SourceCopier(kit.system(), settings.snapshots(), files, () -> "c");
+  }
+
+  @AfterAll
+  static void stop() {
+    kit.shutdownTestKit();
+  }
+
+  private SnapshotLender.Snapshots snapshot(String cluster, Fence fence, long index) {
+    List<ReplicaId> one = List.of(new ReplicaId(1));
+    ReplicaSpec spec = new ReplicaSpec(cluster, SOURCE, one.get(0), one);
+    SnapshotBase base =
+        new SnapshotBase(
+            new LogPosition(index, 1), new Configuration(one, List.of(), List.of(), 1, fence));
+    SnapshotHeader header = new SnapshotHeader(cluster, SOURCE, base, 0, OptionalLong.empty());
+    return (partition, within) -> {
+      try (Snapshots store = Snapshots.open(kit.system(), settings, spec)) {
+        String name = store.write(header, SnapshotView.of(new byte[10_000]), () -> false).name();
+        return CompletableFuture.completedStage(
+            Snapshots.openOne(kit.system(), settings, spec, name));
+      } catch (IOException e) {
+        return CompletableFuture.failedStage(e);
+      }
+    };
+  }
+
+  /** Copies from a lender whose loan ends at a position. */
+  private SnapshotHeader copy(long index, long upTo) {
+    ActorRef<LendingMessage> lender =
+        kit.spawn(SnapshotLender.create(snapshot("c", SEAL, index), settings.snapshots()));
+    fetched.clear();
+    Behavior<LendingMessage> between =
+        Behaviors.receiveMessage(
+            message -> {
+              if (message instanceof LendingMessage.Fetch fetch) {
+                fetched.add(fetch.position());
+                if (fetch.position() >= upTo) {
+                  lender.tell(new LendingMessage.Return(fetch.loan()));
+                }
+              }
+              lender.tell(message);
+              return Behaviors.same();
+            });
+    return done(copier.from(COPY, kit.spawn(between)).begin());
+  }
+
+  private void breakOffAfterThreePieces() {
+    assertThatThrownBy(() -> copy(9, 3 * PIECE)).hasMessageContaining("the loan has ended");
+  }
+
+  private List<String> names() throws IOException {
+    return NodeDirectory.entries(directory.resolve("staged-s1"));
+  }
+
+  private void damage() throws IOException {
+    Path file = directory.resolve("staged-s1").resolve(names().get(0));
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[2_000] ^= 1;
+    Files.write(file, bytes);
+  }
+
+  @Test
+  void copy_goesOn_whereItBrokeOff() throws IOException {
+    breakOffAfterThreePieces();
+    assertThat(files.open(COPY.source())).isEmpty();
+
+    SnapshotHeader header = copy(9, Long.MAX_VALUE);
+
+    assertThat(fetched).startsWith(3 * PIECE);
+    assertThat(done(copier.verify(COPY))).contains(header);
+    assertThat(names()).containsExactly("3-p7-g4-into-p2-g5.snapshot");
+  }
+
+  @Test
+  void copy_beginsAnew_fromAnotherSnapshotOfTheSameSeal() throws IOException {
+    breakOffAfterThreePieces();
+    assertThat(copy(10, Long.MAX_VALUE).base().position().index()).isEqualTo(10);
+    assertThat(fetched).startsWith(0L);
+    assertThat(names()).hasSize(1);
+  }
+
+  @Test
+  void damagedDraftsAndCopies_areDeleted() throws IOException {
+    breakOffAfterThreePieces();
+    damage();
+    assertThatThrownBy(() -> copy(9, Long.MAX_VALUE)).hasMessageContaining("checksum");
+    assertThat(names()).isEmpty();
+
+    done(copier.fromHere(COPY, snapshot("c", SEAL, 9)));
+    damage();
+    assertThatThrownBy(() -> done(copier.verify(COPY))).hasMessageContaining("checksum");
+    assertThat(done(copier.verify(COPY))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c, 2, true", "c, 4, false", "other, 4, true"})
+  void snapshot_isRefused_unlessItIsOfThisSeal(String cluster, long generation, boolean sealed)
+      throws IOException {
+    SnapshotLender.Snapshots other = snapshot(cluster, new Fence(generation, sealed), 9);
+    assertThatThrownBy(() -> done(copier.fromHere(COPY, other)))
+        .hasMessageContaining("must be of p7 as sealed in generation 4 of cluster c");
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void draft_isDeleted_onceNobodyNeedsIt() throws IOException {
+    breakOffAfterThreePieces();
+    assertThat(files.retain(COPY::equals)).isTrue();
+    assertThat(files.retain(copy -> false)).isFalse();
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void abortedCopy_ends_withoutAnAnswerOfItsLender() {
+    Loan<SnapshotHeader> loan = copier.from(COPY, kit.spawn(Behaviors.ignore()));
+    CompletionStage<SnapshotHeader> result = loan.begin();
+    loan.abort("it is not heard");
+    assertThatThrownBy(() -> done(result)).hasMessageContaining("it is not heard");
+  }
+}
