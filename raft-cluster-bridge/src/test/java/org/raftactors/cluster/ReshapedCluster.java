@@ -55,7 +55,8 @@ final class ReshapedCluster implements AutoCloseable {
     control = new ManualControl(nodes);
     settings =
         """
-        raft-actors.node.partitions = %d
+        raft-actors.node { partitions = %d, describe-timeout = 20s }
+        raft-actors.partition.heartbeat-interval = 200ms
         raft-actors.reshaping.give-up-after = 10m
         raft-actors.snapshots.max-concurrent-writes = 12
         raft-actors.partition.state-machine-dispatcher = pekko.actor.default-blocking-io-dispatcher

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.monitoring.Monitor;
@@ -96,12 +96,13 @@ public final class ReplicaStatuses {
       }
     }
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(
+        .thenApplyAsync(
             all ->
                 asked.stream()
                     .flatMap(each -> each.join().stream())
                     .sorted(Comparator.comparing(PartitionStatus::partition))
-                    .toList());
+                    .toList(),
+            system.executionContext());
   }
 
   static CompletionStage<PartitionStatus> one(
@@ -114,7 +115,7 @@ public final class ReplicaStatuses {
         state.isLarge() ? Monitor.get(system).atRest(id) : Optional.empty();
     return known.isPresent()
         ? CompletableFuture.completedStage(known.get())
-        : AskPattern.ask(replica, Describe::new, timeout, system.scheduler());
+        : DirectAsk.stage(replica, Describe::new, timeout, system.scheduler());
   }
 
   private static Optional<PartitionStatus> result(

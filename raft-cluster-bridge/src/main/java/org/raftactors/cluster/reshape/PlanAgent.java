@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -23,6 +22,7 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.backup.Restoration;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.node.HostingRules;
 import org.raftactors.cluster.node.MergeWatch;
 import org.raftactors.cluster.storage.NodeDirectory;
@@ -222,7 +222,7 @@ final class PlanAgent extends AbstractBehavior<PlanAgent.Event> {
 
   private CompletableFuture<Optional<PartitionStatus>> describe(
       ActorRef<RaftPartition.Command> replica) {
-    return AskPattern.<RaftPartition.Command, PartitionStatus>ask(
+    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
             replica, Describe::new, PATIENCE, getContext().getSystem().scheduler())
         .toCompletableFuture()
         .handle((status, silence) -> Optional.ofNullable(status));
