@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +77,10 @@ final class Conversation {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  /** Asks the nodes in turn until one gives a final answer. */
+  /**
+   * Asks the nodes in turn until one gives a final answer. A list that may be old is the last
+   * resort.
+   */
   Reply get(String path) throws InterruptedException {
     return inTurn(path, false);
   }
@@ -102,16 +106,19 @@ final class Conversation {
   private Reply inTurn(String path, boolean changes) throws InterruptedException {
     List<String> problems = new ArrayList<>();
     Reply last = new Reply(0, MAPPER.missingNode(), "");
+    Optional<Reply> outdated = Optional.empty();
     for (int i = 0; i < nodes.size(); i++) {
       Reply reply = send(nodes.get(0), path, changes);
-      if (reply.isFinal() || (changes && reply.status() == 504)) {
+      if (!reply.body().path("confirmed").asBoolean(true)) {
+        outdated = Optional.of(reply);
+      } else if (reply.isFinal() || (changes && reply.status() == 504)) {
         return reply;
       }
       problems.add(nodes.get(0) + ": " + reply.problem());
       last = reply.status() > last.status() ? reply : last;
       Collections.rotate(nodes, -1);
     }
-    return new Reply(last.status(), last.body(), String.join("; ", problems));
+    return outdated.orElse(new Reply(last.status(), last.body(), String.join("; ", problems)));
   }
 
   private Reply send(String node, String path, boolean changes) throws InterruptedException {

@@ -98,6 +98,15 @@ class PartitionCommandsTest {
   }
 
   @Test
+  void listOfACutOffNode_isShownOnly_ifThereIsNoOther() throws Exception {
+    String cutOff = "200 {'node':'n1','confirmed':false}";
+    node(cutOff, cutOff);
+    node("200 {'node':'n2','confirmed':true}");
+    assertThat(admin(0, "partitions --json")).contains("n2").doesNotContain("n1");
+    assertThat(admin(0, "partitions")).contains("may be out of date: n1");
+  }
+
+  @Test
   void cancel_succeedsOnly_ifThePlanIsGivenUp() throws Exception {
     node(BEGUN, GIVEN_UP, BEGUN, DONE);
     assertThat(admin(0, "cancel 7 --watch")).contains("the plan is given up");
