@@ -71,7 +71,7 @@ final class HealingPhase {
       require(() -> handsOverTo(successor), "hand leadership over", all);
       require(() -> isAtRest(all), "come to rest with another leader", all);
     }
-    checkQuiet(all.size() - 1L);
+    checkQuiet(all);
     checkTime(all);
     checkAnswered(all);
     if (all.stream().allMatch(world.watches()::knowsSleep)) {
@@ -142,13 +142,21 @@ final class HealingPhase {
     }
   }
 
-  /** Requires it, unless an append in flight has brought voters of whom these are no majority. */
+  /** Requires it, unless the members have changed so that these cannot serve. */
   private boolean manages(List<Node> members, String what, BooleanSupplier condition) {
     boolean reached = world.await(condition, step, patience());
-    if (!reached && world.membersInForce().stream().allMatch(c -> isMajority(c, members, null))) {
+    if (!reached && couldServe(members)) {
       throw failure(what, members);
     }
     return reached;
+  }
+
+  /** An append in flight may outnumber them. A learner's state is of no use: it never leads. */
+  private boolean couldServe(List<Node> members) {
+    Configuration committed = world.safety().committedMembers();
+    List<Node> voters = members.stream().filter(node -> committed.isVoter(node.id())).toList();
+    return world.membersInForce().stream().allMatch(c -> isMajority(c, members, null))
+        && (voters.size() == members.size() || !isLed(members) || hasState(voters));
   }
 
   /** As few as may elect and commit, whichever members count when that ends. */
@@ -334,10 +342,14 @@ final class HealingPhase {
    * An idle cluster says what it must, and no more. Late copies of old messages, and the answers to
    * them, may fill the first spans of time.
    */
-  private void checkQuiet(long followers) {
-    long most = 4 * followers * (QUIET_HEARTBEATS * 2 + 1);
+  private void checkQuiet(List<Node> members) {
+    long most = 4 * (members.size() - 1L) * (QUIET_HEARTBEATS * 2 + 1);
     long sent = Long.MAX_VALUE;
-    for (int span = 0; span < QUIET_SPANS && sent > most; span++) {
+    for (int span = 0; span < 2 * QUIET_SPANS && sent > most; span++) {
+      if (span == QUIET_SPANS) {
+        // A replica whose membership was cut off the log calls the others until its node ends it.
+        world.nodes().stream().filter(node -> !members.contains(node)).forEach(Node::endForGood);
+      }
       long before = world.network().sent();
       world.await(() -> false, step, QUIET_HEARTBEATS * step);
       sent = world.network().sent() - before;
