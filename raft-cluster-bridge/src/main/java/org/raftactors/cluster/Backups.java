@@ -34,8 +34,7 @@ final class Backups {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private static final String NO_MAP =
-      "p0: no leader of the system partition has confirmed which partitions there are: most of the"
-          + " nodes must be up";
+      "p0: NO_LEADER: the list of partitions cannot be confirmed while most nodes are down";
 
   private final ActorSystem<?> system;
   private final NodeSettings settings;
