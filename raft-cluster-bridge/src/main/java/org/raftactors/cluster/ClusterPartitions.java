@@ -80,7 +80,7 @@ public final class ClusterPartitions {
     this.maps = MapListeners.of(state);
     this.plans = new PlanWatch(state, replicas);
     this.preflight =
-        new Preflight(state, replicas, this::usage, settings.reshape().mergeMaxBytes());
+        new Preflight(state, replicas, this::usageOf, settings.reshape().mergeMaxBytes());
     maps.follow(Runnable::run, plans::note, state.stopped());
   }
 
@@ -149,8 +149,12 @@ public final class ClusterPartitions {
    * @return within seconds; wakes no partition
    */
   public CompletionStage<Map<PartitionId, PartitionUsage>> usage() {
+    return usageOf(state.map().partitions().all());
+  }
+
+  private CompletionStage<Map<PartitionId, PartitionUsage>> usageOf(List<MappedPartition> some) {
     return reports
-        .usage()
+        .usage(some)
         .thenApply(
             all -> {
               Map<PartitionId, PartitionUsage> usage = new TreeMap<>();

@@ -18,13 +18,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
@@ -101,10 +102,11 @@ final class MajoritySurvey {
       List<MappedPartition> batch =
           partitions.subList(from, Math.min(from + BATCH, partitions.size()));
       done =
-          done.thenCompose(before -> all(batch.stream().map(this::judge)))
+          done.thenComposeAsync(
+                  before -> all(batch.stream().map(this::judge)), system.executionContext())
               .thenAccept(judged -> judged.forEach(note));
     }
-    return done.thenApply(last -> new ClusterReadiness(problems, leaders));
+    return done.thenApplyAsync(last -> new ClusterReadiness(problems, leaders));
   }
 
   private boolean tellsTogether(MappedNode node) {
@@ -124,7 +126,13 @@ final class MajoritySurvey {
                   .filter(status -> status.deferred() || status.asleep())
                   .forEach(status -> statuses.put(status.partition(), status));
               atRest.put(node.id(), statuses);
-              if (answer.facts().disk().filter(disk -> !disk.doubtfulEnd().isEmpty()).isPresent()) {
+              // Without its facts, nothing shows that the store of a node is whole.
+              if (answer.kind() != NodeAnswer.Kind.TOLD
+                  || answer
+                      .facts()
+                      .disk()
+                      .filter(disk -> !disk.doubtfulEnd().isEmpty())
+                      .isPresent()) {
                 doubtful.add(node.id());
               }
               return Done.getInstance();
@@ -179,7 +187,7 @@ final class MajoritySurvey {
   private CompletionStage<Optional<PartitionStatus>> describe(
       MappedPartition partition, MappedReplica replica) {
     MappedNode node = Objects.requireNonNull(map.node(replica.node()));
-    return AskPattern.<RaftPartition.Command, PartitionStatus>ask(
+    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
             addresses.replica(node, partition, replica.id()),
             Describe::new,
             PATIENCE,

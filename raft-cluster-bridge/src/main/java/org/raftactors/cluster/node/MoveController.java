@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -31,6 +30,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.settings.AutoReshapeSettings;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -461,7 +461,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
             actor ->
                 getContext()
                     .pipeToSelf(
-                        AskPattern.<RaftPartition.Command, T>ask(
+                        DirectAsk.<RaftPartition.Command, T>stage(
                             actor, question, PATIENCE, getContext().getSystem().scheduler()),
                         (answer, failure) ->
                             answer == null ? Signal.NOTHING : answered.apply(answer)));

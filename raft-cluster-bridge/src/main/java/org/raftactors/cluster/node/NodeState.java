@@ -1,5 +1,6 @@
 package org.raftactors.cluster.node;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -357,7 +358,8 @@ public final class NodeState {
     Map<PartitionId, ActorRef<RaftPartition.Command>> others = new HashMap<>();
     running.forEach((partition, replica) -> others.put(partition, replica.actor()));
     others.remove(ClusterMap.SYSTEM);
-    replicas = Map.copyOf(running);
-    partitions = Map.copyOf(others);
+    // Map.copyOf probes linearly: two runs of consecutive ids cost thousands of steps per lookup.
+    replicas = Collections.unmodifiableMap(new HashMap<>(running));
+    partitions = Collections.unmodifiableMap(others);
   }
 }

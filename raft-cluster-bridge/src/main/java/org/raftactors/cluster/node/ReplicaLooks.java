@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -10,12 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.explain.ReplicaFacts;
 
 /** Asks replicas how they are, and asks again those that have a backlog. Keeps nothing. */
@@ -70,8 +71,8 @@ record ReplicaLooks(
   }
 
   private CompletableFuture<Optional<PartitionStatus>> describe(PartitionId id) {
-    return AskPattern.<RaftPartition.Command, PartitionStatus>ask(
-            replicas.get(id), Describe::new, PATIENCE, system.scheduler())
+    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
+            Objects.requireNonNull(replicas.get(id)), Describe::new, PATIENCE, system.scheduler())
         .toCompletableFuture()
         .handle((status, failure) -> Optional.ofNullable(status));
   }

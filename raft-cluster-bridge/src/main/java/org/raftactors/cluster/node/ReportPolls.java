@@ -40,9 +40,9 @@ public record ReportPolls(ActorSystem<?> system, NodeState state, Addresses addr
             });
   }
 
-  /** Load and size of all partitions. Wakes none. */
-  public CompletionStage<Map<PartitionId, Usage>> usage() {
-    return usage(reachable(), state.map().partitions().all(), new HashMap<>());
+  /** Load and size of some partitions. Wakes none. */
+  public CompletionStage<Map<PartitionId, Usage>> usage(List<MappedPartition> partitions) {
+    return usage(reachable(), partitions, new HashMap<>());
   }
 
   /** A node that misses one page is not waited for again. */

@@ -46,8 +46,7 @@ public final class PartitionViews {
 
   /** Finds a partition by its name. */
   public static Optional<MappedPartition> find(ClusterMap map, String name) {
-    Optional<String> wanted = Optional.of(name);
-    return map.partitions().all().stream().filter(each -> each.name().equals(wanted)).findFirst();
+    return map.partitions().named(name);
   }
 
   /** Describes one partition of a map. */

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -33,7 +33,7 @@ import org.raftactors.cluster.system.SystemCommand;
 public record Preflight(
     NodeState state,
     ReplicaQuestions replicas,
-    Supplier<CompletionStage<Map<PartitionId, PartitionUsage>>> usage,
+    Function<List<MappedPartition>, CompletionStage<Map<PartitionId, PartitionUsage>>> usage,
     long mergeMaxBytes) {
 
   private static final Executor LATER =
@@ -50,7 +50,9 @@ public record Preflight(
     } else if (command instanceof SystemCommand.PlanMerge merge) {
       PartitionId source = Collections.max(List.of(merge.one(), merge.other()));
       return divisible(partitions(map, merge.one(), merge.other()), end)
-          .thenCombine(usage.get(), (refusal, sizes) -> refusal.or(() -> tooLarge(source, sizes)));
+          .thenCombine(
+              usage.apply(partitions(map, source)),
+              (refusal, sizes) -> refusal.or(() -> tooLarge(source, sizes)));
     }
     return CompletableFuture.completedStage(
         command instanceof SystemCommand.Assign assign

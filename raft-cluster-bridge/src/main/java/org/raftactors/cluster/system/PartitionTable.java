@@ -5,7 +5,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +30,23 @@ public final class PartitionTable {
   /** Index of the partition that holds each of these ranges. */
   private final int[] owners;
 
+  /** Index of the partition of each name. */
+  private final Map<String, Integer> names;
+
   private final List<MappedPartition> moving;
   private final List<Plan> plans;
 
-  private PartitionTable(MappedPartition[] partitions, long[] ids, long[] firsts, int[] owners) {
+  private PartitionTable(
+      MappedPartition[] partitions,
+      long[] ids,
+      long[] firsts,
+      int[] owners,
+      Map<String, Integer> names) {
     this.partitions = partitions;
     this.ids = ids;
     this.firsts = firsts;
     this.owners = owners;
+    this.names = names;
     this.moving = Arrays.stream(partitions).filter(each -> each.move().isPresent()).toList();
     this.plans =
         Arrays.stream(partitions)
@@ -69,11 +80,16 @@ public final class PartitionTable {
             .sorted(Comparator.comparingLong(PartitionTable::first))
             .toArray(MappedPartition[]::new);
     checkRanges(byRange);
+    Map<String, Integer> names = new HashMap<>();
+    for (MappedPartition each : byId) {
+      each.name().ifPresent(name -> names.putIfAbsent(name, indexOf(ids, each.id())));
+    }
     return new PartitionTable(
         byId,
         ids,
         Arrays.stream(byRange).mapToLong(PartitionTable::first).toArray(),
-        Arrays.stream(byRange).mapToInt(owner -> indexOf(ids, owner.id())).toArray());
+        Arrays.stream(byRange).mapToInt(owner -> indexOf(ids, owner.id())).toArray(),
+        names);
   }
 
   private static long first(MappedPartition partition) {
@@ -100,11 +116,11 @@ public final class PartitionTable {
     return Arrays.binarySearch(ids, partition.value());
   }
 
-  /** The same table with another state of a partition, whose range is as before. */
+  /** The same table with another state of a partition, whose range and name are as before. */
   PartitionTable with(MappedPartition changed) {
     MappedPartition[] others = partitions.clone();
     others[indexOf(ids, changed.id())] = changed;
-    return new PartitionTable(others, ids, firsts, owners);
+    return new PartitionTable(others, ids, firsts, owners, names);
   }
 
   /** The same table with more partitions. */
@@ -131,7 +147,7 @@ public final class PartitionTable {
         others[i] = others[i].planning(Optional.empty());
       }
     }
-    return new PartitionTable(others, ids, firsts, owners);
+    return new PartitionTable(others, ids, firsts, owners, names);
   }
 
   /** The same table with one partition less. */
@@ -158,6 +174,11 @@ public final class PartitionTable {
   public @Nullable MappedPartition get(PartitionId partition) {
     int index = indexOf(ids, partition);
     return index < 0 ? null : partitions[index];
+  }
+
+  /** Returns the partition of a name. */
+  public Optional<MappedPartition> named(String name) {
+    return Optional.ofNullable(names.get(name)).map(index -> partitions[index]);
   }
 
   /** Returns the partition that a position of the key space belongs to. */

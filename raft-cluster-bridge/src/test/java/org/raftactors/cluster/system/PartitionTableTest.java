@@ -39,6 +39,10 @@ class PartitionTableTest {
     assertThat(table.at(MIDDLE)).isSameAs(upper);
     assertThat(table.at(-1)).isSameAs(upper);
     assertThat(table.get(named.id())).isSameAs(named);
+    assertThat(table.without(named.id()).named("name5")).isEmpty();
+    assertThat(table.with(List.of(partition(2, Optional.empty()))).named("name5")).contains(named);
+    MappedPartition changed = partition(5, Optional.empty());
+    assertThat(table.with(changed).named("name5")).containsSame(changed);
   }
 
   @Test
