@@ -78,6 +78,15 @@ final class ApplyPipeline {
     return appliedIndex;
   }
 
+  /**
+   * Returns whether this replica can apply all of its log without help. A change of the fence that
+   * is not applied may be an absorption, whose keys are in no entry.
+   */
+  boolean hasState() {
+    return !state.isStateless()
+        && state.generationAt(appliedIndex) == state.configuration().fence().generation();
+  }
+
   long handedIndex() {
     return handedIndex;
   }

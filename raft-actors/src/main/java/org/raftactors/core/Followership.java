@@ -29,7 +29,7 @@ final class Followership {
     applying.leaderCommitHeard(heartbeat.leaderCommit(), heartbeat.round());
     long promise = state.promise.give(from, state.now());
     HeartbeatAck ack =
-        new HeartbeatAck(state.term(), heartbeat.round(), 0, promise, state.isStateless());
+        new HeartbeatAck(state.term(), heartbeat.round(), 0, promise, !applying.hasState());
     state.outbox.sendAfterTerm(from, ack);
     if (state.verifiedIndex() < Math.min(heartbeat.leaderCommit(), state.log.lastIndex())) {
       askForProbe(from);

@@ -18,13 +18,15 @@ final class Reconfiguration {
 
   private final ReplicaState state;
   private final Proposals proposals;
+  private final ApplyPipeline applying;
 
   /** Index of the last configuration after which nothing is left to do. */
   private long settledIndex = -1;
 
-  Reconfiguration(ReplicaState state, Proposals proposals) {
+  Reconfiguration(ReplicaState state, Proposals proposals, ApplyPipeline applying) {
     this.state = state;
     this.proposals = proposals;
+    this.applying = applying;
   }
 
   /**
@@ -106,8 +108,17 @@ final class Reconfiguration {
 
   private boolean showsState(ReplicaId member, Replication leading) {
     Progress progress = leading.follower(member);
+    long generation = state.configuration().fence().generation();
     return leading.hasState(member)
-        && (progress == null ? !state.isStateless() : progress.reportsState());
+        && (progress == null ? applying.hasState() : progress.reportsState(generation));
+  }
+
+  /** Notes the generation in the log of a follower that has answered a heartbeat. */
+  void heard(ReplicaId follower, Replication leading) {
+    Progress progress = leading.follower(follower);
+    if (progress != null) {
+      progress.logReached(state.generationAt(progress.matchIndex()), leading.round());
+    }
   }
 
   private MembersAnswer notThere(List<ReplicaId> voters, Replication leading) {

@@ -63,7 +63,7 @@ final class Replica {
     this.compaction = new LogCompaction(state, applying, installation);
     this.followership = new Followership(state, applying);
     this.standstill = new Standstill(state);
-    this.reconfiguration = new Reconfiguration(state, proposals);
+    this.reconfiguration = new Reconfiguration(state, proposals, applying);
     this.elections = new Elections(state, this::becomeLeader);
     this.heartbeats = new HeartbeatTimer(state);
     this.sleep = new Sleep(this, state);
@@ -192,6 +192,7 @@ final class Replica {
       state.clock.heard(from, ack.clockMillis(), state.now());
       leading.onHeartbeatAck(from, ack.round(), ack.stateless());
       leading.lease.acknowledged(from, ack);
+      reconfiguration.heard(from, leading);
       reads.confirm(leading);
       refreshOwnFreshness();
     } else if (message instanceof SnapshotRequest request) {

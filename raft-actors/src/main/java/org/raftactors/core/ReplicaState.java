@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
@@ -182,6 +183,13 @@ final class ReplicaState {
   /** A state machine that is starting may yet find that its state is lost. */
   boolean isStateless() {
     return isStateMissing() || machine.condition(now) == MachineCondition.STARTING;
+  }
+
+  /** The generation at an index. Below the base only the first one is certain. */
+  long generationAt(long index) {
+    return index < log.terms().baseIndex()
+        ? Fence.INITIAL.generation()
+        : log.configurations().at(index).fence().generation();
   }
 
   /** Returns whether it may stand for election now, and be leader. */

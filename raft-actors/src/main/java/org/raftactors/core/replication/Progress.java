@@ -2,6 +2,7 @@ package org.raftactors.core.replication;
 
 import java.util.List;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.membership.Fence;
 
 /**
  * The leader's view of one follower. {@code 0 <= matchIndex < nextIndex} always holds. While
@@ -52,6 +53,11 @@ public final class Progress {
   private boolean stateWanted;
 
   private boolean reportsState;
+
+  /** Newest generation in its log, and the last round that was sent before that was known. */
+  private long logGeneration = Fence.INITIAL.generation();
+
+  private long generationRound;
 
   /** When it last asked for that: it does so with each heartbeat until it has one. */
   private long stateAskedAt = NEVER;
@@ -349,14 +355,32 @@ public final class Progress {
    * @param present true if its state machine has started with its state
    */
   public void stateReported(long round, boolean present) {
-    if (round >= ackedRound && round > 0) {
+    if (round >= ackedRound && round > generationRound) {
       reportsState = present;
     }
   }
 
-  /** {@return true if the follower's newest answer to a heartbeat says that it has its state} */
-  public boolean reportsState() {
-    return reportsState;
+  /**
+   * Notes a generation in the follower's log. Only answers to later rounds speak of that state.
+   *
+   * @param generation at its match index
+   * @param round the last one that was sent
+   */
+  public void logReached(long generation, long round) {
+    if (generation > logGeneration) {
+      logGeneration = generation;
+      generationRound = round;
+      reportsState = false;
+    }
+  }
+
+  /**
+   * {@return true if the follower's newest answer to a heartbeat says that it has its state}
+   *
+   * @param generation that the state must have
+   */
+  public boolean reportsState(long generation) {
+    return reportsState && logGeneration == generation;
   }
 
   /** Forgets failed attempts: the reason why snapshots did not get through is gone. */
