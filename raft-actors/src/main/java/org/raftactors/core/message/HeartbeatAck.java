@@ -9,7 +9,8 @@ package org.raftactors.core.message;
  * @param clockMillis the follower's wall clock when this left, 0 if it does not tell
  * @param promiseNanos time from the heartbeat on, by its own clock, in which the follower helps to
  *     elect no other leader; 0 for no promise
- * @param stateless true while its state machine is starting, has lost its state, or has not applied the last change of the fence
+ * @param stateless true while its state machine is starting, has lost its state, or has not applied
+ *     the last change of the fence
  */
 public record HeartbeatAck(
     long term, long round, long clockMillis, long promiseNanos, boolean stateless)

@@ -106,13 +106,28 @@ final class PlanAttempt {
     return answers.entrySet().stream()
         .flatMap(
             each ->
-                each
-                    .getValue()
-                    .problem()
+                problem(each.getValue())
                     .map(text -> " (node " + each.getKey() + ": " + text + ")")
                     .stream())
         .findFirst()
         .orElse("");
+  }
+
+  private static Optional<String> problem(PlanMessage.Progress progress) {
+    Optional<String> ofReplica =
+        progress.replicas().stream()
+            .filter(status -> !status.detail().isEmpty())
+            .map(status -> status.partition() + ": " + status.detail())
+            .findFirst();
+    return progress.problem().or(() -> ofReplica);
+  }
+
+  /**
+   * Counts a state machine as divisible only while it serves. One that is blocked or has lost its
+   * state still votes for the parent, but its child would not start.
+   */
+  private static Optional<Boolean> divisible(PartitionStatus status) {
+    return status.divisible().filter(is -> !is || status.detail().isEmpty());
   }
 
   private List<ReplicaReport> reports() {
@@ -132,7 +147,7 @@ final class PlanAttempt {
                 status.generation(),
                 status.voters(),
                 status.learners(),
-                status.divisible(),
+                divisible(status),
                 status.snapshotGeneration(),
                 progress.held()));
       }

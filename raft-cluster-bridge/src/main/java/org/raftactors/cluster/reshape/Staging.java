@@ -35,11 +35,15 @@ final class Staging {
     REFUSED
   }
 
+  /** Looks between two offers of a refused copy. Each offer costs a restore. */
+  private static final int REFUSAL_PAUSE = 50;
+
   private final StagingParts parts;
   private final StagedCopy copy;
   private Stage stage = Stage.UNCHECKED;
   private boolean busy;
   private int attempts;
+  private long refusedLooks;
   private long sealedMillis;
   private Optional<String> problem = Optional.empty();
 
@@ -77,6 +81,11 @@ final class Staging {
       return Optional.empty();
     } else if (parts.savedGeneration().applyAsLong(copy.survivor()) >= copy.absorbedIn()) {
       return Optional.empty();
+    }
+    // A decided merge cannot be given up, and the cause may pass, such as a full disk.
+    boolean isDecided = map.plan(copy.plan()).flatMap(Plan::sealed).isPresent();
+    if (stage == Stage.REFUSED && isDecided && ++refusedLooks % REFUSAL_PAUSE == 0) {
+      stage = Stage.OFFERED;
     }
     offer();
     Optional<CompletionStage<Optional<SnapshotHeader>>> work =
