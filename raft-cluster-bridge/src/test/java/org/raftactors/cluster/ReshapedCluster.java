@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.Codec;
 import org.raftactors.KeySpace;
@@ -162,6 +164,8 @@ final class ReshapedCluster implements AutoCloseable {
       control.map().partitions().all().stream()
           .filter(each -> each.replicaOn(id) != null)
           .forEach(each -> generations.put(each.id(), each.generation()));
+      // A replica that is just stopping would leave the next question unanswered.
+      soon(id + " follows the map").until(() -> runningOn(node), generations.keySet()::equals);
       await(id + " runs its replicas")
           .atMost(LONG)
           .pollDelay(Duration.ZERO)
@@ -176,6 +180,13 @@ final class ReshapedCluster implements AutoCloseable {
           .until(() -> stagedFiles(id.value()), List::isEmpty);
     }
     nodes.awaitReady();
+  }
+
+  private Set<PartitionId> runningOn(TestCluster.Running node) {
+    return LongStream.rangeClosed(1, control.map().lastPartition())
+        .mapToObj(PartitionId::new)
+        .filter(id -> node.node().partition(id).isPresent())
+        .collect(Collectors.toSet());
   }
 
   private static Map<PartitionId, Long> generationsOn(TestCluster.Running node) {
