@@ -39,7 +39,10 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.SnapshotInfo;
 
-/** Four nodes, of which n4 begins without replicas, and the keys that were written to them. */
+/**
+ * Four nodes, of which n4 begins without replicas, and the keys that were written to them. Replicas
+ * start when they are needed and elect slowly, so that a busy machine can carry a hundred of them.
+ */
 final class ReshapedCluster implements AutoCloseable {
 
   static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
@@ -58,7 +61,9 @@ final class ReshapedCluster implements AutoCloseable {
     settings =
         """
         raft-actors.node { partitions = %d, describe-timeout = 20s }
-        raft-actors.partition.heartbeat-interval = 200ms
+        raft-actors.node.eager-partitions = 1
+        raft-actors.partition { heartbeat-interval = 500ms, election-timeout-min = 3s }
+        raft-actors.partition.election-timeout-max = 6s
         raft-actors.reshaping.give-up-after = 10m
         raft-actors.snapshots.max-concurrent-writes = 12
         raft-actors.partition.state-machine-dispatcher = pekko.actor.default-blocking-io-dispatcher

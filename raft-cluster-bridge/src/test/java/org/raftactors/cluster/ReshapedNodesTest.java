@@ -25,10 +25,9 @@ class ReshapedNodesTest {
   private static final NodeId N3 = new NodeId("n3");
   private static final NodeId N4 = new NodeId("n4");
 
-  /** Replicas start when they are needed, and a snapshot replaces all of the log before it. */
+  /** A snapshot replaces all of the log before it. */
   private static final String SETTINGS =
       """
-      raft-actors.node.eager-partitions = 1
       raft-actors.partition { snapshots-kept = 1, log-kept-entries = 1 }
       raft-actors.partition { log-kept-bytes = 1, log-kept-for-followers-bytes = 1 }
       """;
