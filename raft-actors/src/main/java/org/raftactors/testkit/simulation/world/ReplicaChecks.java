@@ -292,7 +292,8 @@ final class ReplicaChecks {
     Node target = world.node((int) to.value() - 1);
     long last = shell.log().lastIndex();
     boolean behind =
-        target.durable().hardState().term() <= core.hardState().term()
+        !target.hasEnded() // its log is deleted, and a deposed leader does not know
+            && target.durable().hardState().term() <= core.hardState().term()
             && !world.safety().isDurable(target, last, shell.log().termAt(last));
     if (!world.safety().memberships().of(node).isVoter(to)
         || behind
