@@ -78,6 +78,7 @@ final class HostedPipeline {
   private long heardAt;
   private long lookedAt;
   private long prunedAt;
+  private long catchingUpUntil = Long.MIN_VALUE;
 
   HostedPipeline(
       ClientSettings settings,
@@ -108,6 +109,14 @@ final class HostedPipeline {
       target = effects.nearest();
     }
     calls.add(call, request);
+  }
+
+  /**
+   * Notes that calls have piled up while their keys changed owners. That backlog is no overload: it
+   * gets some time to drain before new calls are refused.
+   */
+  void inherited(long now) {
+    catchingUpUntil = now + SHORT_DEADLINE;
   }
 
   /** The part of a call's time that bounds its queue. The rest is there for failovers. */
@@ -169,7 +178,7 @@ final class HostedPipeline {
         hint = rejected.leader().filter(leader -> !leader.equals(target)).orElse(hint);
       } else if (!stopped) {
         hint = target;
-        if (sure) {
+        if (sure && now >= catchingUpUntil) {
           load.overloaded();
         }
         window = sure ? Math.max(1, Math.min(window, copiesInFlight) / 2) : window;

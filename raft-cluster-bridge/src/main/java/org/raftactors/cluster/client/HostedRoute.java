@@ -81,6 +81,11 @@ final class HostedRoute implements HostedEffects {
     }
   }
 
+  /** Notes that its calls come from the former owner of their keys. */
+  void inherited(long now) {
+    pipeline.inherited(now);
+  }
+
   /** Takes out all open requests, and waits for no answer any more. */
   List<Request<HostedCall>> handOver() {
     List<Request<HostedCall>> open = calls.handOver();

@@ -210,6 +210,11 @@ public final class HostedSender {
     }
     long now = environment.now();
     open.forEach(request -> route(request, Objects.requireNonNull(keys), now));
+    if (!open.isEmpty()) {
+      routes.values().stream()
+          .filter(route -> route.usedAt() == now)
+          .forEach(route -> route.inherited(now));
+    }
   }
 
   private HostedRoute newRoute(MappedPartition partition) {

@@ -207,6 +207,18 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   @Test
+  void backlogOfAMerge_isWorkedOffWithoutARefusal() {
+    ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    submit(1_500, 30_000);
+    pipeline.inherited(now);
+    for (int i = 0; i < 4_000; i++) {
+      submit(i % 4 == 0 ? 1 : 0, 30_000);
+      stepOfSlowLeader(queue);
+    }
+    assertThat(applied).isSorted().hasSize(2_500);
+  }
+
+  @Test
   void bulkLoad_waits_whenItsDeadlineIsLong() {
     ArrayDeque<Runnable> queue = new ArrayDeque<>();
     for (int i = 0; i < 1_000; i++) {
