@@ -145,7 +145,8 @@ public interface StateMachine<C, Q, R> {
    * Tells whether the partition may be split and merged. That needs snapshots, {@link #split} and
    * {@link #merge}, and a state of which each part belongs to the key that its commands name.
    *
-   * @return false by default; the same for all instances
+   * @return false by default; the same for all instances. True counts only if both methods are
+   *     overridden
    */
   default boolean isDivisible() {
     return false;

@@ -285,7 +285,9 @@ final class StateMachineHost<C, Q, R> {
       blocked = true;
       shell.tell(
           new ShellMessage.MachineBlocked(
-              entry.index(), "it is a split or merge, and StateMachine.isDivisible() is false"));
+              entry.index(),
+              "it is a split or merge, and StateMachine.isDivisible() is false, or split or merge"
+                  + " is not implemented"));
     } else if (attachment instanceof Attachment.Split split) {
       tasks.pauseFor(
           views.revoke(),

@@ -41,6 +41,7 @@ import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
+import org.raftactors.StateMachine;
 import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
 import org.raftactors.core.hosted.Body;
@@ -80,6 +81,9 @@ class FencedRequestsTest {
       Gate.pass(splits);
       return new Divisible();
     }
+
+    @Override
+    public void merge(StateMachine<String, String, String> other) {}
   }
 
   private interface Request extends Function<ActorRef<Object>, RaftPartition.Command> {}
