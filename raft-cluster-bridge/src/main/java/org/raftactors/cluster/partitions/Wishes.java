@@ -43,22 +43,20 @@ public record Wishes(ClusterMap first) {
     return splitAnew(id, range.map(PositionRange::middle).orElse(0L));
   }
 
-  /** Splits a range, unless it has this boundary already. */
+  /** Splits a range, unless it ends right before this boundary already. */
   public Wish split(PartitionId id, long boundary) {
-    MappedPartition upper = first.partitions().at(boundary);
+    PartitionId upper = first.partitions().at(boundary).id();
     boolean isThere =
-        boundary != 0
-            && upper.range().orElseThrow().first() == boundary
-            && (upper.id().equals(id) || first.partitions().at(boundary - 1).id().equals(id));
+        boundary != 0 && !upper.equals(id) && first.partitions().at(boundary - 1).id().equals(id);
     return isThere
-        ? map -> earlier(map, splitsAt(boundary)).orElse(done(upper.id()))
+        ? map -> earlier(map, splitsAt(boundary)).orElse(done(upper))
         : splitAnew(id, boundary);
   }
 
   /** Makes a key the first one of a range. */
   public Wish splitAt(String key) {
     long position = new KeySpace(first.initialPartitions()).position(key);
-    return split(first.partitions().at(position).id(), position);
+    return split(first.partitions().at(position == 0 ? 0 : position - 1).id(), position);
   }
 
   private Wish splitAnew(PartitionId id, long boundary) {

@@ -121,6 +121,17 @@ class WishesTest {
   }
 
   @Test
+  void splitAtABoundary_isDoneOnlyForTheRangeBelowIt() {
+    long boundary = map.partitions().at(-1).range().orElseThrow().first();
+    assertRefused(wishes().split(P3, boundary), Reason.INVALID, "both parts need one position");
+    assertThat(answer(wishes().split(P2, boundary))).isEqualTo(new PartitionChange.Done(P3));
+
+    grant(wishes().splitAt("a"));
+    finish();
+    assertThat(answer(wishes().splitAt("a"))).isEqualTo(new PartitionChange.Done(P4));
+  }
+
+  @Test
   void cancelledSplit_endsAsGivenUp_unlessTheLogHadIt() {
     Wish dropped = grant(wishes().split(P1));
     grant(wishes().cancel(1));
