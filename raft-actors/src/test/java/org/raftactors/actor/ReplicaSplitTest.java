@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,7 @@ class ReplicaSplitTest {
   }
 
   @Test
+  @DisplayName("L-11: a seed that cannot be written is tried again")
   void parent_servesAndKeepsItsLog_whileSeedCannotBeWritten() {
     try (ReshapingCluster cluster = filled(1, false)) {
       ReshapingNode node = cluster.node(1);
@@ -223,6 +225,7 @@ class ReplicaSplitTest {
   }
 
   @Test
+  @DisplayName("L-11: a replica without a seed gets the state from its leader")
   void child_getsItsLeadersState_whenParentPassesSplitBySnapshot() {
     try (ReshapingCluster cluster = filled(3, true)) {
       ReshapingNode late = cluster.node(3);

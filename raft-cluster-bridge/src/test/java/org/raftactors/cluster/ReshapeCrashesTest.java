@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -91,6 +92,7 @@ class ReshapeCrashesTest {
   }
 
   @Test
+  @DisplayName("106, 111, L-3: a plan is resumed after a crash at each step")
   void plans_endAndLoseNoKey_afterACrashAtEachStep() throws IOException {
     cluster.control.suspendControllers();
     Stream.of(SplitRow.values()).forEach(this::splitUpTo);

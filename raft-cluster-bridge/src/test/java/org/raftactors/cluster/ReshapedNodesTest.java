@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -50,6 +51,7 @@ class ReshapedNodesTest {
   }
 
   @Test
+  @DisplayName("S-3: every replica has its keys after a split and a merge")
   void keys_keepTheirValues_throughASplitAndAMerge() {
     PartitionId child = cluster.complete(map -> map.split(p(1)));
     cluster.write(Set.of(p(1), child)::contains);
@@ -80,6 +82,7 @@ class ReshapedNodesTest {
 
   /** No plan begins without all its replicas. So n3 lags at first, and is down for their ends. */
   @Test
+  @DisplayName("108, 112: a node that was down gets its children, and deletes what has gone")
   void node_catchesUp_afterItMissedSeveralReshapes() {
     Stream.of(p(4), p(5), p(6)).forEach(id -> cluster.gates("n3").close(id, Gate.SEED));
     cluster.gates("n3").close(p(8), Gate.RESTORE);

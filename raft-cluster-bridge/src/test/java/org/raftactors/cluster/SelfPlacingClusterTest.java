@@ -13,6 +13,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -36,6 +37,7 @@ class SelfPlacingClusterTest {
   @TempDir private Path directory;
 
   @Test
+  @DisplayName("L-5: placement knows the zones of founders and of nodes that join")
   void cluster_followsZonesAndLoad() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       FOUNDERS.forEach(

@@ -24,6 +24,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -379,6 +380,7 @@ class HostingTest {
   }
 
   @Test
+  @DisplayName("107: the map starts no child that a split is about to create")
   void children_wait_untilTheirParentsArePastTheSplit() throws Exception {
     ActorRef<NodeCommand> node = start(afterSplits(5, 1, 2));
     awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
@@ -405,6 +407,7 @@ class HostingTest {
   }
 
   @Test
+  @DisplayName("107: a replayed split does not create its child again")
   void childWithAJournal_getsNoSeedAndDoesNotWait() throws Exception {
     ActorRef<NodeCommand> node = start(map(0, 2, 1, 2), new StoredReplica(10, 1));
     awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
@@ -431,6 +434,7 @@ class HostingTest {
   }
 
   @Test
+  @DisplayName("108: a late split does not bring back a child that is gone")
   void seed_isDeleted_ifItsChildIsGone() throws Exception {
     ActorRef<NodeCommand> node = start(map(0, 2, 1, 2));
     awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");

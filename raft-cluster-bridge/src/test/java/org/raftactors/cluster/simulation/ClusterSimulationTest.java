@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ class ClusterSimulationTest {
   private static final int SCHEDULES = Integer.getInteger("cluster.schedules", 20);
 
   @Test
+  @DisplayName("113: ranges tile the key space, and all other promises hold")
   void cluster_keepsItsPromises_inRandomSchedules() throws IOException {
     List<AssertionError> failures = new ArrayList<>();
     for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {

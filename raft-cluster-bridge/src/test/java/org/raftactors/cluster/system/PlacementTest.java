@@ -7,6 +7,7 @@ import static org.raftactors.cluster.system.Fleet.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.settings.MoveLimits;
@@ -162,6 +163,7 @@ class PlacementTest {
   }
 
   @Test
+  @DisplayName("L-5: new partitions are placed by the zones in the map")
   void newPartitions_spreadOverZonesAndNodesWithRoom() {
     Fleet zoned = new Fleet(1, "a", "a", "b", "b", "c", "c");
     zoned.room.put(node(5), 0L);

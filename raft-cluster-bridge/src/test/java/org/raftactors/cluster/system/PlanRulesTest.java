@@ -7,6 +7,7 @@ import static org.raftactors.cluster.system.Plans.p;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.system.Plan.Phase;
 import org.raftactors.cluster.system.SystemAnswer.Reason;
@@ -113,6 +114,7 @@ class PlanRulesTest {
   }
 
   @Test
+  @DisplayName("112: no replica moves while its partition merges")
   void partition_hasOnePlanOrMove() {
     plans.done(move(1));
     plans.merge(3, 4);
