@@ -61,13 +61,14 @@ public final class ForeignSnapshot {
   }
 
   /**
-   * Gives all of it to {@link Snapshots#write}, for a replica that goes on with the same log.
+   * Gives it to {@link Snapshots#write}, for a recovered replica that goes on with the same log.
+   * Only the records of sessions from before a split or merge are left out.
    *
    * @return the view; nothing else must have been read before
    * @throws IOException if the hosted state is damaged or cannot be read
    */
   public SnapshotView copy() throws IOException {
-    return HostedSections.read(frames, Long.MAX_VALUE).addTo(input::transferTo);
+    return HostedSections.read(frames, Long.MAX_VALUE).addForRecoveryTo(input::transferTo);
   }
 
   /**

@@ -208,6 +208,11 @@ public final class HostedState {
     return view(table.image(), machine);
   }
 
+  /** The same for a recovered replica, which goes on with this log. */
+  SnapshotView addForRecoveryTo(SnapshotView machine) {
+    return view(table.image().forRecovery(), machine);
+  }
+
   /** The same for a cluster that begins with a backup, and has neither its sessions nor its log. */
   SnapshotView addWithoutSessionsTo(SnapshotView machine, long index) {
     compactedTo(index);

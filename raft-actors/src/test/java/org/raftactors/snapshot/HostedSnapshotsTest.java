@@ -135,6 +135,26 @@ class HostedSnapshotsTest {
     assertThat(Fixtures.read(other, info)).isEqualTo(STATE);
   }
 
+  /** A recovered parent may give the index of a lane again, while its child still has that lane. */
+  @Test
+  void copy_bringsNoClosedLaneBack() throws IOException {
+    long opened = apply(state, new Open(HOUR)).index();
+    Span moved = new Span(1, 5, -1);
+    HostedState child =
+        state.split(new Attachment.Split(1, 8, new Span(1, 0, 4), moved, List.of(), List.of()), 1);
+    try (SnapshotStore.Content content = snapshots.content(write(child))) {
+      index++;
+      child = snapshots.hostedState(write(ForeignSnapshot.open("", content).copy()));
+    }
+    HostedState parent = HostedState.empty(new PartitionId(7), 1 << 20, 0);
+    index = opened - 1;
+
+    parent.absorb(entry(index, ONCE), new Attachment.Absorb(2, 8, 3, moved, 0), child);
+
+    assertThat(apply(parent, new Open(HOUR)).kind()).isEqualTo(Kind.OPENED);
+    assertThat(apply(parent, ONCE).kind()).isEqualTo(Kind.LOST);
+  }
+
   @Test
   void copyForANewCluster_keepsAllButSessions() throws IOException {
     try (SnapshotStore.Content content = snapshots.content(write(state))) {

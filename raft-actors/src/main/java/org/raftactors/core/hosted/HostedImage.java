@@ -56,8 +56,8 @@ public final class HostedImage {
           && timers.isEmpty();
     }
 
-    Rows withoutLanes() {
-      return new Rows(lastEntryMillis, List.of(), ids, openTickets, settledTickets, timers);
+    Rows withLanes(List<LaneRow> kept) {
+      return new Rows(lastEntryMillis, kept, ids, openTickets, settledTickets, timers);
     }
   }
 
@@ -81,7 +81,18 @@ public final class HostedImage {
    * @return an image with the ids, tickets and timers
    */
   public HostedImage forRestoredBackup() {
-    return new HostedImage(rows.withoutLanes(), Ranges.EMPTY);
+    return new HostedImage(rows.withLanes(List.of()), Ranges.EMPTY);
+  }
+
+  /**
+   * Drops the closed lanes. They decide about no entry's effect, and their ids may be of another
+   * log, which gives its lost indexes again after a recovery.
+   *
+   * @return an image with all that the entries behind it need
+   */
+  public HostedImage forRecovery() {
+    List<LaneRow> open = rows.lanes().stream().filter(lane -> !lane.closed()).toList();
+    return new HostedImage(rows.withLanes(open), skipped);
   }
 
   /**
