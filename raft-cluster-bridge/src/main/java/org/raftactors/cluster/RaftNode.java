@@ -166,7 +166,8 @@ public final class RaftNode implements Extension {
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
     this.leaders =
-        new RaftLeaders(system, partitionSettings, state, new ReplicaFinder(state, routes));
+        new RaftLeaders(
+            system, partitionSettings, state, new ReplicaFinder(state, routes, lifecycle::changes));
     this.cluster =
         new RaftCluster(
             state,
@@ -263,7 +264,9 @@ public final class RaftNode implements Extension {
    * @return streams that wait for the start of the node, and fail after its stop
    */
   public <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application) {
-    return RaftStreams.of(application.codecs().command(), new ReplicaFinder(state, routes)::feeds);
+    return RaftStreams.of(
+        application.codecs().command(),
+        new ReplicaFinder(state, routes, lifecycle::changes)::feeds);
   }
 
   /** {@return the leaders of the partitions: to wait for them, and to run work beside them} */
@@ -291,6 +294,7 @@ public final class RaftNode implements Extension {
 
   /**
    * The partitions that keys are spread over now; {@link ClusterPartitions#subscribe} follows them.
+   * Just after a start the list may be an old one, unlike {@link ClusterPartitions#latest}.
    *
    * @return their ids, ascending from 1; splits add ids, and merges leave gaps
    */

@@ -1,12 +1,17 @@
 package org.raftactors.cluster;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.Presence;
@@ -14,12 +19,22 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 
-/** Lists the replicas of a partition by the node's present map. Keeps nothing; for any thread. */
+/**
+ * Lists the replicas of a partition by the node's present map. Nothing is durable; for any thread.
+ */
 final class ReplicaFinder {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private final NodeState state;
   private final NodeRoutes routes;
+  private final Supplier<Optional<MapChanges>> changes;
+  private final AtomicBoolean confirming = new AtomicBoolean();
 
-  ReplicaFinder(NodeState state, NodeRoutes routes) {
+  /** True once the map has caught up: a node that starts goes through its old maps again. */
+  private volatile boolean confirmed;
+
+  ReplicaFinder(NodeState state, NodeRoutes routes, Supplier<Optional<MapChanges>> changes) {
+    this.changes = changes;
     this.state = state;
     this.routes = routes;
   }
@@ -56,8 +71,14 @@ final class ReplicaFinder {
     if (!state.isMapped() || !state.started().isDone()) {
       return List.of();
     }
-    MappedPartition partition = state.map().partitions().get(id);
+    boolean mayBeOld = !confirmed; // read before the map
+    ClusterMap map = state.map();
+    MappedPartition partition = map.partitions().get(id);
     if (partition == null) {
+      if (mayBeOld && map.level() >= ClusterMap.RESHAPE_LEVEL) {
+        changes.get().ifPresent(this::confirm);
+        return List.of();
+      }
       throw state.noSuchPartition(id);
     }
     return partition.replicas().stream()
@@ -67,5 +88,18 @@ final class ReplicaFinder {
                 .thenComparing(replica -> !presence.isPresent(replica.node())))
         .flatMap(replica -> routes.replica(id, replica.id()).stream())
         .toList();
+  }
+
+  private void confirm(MapChanges asked) {
+    if (confirming.compareAndSet(false, true)) {
+      var unused =
+          asked
+              .latest(PATIENCE)
+              .whenComplete(
+                  (map, failure) -> {
+                    confirmed = failure == null;
+                    confirming.set(confirmed);
+                  });
+    }
   }
 }

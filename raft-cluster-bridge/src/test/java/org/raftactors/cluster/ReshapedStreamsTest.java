@@ -50,6 +50,27 @@ class ReshapedStreamsTest {
   }
 
   @Test
+  void streamOfAChild_waitsForTheMap_afterARestart() {
+    try (TestCluster cluster = new TestCluster(directory, "a")) {
+      ClusterPartitions partitions = cluster.up("a").node().cluster().partitions();
+      cluster.awaitReady();
+      done(partitions.whenDone(done(partitions.splitAt("k"))));
+      Token start = new Token(partitions.ownerOf("k").id(), 2, 1, 1);
+      cluster.put("a", "k", "1");
+      cluster.down("a");
+
+      TestCluster.Running at = cluster.up("a");
+      RaftStreams<String> streams = at.node().streams(Register.APPLICATION);
+      var first =
+          at.started().thenCompose(any -> streams.after(start).runWith(Sink.head(), at.system()));
+
+      assertThat(done(first).commands()).containsExactly("k=1");
+      assertThatThrownBy(() -> done(streams.fromStart(new PartitionId(99)).run(at.system())))
+          .hasRootCauseInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  @Test
   void consumer_getsEachCommandOfAKey_acrossASplitAndAMerge() {
     try (TestCluster cluster = new TestCluster(directory, "a")) {
       TestCluster.Running at = cluster.up("a", "raft-actors.reshaping.give-up-after = 10m");
