@@ -56,7 +56,8 @@ class FuzzedFormatsTest {
 
   static Stream<String> manifests() {
     return Stream.of(
-        "m", "t", "w", "s", "p", "b", "r", "j", "k", "u", "c", "d", "a", "h", "i", "f", "g", "part");
+        "m", "t", "w", "s", "p", "b", "r", "j", "k", "u", "c", "d", "a", "h", "i", "f", "g",
+        "part");
   }
 
   private static Map<String, List<Object>> samples() {
