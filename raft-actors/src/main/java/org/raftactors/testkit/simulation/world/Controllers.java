@@ -1,6 +1,8 @@
 package org.raftactors.testkit.simulation.world;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.raftactors.core.MembersAnswer;
 import org.raftactors.core.membership.Configuration;
@@ -56,6 +58,7 @@ final class Controllers {
   /** The last term that each node was seen leading. */
   private final long[] led;
 
+  private final Map<ReplicaId, Long> stateLostAt = new HashMap<>();
   private long interval;
   private long hint;
   private int phase;
@@ -178,7 +181,21 @@ final class Controllers {
 
   /** Returns whether a request that arrives still counts. */
   boolean counts(Ask ask) {
-    return ask.phase() == phase;
+    return ask.phase() == phase && !ask.wanted().voters().stream().allMatch(this::hasJustLostState);
+  }
+
+  void stateLost(Node node) {
+    stateLostAt.put(node.id(), world.now());
+  }
+
+  /**
+   * No leader can know of a loss before its next heartbeat. To make such replicas the only voters
+   * is the loss of all voters' state, which {@link LostFiles} excludes.
+   */
+  private boolean hasJustLostState(ReplicaId replica) {
+    Long lostAt = stateLostAt.get(replica);
+    return lostAt != null
+        && world.now() - lostAt < world.plan().parameters().settings().heartbeatInterval();
   }
 
   void answered(Node node, Ask ask, MembersAnswer answer) {

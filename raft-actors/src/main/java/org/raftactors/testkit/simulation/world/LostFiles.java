@@ -20,6 +20,9 @@ final class LostFiles {
         } else if (world.isTracing()) {
           world.trace(node, "has lost snapshot " + file);
         }
+        if (Start.isMissing(node)) {
+          world.controllers().stateLost(node);
+        }
       }
     }
   }
