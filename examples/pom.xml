@@ -117,16 +117,33 @@
       <!-- Tests with processes of their own: last of all, and two at a time, since they often wait. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The nodes get the class path of the tests, which must therefore be a real one. -->
+          <useManifestOnlyJar>false</useManifestOnlyJar>
+          <runOrder>alphabetical</runOrder>
+          <!-- A test that -Dit.test names belongs to only one of the two executions. -->
+          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+        </configuration>
         <executions>
+          <!-- These keep two processors busy by themselves, and judge how long answers take. -->
+          <execution>
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>alone</groups>
+              <summaryFile>${project.build.directory}/failsafe-reports/alone-summary.xml</summaryFile>
+            </configuration>
+          </execution>
           <execution>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <!-- The nodes get the class path of the tests, which must therefore be a real one. -->
-              <useManifestOnlyJar>false</useManifestOnlyJar>
-              <runOrder>alphabetical</runOrder>
+              <excludedGroups>alone</excludedGroups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>
