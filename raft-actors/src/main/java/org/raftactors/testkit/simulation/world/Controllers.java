@@ -1,9 +1,9 @@
 package org.raftactors.testkit.simulation.world;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.raftactors.core.MembersAnswer;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Configurations;
@@ -58,7 +58,7 @@ final class Controllers {
   /** The last term that each node was seen leading. */
   private final long[] led;
 
-  private final Map<ReplicaId, Long> stateLostAt = new HashMap<>();
+  private final Map<ReplicaId, Long> stateLostAt = new TreeMap<>();
   private long interval;
   private long hint;
   private int phase;
