@@ -2,6 +2,7 @@ package org.raftactors.examples.chaos;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -113,7 +114,12 @@ final class StreamJudge {
    * due.
    */
   void showOnlyEffects(List<Trial> trials, Map<String, Long> values) {
-    Map<String, List<Element>> byKey = elements().collect(Collectors.groupingBy(Element::key));
+    // A key's generation only grows, while a merge takes it to a partition with a lower id.
+    Comparator<Element> order =
+        Comparator.comparingLong((Element element) -> element.token().generation())
+            .thenComparingLong(Element::index);
+    Map<String, List<Element>> byKey =
+        elements().sorted(order).collect(Collectors.groupingBy(Element::key));
     List<String> surplus = new ArrayList<>();
     List<String> early = new ArrayList<>();
     for (Trial trial : trials) {
