@@ -99,6 +99,24 @@ public final class ReplicaWriter {
     }
   }
 
+  /**
+   * Writes a replica whose log begins at a snapshot of the same partition.
+   *
+   * @param snapshot of which only the header has been read
+   * @param range that it goes on with
+   * @throws IOException if something cannot be read or written
+   */
+  public void copy(ForeignSnapshot snapshot, NewRange range) throws IOException {
+    SnapshotHeader old = snapshot.header();
+    Fence fence = old.base().configuration().fence();
+    SnapshotBase base = new SnapshotBase(old.base().position(), members().withFence(fence));
+    try (JournalAppender journal = newJournal()) {
+      journal.append(
+          end(base, base.position(), old.timestampMillis(), fence, range).onHostedBase());
+    }
+    writeSnapshot(base, old.timestampMillis(), old.digest(), snapshot.copy());
+  }
+
   private LogEntry withOwnMembers(LogEntry entry, NewRange range) {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return entry;

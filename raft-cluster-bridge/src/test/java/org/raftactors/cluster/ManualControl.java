@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -52,6 +54,12 @@ final class ManualControl {
 
   static ConditionFactory soon(String what) {
     return await(what).atMost(LONG).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
+  }
+
+  /** Asks until a plan begins: a partition may be busy, or a node seem silent. */
+  static PartitionChange.Begun granted(Supplier<CompletionStage<PartitionChange>> request) {
+    return (PartitionChange.Begun)
+        soon("a plan").until(() -> done(request.get()), PartitionChange.Begun.class::isInstance);
   }
 
   void suspendControllers() {

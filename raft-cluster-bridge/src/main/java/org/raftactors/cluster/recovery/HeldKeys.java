@@ -51,6 +51,12 @@ record HeldKeys(
         splits);
   }
 
+  /** Describes a snapshot behind a seal. */
+  static HeldKeys sealed(long generation, Optional<Span> range) {
+    return new HeldKeys(
+        generation, true, generation, range.map(HeldKeys::range).stream().toList(), List.of());
+  }
+
   private static PositionRange range(Span span) {
     return new PositionRange(span.first(), span.last());
   }

@@ -28,11 +28,30 @@ final class LogChoice {
     this.partition = partition;
     this.lineage = lineage;
     this.candidates = candidates;
+    Optional<Candidate> replica = newest(false);
     this.best =
-        candidates.stream()
-            .filter(each -> each.log().last().index() > 0)
-            .max(Comparator.comparing(Candidate::log, SurvivingLog.order(lineage)))
+        newest(true)
+            .filter(copy -> replica.isEmpty() || isAhead(copy.log(), replica.get().log()))
+            .or(() -> replica)
             .orElse(null);
+  }
+
+  private Optional<Candidate> newest(boolean isCopy) {
+    return candidates.stream()
+        .filter(each -> each.log().isCopy() == isCopy && each.log().last().index() > 0)
+        .max(Comparator.comparing(Candidate::log, SurvivingLog.order(lineage)));
+  }
+
+  /**
+   * Tells whether a log lacks the seal that a copy has. All of a copy is committed, so a later term
+   * at the end of such a log proves nothing.
+   */
+  private boolean isAhead(SurvivingLog copy, SurvivingLog log) {
+    if (!copy.cluster().equals(log.cluster())) {
+      return lineage.indexOf(copy.cluster()) > lineage.indexOf(log.cluster());
+    }
+    return log.keys().generation() < copy.keys().generation()
+        || log.last().term() < copy.last().term();
   }
 
   /** Returns the node with the best log; empty if none has an entry. */
@@ -130,10 +149,11 @@ final class LogChoice {
   private String kept(Candidate chosen) {
     SurvivingLog log = chosen.log();
     long open = log.last().index() - log.commitIndex();
-    return "p%d%s: keeps the log of %s up to index %d, of %s%s. "
+    return "p%d%s: keeps the %s %s up to index %d, of %s%s. "
         .formatted(
             partition,
             partition == 0 ? " (the map)" : "",
+            log.isCopy() ? "copy that was made for a merge on" : "log of",
             chosen.survivor().node(),
             log.last().index(),
             Instant.ofEpochMilli(log.lastMillis()),
@@ -152,14 +172,14 @@ final class LogChoice {
     } else if (loss == Loss.PARTIAL) {
       return "LATER WRITES ARE LOST.";
     }
-    return log.isVoter()
+    return log.isVoter() || log.isCopy()
         ? "Later writes may be lost."
         : "Later writes may be lost, perhaps many: that replica was no voter.";
   }
 
   private String damages() {
     return candidates.stream()
-        .filter(each -> !each.log().damage().isEmpty())
+        .filter(each -> !each.log().damage().isEmpty() && !each.log().isCopy())
         .map(
             each ->
                 " The replica on " + each.survivor().node() + " is damaged: " + each.log().damage())

@@ -118,7 +118,7 @@ final class PlanApplication {
 
   /** Returns the logs that are to be copied, in order. */
   List<UsableLog> logs() {
-    return founded.stream().filter(each -> each.replica() != 0).map(survey::log).toList();
+    return founded.stream().filter(each -> each.replica() > 0).map(survey::log).toList();
   }
 
   /**
@@ -169,6 +169,9 @@ final class PlanApplication {
           initial.filter(range -> initial.equals(partition.range())).orElse(RangeChoice.ALL);
       writer.empty(newRange(partition, HeldKeys.INITIAL, held));
       return;
+    } else if (planned.replica() == SurvivingLog.COPY) {
+      survey.copies().write(planned, writer, keys -> newRange(partition, keys));
+      return;
     }
     ReplicaSpec source =
         OfflineStore.spec(planned.cluster(), planned.partition(), planned.replica());
@@ -176,12 +179,11 @@ final class PlanApplication {
     if (log.damage().isEmpty()) {
       store.requireUnchanged(source.persistenceId(), log.replica().log().sequenceNumber());
     }
-    HeldKeys keys = HeldKeys.of(log);
-    writer.copy(
-        source,
-        log,
-        spool,
-        newRange(partition, keys, keys.range(partition.id(), map).orElse(RangeChoice.ALL)));
+    writer.copy(source, log, spool, newRange(partition, HeldKeys.of(log)));
+  }
+
+  private NewRange newRange(MappedPartition partition, HeldKeys keys) {
+    return newRange(partition, keys, keys.range(partition.id(), map).orElse(RangeChoice.ALL));
   }
 
   /** Compares the range that a log holds with the one that the plan gives it. */

@@ -6,7 +6,8 @@ package org.raftactors.cluster.recovery;
  * @param partition its id; 0 is the system partition, which holds the cluster's map
  * @param node the survivor that holds the log
  * @param cluster id of the cluster in which the log was written; empty if there is no log
- * @param replica id of the replica that wrote it; 0 if there is no log
+ * @param replica id of the replica that wrote it; 0 if there is no log, and -1 if the node has only
+ *     the copy that it made for a merge
  * @param lastIndex the last entry that is kept
  * @param commitIndex the last one that is known to be committed; those behind it are kept, too
  * @param term a term above all that survivors have seen, in which the partition goes on

@@ -157,6 +157,13 @@ final class RecoveryPlanner {
     }
     for (Survivor each : survivors) {
       each.doubts().forEach(doubt -> warnings.add("node " + each.node() + " " + doubt));
+      for (SurvivingLog log : each.logs()) {
+        if (log.isCopy() && !log.damage().isEmpty()) {
+          warnings.add(
+              "node %s has made a copy of p%d for a merge, which is damaged: %s"
+                  .formatted(each.node(), log.partition(), log.damage()));
+        }
+      }
       if (!each.cluster().equals(newest.cluster())) {
         warnings.add(
             "node %s has not run in cluster %s: its logs count only where that cluster has left none"

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -39,6 +40,7 @@ final class Survey {
   private final NodeHistory history;
   private final NodeNotes notes;
   private final Map<SurvivingLog, UsableLog> logs = new LinkedHashMap<>();
+  private final SourceCopies copies;
   private final Survivor survivor;
 
   Survey(NodeFiles files) throws IOException {
@@ -65,6 +67,7 @@ final class Survey {
     }
     ClusterMap map = map();
     addSeeds(files, map);
+    copies = new SourceCopies(files, history);
     survivor =
         new Survivor(
             node,
@@ -75,7 +78,7 @@ final class Survey {
             notes.restores().isEmpty() ? "" : notes.restores().get(notes.restores().size() - 1),
             doubts(files),
             hadMap(map),
-            List.copyOf(logs.keySet()),
+            Stream.concat(logs.keySet().stream(), copies.logs().stream()).toList(),
             RecoveryFiles.encode(whereabouts().map(map::with).orElse(map)));
   }
 
@@ -133,6 +136,10 @@ final class Survey {
 
   Survivor survivor() {
     return survivor;
+  }
+
+  SourceCopies copies() {
+    return copies;
   }
 
   NodeNotes notes() {

@@ -9,7 +9,7 @@ import org.raftactors.core.log.LogPosition;
  *
  * @param cluster the node's cluster, or one from before a recovery
  * @param partition id of the partition
- * @param replica id of the replica
+ * @param replica id of the replica, or {@link #COPY}
  * @param term the highest term that it has seen
  * @param last position of the last entry that can be used; zero if none can
  * @param lastMillis time of that entry
@@ -30,6 +30,13 @@ record SurvivingLog(
     List<List<Long>> voters,
     String damage,
     HeldKeys keys) {
+
+  /** Stands for the replica of one of the {@link SourceCopies}. */
+  static final long COPY = -1;
+
+  boolean isCopy() {
+    return replica == COPY;
+  }
 
   boolean isVoter() {
     return voters.stream().anyMatch(set -> set.contains(replica));

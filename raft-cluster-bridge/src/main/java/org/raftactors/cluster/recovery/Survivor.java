@@ -13,7 +13,7 @@ import java.util.List;
  * @param restore name of the last restore of all disks from copies; empty if there was none
  * @param doubts reasons why the store may lack something, or should not be a survivor
  * @param hadMap true if its system partition is known to have decided on a map
- * @param logs of its replicas
+ * @param logs of its replicas, and its copies of the sources of merges
  * @param map the newest map that it knows, encoded
  */
 record Survivor(

@@ -3,6 +3,8 @@ package org.raftactors.cluster.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.raftactors.SnapshotSettings;
@@ -30,12 +32,36 @@ public final class StagedFiles {
    * @param storeId tells apart nodes that share a directory for snapshots
    */
   public StagedFiles(SnapshotSettings settings, String storeId) {
-    this.directory = Path.of(settings.directory(), "staged-" + storeId);
-    this.minFreeDisk = settings.minFreeDisk();
+    this(Path.of(settings.directory()), storeId, settings.minFreeDisk());
+  }
+
+  private StagedFiles(Path snapshots, String storeId, long minFreeDisk) {
+    this.directory = snapshots.resolve("staged-" + storeId);
+    this.minFreeDisk = minFreeDisk;
+  }
+
+  /** Finds the copies of a stopped node, below the directory of its snapshots. */
+  public static StagedFiles below(Path snapshots, String storeId) {
+    return new StagedFiles(snapshots, storeId, 0);
   }
 
   private SnapshotStore store() throws IOException {
     return LocalSnapshotStore.in(directory, minFreeDisk);
+  }
+
+  /** Lists the whole copies by plan, unchecked. Changes nothing. */
+  public List<StagedCopy> copies() throws IOException {
+    return Files.notExists(directory)
+        ? List.of()
+        : store().names().stream()
+            .flatMap(name -> StagedCopy.named(name).stream())
+            .sorted(Comparator.comparingLong(StagedCopy::plan))
+            .toList();
+  }
+
+  /** Opens one of the {@link #copies}. */
+  public SnapshotStore.Content openCopy(StagedCopy copy) throws IOException {
+    return store().open(copy.name());
   }
 
   /** Opens the whole copy of a source, if there is one. */

@@ -138,6 +138,50 @@ class RecoveryPlannerTest {
     assertThat(empty.accepted()).isFalse();
   }
 
+  private static SurvivingLog sealed(long replica, long index, long term, long generation) {
+    return new SurvivingLog(
+        "c",
+        1,
+        replica,
+        term,
+        new LogPosition(index, term),
+        0,
+        index,
+        List.of(THREE),
+        "",
+        HeldKeys.sealed(generation, Optional.empty()));
+  }
+
+  @Test
+  void copyForAMerge_isChosen_unlessALogHasItsSeal() throws IOException {
+    Survivor copy = survivor("n4", sealed(SurvivingLog.COPY, 7, 2, 2));
+    assertThat(first(copy).loss()).isEqualTo(Loss.POSSIBLE);
+    assertThat(first(copy).text()).contains("copy that was made for a merge on n4");
+    assertThat(first(copy, survivor("n1", log(1, 6, 2))).node()).isEqualTo("n4");
+    assertThat(first(copy, survivor("n1", log(1, 9, 3))).node())
+        .as("a deposed leader's entries")
+        .isEqualTo("n4");
+    assertThat(first(copy, survivor("n1", sealed(1, 9, 1, 2))).node())
+        .as("a seal that was cut")
+        .isEqualTo("n4");
+    assertThat(first(copy, survivor("n1", sealed(1, 7, 2, 2))).node()).isEqualTo("n1");
+    assertThat(first(copy, survivor("n1", sealed(1, 12, 2, 4))).node())
+        .as("the merge was given up")
+        .isEqualTo("n1");
+    assertThat(
+            first(
+                    copy,
+                    survivor(
+                        "n1",
+                        List.of("c", "d"),
+                        List.of(),
+                        MAP,
+                        log("d", 1, 1, 3, 1, List.of(THREE))))
+                .node())
+        .as("the copy is from before a recovery")
+        .isEqualTo("n1");
+  }
+
   @Test
   void logFromBeforeARecovery_isTheLastResort() throws IOException {
     List<String> lineage = List.of("c", "d");
