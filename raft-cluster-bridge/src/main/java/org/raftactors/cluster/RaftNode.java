@@ -49,7 +49,7 @@ import org.raftactors.snapshot.TimerLimit;
  * This process as a node of a cluster: it holds the replicas that the cluster's map gives to it. An
  * extension of the actor system, configured under {@code raft-actors.node}; {@code raft-node.conf}
  * holds the settings of Pekko that it needs. The node also holds a replica of the system partition,
- * p0, which keeps that map; {@link #partitions()} and {@link #health()} leave it out.
+ * p0, which keeps that map; {@link #partitions()} leaves it out.
  *
  * <p><b>Life.</b> {@link #start} opens the store, and creates the cluster if all initial nodes are
  * there and none has data, or joins one that exists, if {@code raft-actors.node.join} says so. A
@@ -294,7 +294,7 @@ public final class RaftNode implements Extension {
 
   /**
    * The partitions that keys are spread over now; {@link ClusterPartitions#subscribe} follows them.
-   * Just after a start the list may be an old one, unlike {@link ClusterPartitions#latest}.
+   * Until the node is {@link #ready} the list may be old, unlike {@link ClusterPartitions#latest}.
    *
    * @return their ids, ascending from 1; splits add ids, and merges leave gaps
    */
@@ -434,7 +434,7 @@ public final class RaftNode implements Extension {
   /**
    * Tells whether the node can serve: every replica on it knows a leader, and has applied the
    * commit index of the first leader that it heard after its start. Replicas that start when they
-   * are needed count once they have caught up, or failed.
+   * are needed count once they have caught up, or failed. The map must have been replayed.
    *
    * @return false also while it is not known; never fails
    */

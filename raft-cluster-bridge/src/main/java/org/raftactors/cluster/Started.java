@@ -9,6 +9,7 @@ import org.raftactors.PartitionId;
  * @param node the node
  * @param clusterId the cluster, minted when it was created
  * @param partitions the partitions that keys are spread over, whichever of them the node holds a
- *     replica of
+ *     replica of. After a restart these may be the ones that the cluster was created with: {@link
+ *     ClusterPartitions#latest} has all splits and merges
  */
 public record Started(NodeId node, String clusterId, List<PartitionId> partitions) {}

@@ -6,9 +6,14 @@ import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.cluster.TestCluster.done;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
@@ -23,6 +28,7 @@ import org.raftactors.RaftStreams;
 import org.raftactors.RangeChange;
 import org.raftactors.RangeChangedException;
 import org.raftactors.Token;
+import org.raftactors.backup.BackupFile;
 
 /** A slow consumer follows a key into a child and back. */
 class ReshapedStreamsTest {
@@ -50,7 +56,7 @@ class ReshapedStreamsTest {
   }
 
   @Test
-  void streamOfAChild_waitsForTheMap_afterARestart() {
+  void streamsBackupsAndLeaderWork_findAChild_afterARestart() throws IOException {
     try (TestCluster cluster = new TestCluster(directory, "a")) {
       ClusterPartitions partitions = cluster.up("a").node().cluster().partitions();
       cluster.awaitReady();
@@ -64,7 +70,21 @@ class ReshapedStreamsTest {
       var first =
           at.started().thenCompose(any -> streams.after(start).runWith(Sink.head(), at.system()));
 
+      var backup = at.started().thenApply(any -> at.node().backup(LONG));
+      Set<PartitionId> working = ConcurrentHashMap.newKeySet();
+      at.node()
+          .leaders()
+          .run(
+              "work",
+              leadership -> {
+                working.add(leadership.partition());
+                return Behaviors.empty();
+              });
       assertThat(done(first).commands()).containsExactly("k=1");
+      try (InputStream stream = done(backup)) {
+        assertThat(BackupFile.write(stream, directory.resolve("backup")).parts()).hasSize(3);
+      }
+      await().atMost(LONG).until(() -> working.size() == 3);
       assertThatThrownBy(() -> done(streams.fromStart(new PartitionId(99)).run(at.system())))
           .hasRootCauseInstanceOf(IllegalArgumentException.class);
     }

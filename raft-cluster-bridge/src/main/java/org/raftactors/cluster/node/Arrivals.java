@@ -22,6 +22,17 @@ final class Arrivals {
   private final Map<PartitionId, PartitionId> parents = new ConcurrentHashMap<>();
 
   private volatile boolean hadItsShare;
+  private volatile boolean hadItsMap;
+
+  /** Notes that the map is not one of those that a start goes through. Called on any thread. */
+  void markMapReplayed() {
+    hadItsMap = true;
+  }
+
+  /** Tells whether that was so once in this run: a map that lags later takes nothing from it. */
+  boolean hadItsMap() {
+    return hadItsMap;
+  }
 
   /** Notes that the node has all the replicas that it is to get. Called on any thread. */
   void markShareComplete() {

@@ -19,6 +19,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.monitoring.Monitor;
@@ -43,9 +44,39 @@ public final class ReplicaStatuses {
     return of(system, state, state.partitions().keySet(), timeout);
   }
 
-  /** The same for those that the readiness of the node depends on. */
+  /**
+   * The same for those that the readiness of the node depends on. After a start of a cluster whose
+   * partitions may have changed, that is the system partition alone until it has replayed the map.
+   */
   public static CompletionStage<List<PartitionStatus>> forHealth(
       ActorSystem<?> system, NodeState state, Duration timeout) {
+    ActorRef<RaftPartition.Command> own = state.replica(ClusterMap.SYSTEM).orElse(null);
+    if (own == null
+        || state.arrivals().hadItsMap()
+        || state.map().level() < ClusterMap.RESHAPE_LEVEL) {
+      return ofServing(system, state, timeout);
+    }
+    return one(system, state, ClusterMap.SYSTEM, own, timeout)
+        .thenComposeAsync(
+            status ->
+                replays(status)
+                    ? CompletableFuture.completedStage(List.of(status))
+                    : ofServing(system, state, timeout),
+            system.executionContext());
+  }
+
+  /** Needs no leader: the other partitions serve also while the system partition has none. */
+  private static boolean replays(PartitionStatus status) {
+    return status.state() == PartitionStatus.State.RESTORING
+        || (status.state() == PartitionStatus.State.RUNNING
+            && (status.leader().isPresent()
+                ? !status.caughtUp()
+                : status.appliedIndex() < status.commitIndex()));
+  }
+
+  private static CompletionStage<List<PartitionStatus>> ofServing(
+      ActorSystem<?> system, NodeState state, Duration timeout) {
+    state.arrivals().markMapReplayed();
     return of(
         system,
         state,
