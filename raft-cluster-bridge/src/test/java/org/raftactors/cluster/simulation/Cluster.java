@@ -31,14 +31,21 @@ final class Cluster {
   /** True if seeds and staged copies get lost. No disk and no journal does then. */
   final boolean losesFiles;
 
+  /**
+   * True if each partition is to have one voter. No data gets lost then, logs are kept from their
+   * beginning, and a state machine is slow to find that it lacks a source.
+   */
+  final boolean hasLoneVoters;
+
   private final Map<NodeId, Host> hosts = new TreeMap<>();
   private long slowestWrite;
   private long slowestFile;
   private int powerCuts;
   private int interruptions;
 
-  Cluster(Timeline time, boolean reshaping) {
+  Cluster(Timeline time, boolean reshaping, boolean hasLoneVoters) {
     this.time = time;
+    this.hasLoneVoters = hasLoneVoters;
     network = new Network(time);
     // Longer than a node without a system replica needs to hear of its next one.
     repairAfter = Duration.ofSeconds(time.oneOf(List.of(6, 8, 20)));
@@ -47,7 +54,7 @@ final class Cluster {
     giveUpAfter = Duration.ofSeconds(time.oneOf(List.of(3, 15, 60)));
     slowestFile = time.oneOf(List.of(20, 500, 4_000));
     powerCuts = reshaping ? time.oneOf(List.of(0, 10, 20)) : 0;
-    losesFiles = reshaping && time.percent(40);
+    losesFiles = reshaping && !hasLoneVoters && time.percent(40);
     clients = new Clients(this);
     List<MappedNode> nodes = new ArrayList<>();
     for (int left = time.oneOf(List.of(3, 3, 3, 4, 5)); left > 0; left--) {

@@ -28,7 +28,7 @@ import org.raftactors.core.membership.ReplicaId;
 /** Every version of the map, checked against the one before, the logs, and what nodes do. */
 final class MapChecks {
 
-  /** No operator of a schedule asks for fewer. */
+  /** Of the system partition, unless a lower replication factor has let more nodes leave. */
   private static final int FEWEST_VOTERS = 3;
 
   final KeyChecks keys;
@@ -110,7 +110,7 @@ final class MapChecks {
       LogChecks log = new LogChecks(partition, time, members -> committed(id, members));
       Promise.IDS_ARE_GIVEN_ONCE.check(logs.put(id, log) == null, () -> id + " was there before");
     } else if (old.move().isEmpty()) {
-      int factor = id.equals(ClusterMap.SYSTEM) ? FEWEST_VOTERS : newest().factorOf(partition);
+      int factor = id.equals(ClusterMap.SYSTEM) ? systemVoters() : newest().factorOf(partition);
       Promise.ENOUGH_VOTERS.check(
           Maps.voters(partition) >= Math.min(factor, Maps.voters(old)),
           () -> Maps.text(partition) + ", and is to have " + factor + " voters");
@@ -127,6 +127,11 @@ final class MapChecks {
       rested.put(id, partition);
     }
     compare(partition, log(id).members());
+  }
+
+  private int systemVoters() {
+    int staying = Maps.nodes(newest(), NodeStanding.UP).size();
+    return Math.max(staying, newest().replicationFactor()) < FEWEST_VOTERS ? 1 : FEWEST_VOTERS;
   }
 
   private void committed(PartitionId id, Configuration members) {

@@ -16,9 +16,11 @@ final class Reshaper {
   private static final int MOST_PARTITIONS = 6;
 
   private final Timeline time;
+  private final boolean wantsLoneVoters;
 
-  Reshaper(Timeline time) {
+  Reshaper(Timeline time, boolean wantsLoneVoters) {
     this.time = time;
+    this.wantsLoneVoters = wantsLoneVoters;
   }
 
   void act(NodeProcess node) {
@@ -32,6 +34,8 @@ final class Reshaper {
     long version = map.version();
     if (map.level() < ClusterMap.RESHAPE_LEVEL) {
       return Optional.of(new SystemCommand.RaiseLevel(version, ClusterMap.RESHAPE_LEVEL));
+    } else if (wantsLoneVoters && map.replicationFactor() > 1) {
+      return Optional.of(new SystemCommand.PutSetting(version, ClusterMap.REPLICATION_FACTOR, "1"));
     } else if (partition.plan().isPresent()) {
       return partition
           .plan()
@@ -39,7 +43,7 @@ final class Reshaper {
           .map(plan -> new SystemCommand.AbandonPlan(version, plan.id(), "cancelled"));
     } else if (partition.range().isEmpty()) {
       return Optional.of(new SystemCommand.PlanRemoval(version, partition.id(), "unused"));
-    } else if (time.percent(15)) {
+    } else if (time.percent(wantsLoneVoters ? 40 : 15)) {
       return move(map, partition);
     }
     PositionRange range = partition.range().get();

@@ -80,6 +80,12 @@ final class ReshapingBugs {
               "report.snapshotGeneration() >= plan.targetGeneration()",
               "true"),
           new ClusterBug(
+              "last-voter-has-not-applied-the-absorption",
+              Promise.CONVERGENCE,
+              ClusterBug.LIBRARY + "core/ApplyPipeline.java",
+              "state.generationAt(appliedIndex) == state.configuration().fence().generation()",
+              "true"),
+          new ClusterBug(
               "survivor-stays-below-the-seal",
               Promise.GENERATIONS_GROW,
               "system/PlanRules.java",

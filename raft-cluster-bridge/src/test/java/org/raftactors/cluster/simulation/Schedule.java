@@ -8,7 +8,8 @@ import org.raftactors.cluster.system.Plan;
 
 /**
  * One run of a cluster: writes, requests and faults, and then healing until all is at rest. Even
- * seeds dwell on splits and merges, odd ones on nodes that come and go.
+ * seeds dwell on splits and merges, odd ones on nodes that come and go. Each tenth has a
+ * replication factor of 1.
  */
 public final class Schedule {
 
@@ -28,7 +29,7 @@ public final class Schedule {
   Schedule(long seed) {
     time = new Timeline(seed);
     reshaping = seed % 2 == 0;
-    cluster = new Cluster(time, reshaping);
+    cluster = new Cluster(time, reshaping, seed % 10 == 0);
     operator = new Operator(cluster);
     snapshots = time.oneOf(List.of(0, 2, 10));
   }
@@ -51,7 +52,7 @@ public final class Schedule {
     Nemesis nemesis = new Nemesis(cluster);
     int faults = time.oneOf(reshaping ? List.of(2, 4, 10) : List.of(4, 10, 25));
     int requests = reshaping ? 10 : time.oneOf(List.of(10, 25, 60));
-    Reshaper reshaper = new Reshaper(time);
+    Reshaper reshaper = new Reshaper(time, cluster.hasLoneVoters);
     int reshapes = reshaping ? 100 : time.oneOf(List.of(0, 40));
     for (int round = 0; round < FAULTY_ROUNDS; round++) {
       perhaps(faults, nemesis::strike);

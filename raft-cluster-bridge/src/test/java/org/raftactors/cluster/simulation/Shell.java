@@ -208,7 +208,8 @@ final class Shell {
   }
 
   void compact(Machine.Snapshot snapshot) {
-    long keptFrom = Math.max(1, snapshot.index() + 1 - time.random.nextInt(5));
+    long keptFrom =
+        cluster.hasLoneVoters ? 1 : Math.max(1, snapshot.index() + 1 - time.random.nextInt(5));
     core.snapshotSaved(
         new SavedSnapshot(snapshot.base(), snapshot.index(), keptFrom, keptFrom, 0), time.nanos());
   }
@@ -269,7 +270,9 @@ final class Shell {
     } else if (effect instanceof Effect.Apply apply) {
       apply(apply.batch());
     } else if (effect instanceof Effect.ServeRead read) {
-      ((Runnable) read.waiter()).run();
+      if (!lacksSource || !cluster.hasLoneVoters) { // else it is queued behind the search
+        ((Runnable) read.waiter()).run();
+      }
     } else if (effect instanceof Effect.Fetch fetch) {
       later(cluster.diskDelay(), () -> core.fetched(fetch, journal.read(fetch), time.nanos()));
     } else if (effect instanceof Effect.SendSnapshot send) {
@@ -304,7 +307,28 @@ final class Shell {
     if (count < batch.entries().size()) {
       time.note(partition + " " + id + " lacks a source");
       lacksSource = true;
-      core.machineLacks(appliedIndex() + 1, time.nanos());
+      long index = appliedIndex() + 1;
+      MergeSource source =
+          MergeSource.of(
+              (Attachment.Absorb)
+                  Objects.requireNonNull(Attachment.of(batch.entries().get(count))));
+      if (cluster.hasLoneVoters) {
+        later(cluster.fileDelay(), () -> lacks(index, source));
+      } else {
+        lacks(index, source);
+      }
+    }
+  }
+
+  /**
+   * Tells the core the end of the search for a source. Until then the entry is just not applied.
+   */
+  private void lacks(long index, MergeSource source) {
+    if (lacksSource && appliedIndex() + 1 == index) {
+      core.machineLacks(index, time.nanos());
+      if (node.staging.find(source).isPresent()) {
+        node.later(1, this::resume);
+      }
     }
   }
 
