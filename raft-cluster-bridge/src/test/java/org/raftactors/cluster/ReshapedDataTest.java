@@ -9,6 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupFile;
+import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.StoppedNodes;
 import org.raftactors.cluster.recovery.SurvivorReport;
@@ -105,15 +108,25 @@ class ReshapedDataTest {
     }
     Path elsewhere = directory.resolve("elsewhere");
     try (TestCluster restored = new TestCluster(elsewhere, "m1", "m2")) {
-      for (String node : List.of("m1", "m2")) {
-        Restore.restore(backup, elsewhere.resolve(node));
-        restored.up(node);
-      }
+      Restore.restore(backup, elsewhere.resolve("m1"));
+      restored.up("m1");
+      promoteStandby(backup, elsewhere.resolve("m2"));
+      restored.up("m2");
       restored.awaitReady();
       assertHoldsAll(restored, "m2");
       assertThat(restored.get("m1").node().partitionIds()).doesNotContain(p(2));
       recoverWithinPlans(restored, elsewhere.resolve("m1"));
     }
+  }
+
+  /** Brings a backup of format 2 to a node by way of an archive and a cold standby. */
+  private void promoteStandby(Path backup, Path node) throws IOException {
+    BackupStore archive =
+        BackupStore.inDirectory(Files.createDirectory(directory.resolve("archive")));
+    new BackupArchive(archive, 1, directory).add(() -> Files.newInputStream(backup));
+    Standby standby = new Standby(directory.resolve("standby"));
+    assertThat(standby.follow(archive).problems()).isEmpty();
+    standby.promote(node);
   }
 
   /** The empty partition that takes the place of the lost one knows its range. */

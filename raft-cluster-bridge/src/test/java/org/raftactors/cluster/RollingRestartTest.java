@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.formation.PekkoCluster;
@@ -67,6 +68,15 @@ class RollingRestartTest {
                   operator.replicate(2)))
           .allSatisfy(
               change -> assertThat(done(change).toString()).contains("OLDER_RELEASE", "node n3"));
+      ClusterPartitions partitions = operator.partitions();
+      PartitionId one = new PartitionId(1);
+      assertThat(List.of(partitions.split(one), partitions.merge(one, new PartitionId(2))))
+          .allSatisfy(
+              change ->
+                  assertThat(done(change))
+                      .isInstanceOf(PartitionChange.Refused.class)
+                      .asString()
+                      .contains("OLDER_RELEASE", "node n3"));
       assertThat(operator.level()).isZero();
     }
   }

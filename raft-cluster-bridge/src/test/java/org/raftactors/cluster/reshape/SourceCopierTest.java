@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotSettings;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.backup.LendingMessage;
 import org.raftactors.cluster.backup.Loan;
@@ -40,6 +42,7 @@ import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
 
 class SourceCopierTest {
@@ -63,16 +66,20 @@ class SourceCopierTest {
 
   @BeforeEach
   void prepare() {
-    String config =
-        """
-        raft-actors.partition { read-journal-plugin-id = unused, snapshot-chunk-bytes = 1 KiB }
-        raft-actors.partition.snapshot-directory = "%s"
-        """
-            .formatted(directory);
-    settings =
-        PartitionSettings.of(ConfigFactory.parseString(config).withFallback(ConfigFactory.load()));
+    settings = settings("1 KiB");
     files = new StagedFiles(settings.snapshots(), "s1");
     copier = new SourceCopier(kit.system(), settings.snapshots(), files, () -> "c");
+  }
+
+  private PartitionSettings settings(String chunk) {
+    String config =
+        """
+        raft-actors.partition { read-journal-plugin-id = unused, snapshot-chunk-bytes = %s }
+        raft-actors.partition.snapshot-directory = "%s"
+        """
+            .formatted(chunk, directory);
+    return PartitionSettings.of(
+        ConfigFactory.parseString(config).withFallback(ConfigFactory.load()));
   }
 
   @AfterAll
@@ -81,6 +88,10 @@ class SourceCopierTest {
   }
 
   private SnapshotLender.Snapshots snapshot(String cluster, Fence fence, long index) {
+    return snapshot(cluster, fence, index, 10_000);
+  }
+
+  private SnapshotLender.Snapshots snapshot(String cluster, Fence fence, long index, int bytes) {
     List<ReplicaId> one = List.of(new ReplicaId(1));
     ReplicaSpec spec = new ReplicaSpec(cluster, SOURCE, one.get(0), one);
     SnapshotBase base =
@@ -89,7 +100,7 @@ class SourceCopierTest {
     SnapshotHeader header = new SnapshotHeader(cluster, SOURCE, base, 0, OptionalLong.empty());
     return (partition, within) -> {
       try (Snapshots store = Snapshots.open(kit.system(), settings, spec)) {
-        String name = store.write(header, SnapshotView.of(new byte[10_000]), () -> false).name();
+        String name = store.write(header, SnapshotView.of(new byte[bytes]), () -> false).name();
         return CompletableFuture.completedStage(
             Snapshots.openOne(kit.system(), settings, spec, name));
       } catch (IOException e) {
@@ -182,6 +193,33 @@ class SourceCopierTest {
     assertThat(files.retain(COPY::equals)).isTrue();
     assertThat(files.retain(copy -> false)).isFalse();
     assertThat(names()).isEmpty();
+  }
+
+  /** The bound holds however slow the machine is: time that has passed counts as reserved. */
+  @Test
+  void copy_reservesItsBytesAtTheRateOfSending_unlessItIsMadeOnOneNode() throws IOException {
+    ActorTestKit slow =
+        ActorTestKit.create(
+            ConfigFactory.parseString("raft-actors.snapshots.send-bytes-per-second = 64 KiB")
+                .withFallback(ConfigFactory.load()));
+    try {
+      SnapshotLimits limits = SnapshotLimits.get(slow.system());
+      SnapshotSettings whole = settings("128 KiB").snapshots();
+      SourceCopier throttled = new SourceCopier(slow.system(), whole, files, () -> "c");
+      SnapshotLender.Snapshots source = snapshot("c", SEAL, 9, 120 << 10);
+      done(throttled.fromHere(COPY, source));
+      assertThat(limits.reserveLending(0)).isZero();
+      files.retain(copy -> false);
+
+      ActorRef<LendingMessage> lender = slow.spawn(SnapshotLender.create(source, whole));
+      long begun = System.nanoTime();
+      done(throttled.from(COPY, lender).begin());
+      long reserved = limits.reserveLending(0) + System.nanoTime() - begun;
+      // A fifth of a second's bytes may go at once.
+      assertThat(Duration.ofNanos(reserved)).isGreaterThan(Duration.ofMillis(120_000 / 64 - 200));
+    } finally {
+      slow.shutdownTestKit();
+    }
   }
 
   @Test
