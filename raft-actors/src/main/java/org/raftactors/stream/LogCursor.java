@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ForeignTokenException;
@@ -71,6 +72,11 @@ public final class LogCursor<A> {
 
   /** The replica that served last, and so holds the log. */
   private @Nullable A holder;
+
+  /**
+   * Replicas that were asked and not released since. One that has refused may hold the log, too.
+   */
+  private final Set<A> holding = new LinkedHashSet<>();
 
   /** Receiver of the open request, null if there is none. */
   private @Nullable A asked;
@@ -146,6 +152,7 @@ public final class LogCursor<A> {
       endRound(now);
     } else {
       mayAwait &= asked.equals(holder);
+      holding.add(asked);
       tell(asked, mayAwait ? Kind.AWAIT : Kind.READ);
     }
   }
@@ -208,9 +215,9 @@ public final class LogCursor<A> {
   private void served(A replica, FollowedPage answer) {
     page.addAll(answer.entries());
     position = Optional.of(endOf(answer));
-    if (!replica.equals(holder)) {
-      tell(holder, Kind.RELEASE);
-    }
+    holding.remove(replica);
+    release();
+    holding.add(replica);
     holder = replica;
     refusals.clear();
     pause = FIRST_PAUSE;
@@ -224,10 +231,12 @@ public final class LogCursor<A> {
 
   /** Releases the log. A hold that this does not reach expires. */
   public void close() {
-    tell(holder, Kind.RELEASE);
-    if (!Objects.equals(asked, holder)) {
-      tell(asked, Kind.RELEASE);
-    }
+    release();
+  }
+
+  private void release() {
+    holding.forEach(replica -> tell(replica, Kind.RELEASE));
+    holding.clear();
   }
 
   private void tell(@Nullable A replica, Kind kind) {

@@ -56,6 +56,28 @@ class StreamModelTest {
   }
 
   @Test
+  void replicaThatRefused_holdsNoLog_onceAnotherServes() {
+    near.cutOff = true;
+    world.commit(30);
+    Follower follower = world.follow(token(0));
+    world.run(1);
+    follower.assertComplete();
+    assertThat(near.feed.heldFrom(world.now)).isEqualTo(Long.MAX_VALUE);
+    assertThat(far.feed.heldFrom(world.now)).isEqualTo(31);
+  }
+
+  @Test
+  void replicasThatRefused_holdNoLog_onceTheStreamCloses() {
+    world.replicas.forEach(each -> each.cutOff = true);
+    Follower follower = world.follow(token(0));
+    world.run(1);
+    assertThat(near.feed.heldFrom(world.now)).isOne();
+    follower.close();
+    world.run(1);
+    assertThat(world.replicas).allMatch(each -> each.feed.heldFrom(world.now) == Long.MAX_VALUE);
+  }
+
+  @Test
   void compaction_isReported_whenNoReplicaHasTheEntries() {
     world.commit(30);
     near.base = 20;
