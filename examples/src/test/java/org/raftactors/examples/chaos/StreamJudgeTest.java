@@ -54,6 +54,7 @@ class StreamJudgeTest {
     assertThat(found(check, after(0, A, B))).isEmpty();
     assertThat(found(check, after(0, A), after(5, C))).isEmpty();
     assertThat(found(check, after(0, A), after(4, C))).contains("lack a write");
+    assertThat(found(check, after(0, A, C), after(2, A))).contains("lack a write");
   }
 
   @Test
@@ -76,6 +77,32 @@ class StreamJudgeTest {
     Trial trial =
         new Trial(Trial.Kind.TIMER, "a", List.of(new Trial.Step(Trial.Promise.OPEN, 0, due)));
     return judge -> judge.showOnlyEffects(List.of(trial), Map.of("a", value));
+  }
+
+  @Test
+  void steps_areOrderedByGeneration_acrossPartitions() {
+    // A merge takes the key to a lower id and index, a split to a higher id.
+    assertThat(stepsAt("2.1.1.90", "1.3.1.7")).isEmpty();
+    assertThat(stepsAt("1.1.1.90", "2.2.1.7")).isEmpty();
+    assertThat(stepsAt("1.3.1.7", "2.1.1.90")).contains("out of order");
+    assertThat(stepsAt("2.2.1.7", "1.1.1.90")).contains("out of order");
+    assertThat(stepsAt("1.3.1.8", "1.3.1.7")).contains("out of order");
+  }
+
+  /** Judges a session whose two steps the streams show at these tokens. */
+  private static String stepsAt(String first, String second) {
+    Trial.Step step = new Trial.Step(Trial.Promise.ONCE, 0, 0);
+    Trial trial = new Trial(Trial.Kind.SESSION, "a", List.of(step, step));
+    return found(
+        judge -> judge.showOnlyEffects(List.of(trial), Map.of("a", 0x11L)),
+        step(first, 0),
+        step(second, 1));
+  }
+
+  private static StreamRun step(String text, int step) {
+    Token token = Token.parse(text);
+    Element element = new Element(token, 0, "a", List.of(Trial.amount(step)));
+    return new StreamRun("n1", token.partition().value(), token.index() - 1, List.of(element));
   }
 
   @Test
