@@ -1,7 +1,6 @@
 package org.raftactors.examples.chaos;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -30,9 +29,18 @@ final class StreamJudge {
   record Write(long partition, long index, String key) {}
 
   /**
-   * Elements that the streams of a partition have emitted, and the indexes that they have passed.
+   * The streams of a partition.
+   *
+   * @param elements that they have emitted, by index
+   * @param passed for each index after which a run began, the highest that a run up to it reached
    */
-  private record Log(NavigableMap<Long, Element> elements, BitSet passed) {}
+  private record Log(NavigableMap<Long, Element> elements, NavigableMap<Long, Long> passed) {
+
+    boolean hasPassed(long index) {
+      Map.Entry<Long, Long> before = passed.lowerEntry(index);
+      return before != null && index <= before.getValue();
+    }
+  }
 
   private final List<StreamRun> runs;
   private final Findings findings;
@@ -44,12 +52,19 @@ final class StreamJudge {
     for (StreamRun run : runs) {
       Log log = log(run.partition());
       run.elements().forEach(element -> log.elements().putIfAbsent(element.index(), element));
-      log.passed().set(Math.toIntExact(run.after() + 1), Math.toIntExact(run.lastIndex() + 1));
+      log.passed().merge(run.after(), run.lastIndex(), Math::max);
+    }
+    for (Log log : logs.values()) {
+      long highest = 0;
+      for (Map.Entry<Long, Long> span : log.passed().entrySet()) {
+        highest = Math.max(highest, span.getValue());
+        span.setValue(highest);
+      }
     }
   }
 
   private Log log(long partition) {
-    return logs.computeIfAbsent(partition, id -> new Log(new TreeMap<>(), new BitSet()));
+    return logs.computeIfAbsent(partition, id -> new Log(new TreeMap<>(), new TreeMap<>()));
   }
 
   private Stream<Element> elements() {
@@ -88,8 +103,7 @@ final class StreamJudge {
     for (Write write : writes) {
       Log log = log(write.partition());
       Element element = log.elements().get(write.index());
-      if (log.passed().get(Math.toIntExact(write.index()))
-          && (element == null || !element.key().equals(write.key()))) {
+      if (log.hasPassed(write.index()) && (element == null || !element.key().equals(write.key()))) {
         texts.add(write + ", where the streams have " + element);
       }
     }
