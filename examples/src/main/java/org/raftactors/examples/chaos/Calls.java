@@ -73,7 +73,7 @@ final class Calls {
     };
   }
 
-  private static boolean hasFailure(JsonNode outcomes) {
+  static boolean hasFailure(JsonNode outcomes) {
     return outcomes.findValue("rejected") != null || outcomes.findValue("unknown") != null;
   }
 

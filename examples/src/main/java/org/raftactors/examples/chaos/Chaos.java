@@ -23,12 +23,13 @@ public final class Chaos {
   private static final int BAD_COMMAND_LINE = 64;
   private static final int NOBODY_KNOWS = 2;
   private static final long PROGRESS_MILLIS = 5_000;
+  private static final long WARM_UP_MILLIS = 12_000;
 
   private final ChaosOptions options;
   private final ChaosCluster cluster;
   private final Waiting waiting;
   private final Findings findings = new Findings();
-  private final Ranges ranges = new Ranges();
+  private final Ranges ranges;
 
   /** Of each partition, the index of its last command when its replicas last agreed. */
   private final Map<Integer, Long> lastIndexes = new HashMap<>();
@@ -36,6 +37,7 @@ public final class Chaos {
   private Chaos(ChaosOptions options, ChaosCluster cluster) {
     this.options = options;
     this.cluster = cluster;
+    this.ranges = new Ranges(options.partitions());
     this.waiting = new Waiting(options.patienceSeconds());
   }
 
@@ -144,17 +146,18 @@ public final class Chaos {
       throw new NotStarted();
     }
     cluster.expected().forEach(node -> ranges.saw(cluster.map(node)));
-    List<Fault> faults =
-        FaultSchedule.draw(
-            options.seed(), options.places(), options.faults(), options.seconds() * 1_000L);
-    Clock clock = new Clock();
+    List<Fault> faults = faults();
+    Clock clock = new Clock(options.fullLoad() ? WARM_UP_MILLIS : 0);
     Waiting pausing = new Waiting(options.patienceSeconds(), new Pauses(options, clock)::left);
     try (Load load = new Load(cluster, clock, pausing);
         OnceLoad once = new OnceLoad(options, cluster, ranges, clock, pausing, findings);
         LeaderWatch watch = new LeaderWatch(cluster, clock);
         Strikes strikes = new Strikes(cluster, options.seed(), clock);
-        Reshapes reshapes = new Reshapes(cluster, ranges, clock, waiting, findings);
+        Reshapes reshapes = new Reshapes(options, cluster, ranges, watch, clock, findings);
         Members members = new Members(cluster, options.seed(), clock, waiting)) {
+      if (options.fullLoad()) {
+        warmUp(clock, once, reshapes);
+      }
       load.start(options.seed());
       once.start();
       strikes.schedule(faults);
@@ -196,6 +199,22 @@ public final class Chaos {
       reshapes.count(once.figures());
       return judge(recording, commands, once.figures().put("sleeps", sleeps(watch)));
     }
+  }
+
+  /** The first seconds of full load go to compilers, and no change of partitions gets through. */
+  private void warmUp(Clock clock, OnceLoad once, Reshapes reshapes) throws InterruptedException {
+    if (options.reshapes()) {
+      reshapes.stopBalancing();
+    }
+    once.flood();
+    waiting.pass(-clock.nowMillis());
+  }
+
+  private List<Fault> faults() {
+    long millis = options.seconds() * 1_000L;
+    return options.reshapesUnderFullLoad()
+        ? FaultSchedule.drawSpaced(options.seed(), options.places(), options.faults(), millis)
+        : FaultSchedule.draw(options.seed(), options.places(), options.faults(), millis);
   }
 
   private void awaitEnd(Strikes strikes, Members members, Reshapes reshapes)

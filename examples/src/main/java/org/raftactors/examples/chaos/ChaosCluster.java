@@ -26,8 +26,6 @@ import org.raftactors.examples.process.Reply;
  */
 final class ChaosCluster implements AutoCloseable {
 
-  static final int PARTITIONS = 3;
-
   private final ChaosOptions options;
   private final List<Place> places = new ArrayList<>();
   private final List<ChaosNode> nodes = new ArrayList<>();
@@ -49,7 +47,8 @@ final class ChaosCluster implements AutoCloseable {
             places.subList(0, options.nodes()).stream()
                 .map(place -> place.address(name(place)))
                 .toList());
-    List<String> initial = List.of("--seeds", seeds, "--partitions", Integer.toString(PARTITIONS));
+    List<String> initial =
+        List.of("--seeds", seeds, "--partitions", Integer.toString(options.partitions()));
     for (Place place : places) {
       nodes.add(
           new ChaosNode(
@@ -143,7 +142,7 @@ final class ChaosCluster implements AutoCloseable {
     return expected().stream().allMatch(this::isReady);
   }
 
-  private boolean isReady(ChaosNode node) {
+  boolean isReady(ChaosNode node) {
     Reply reply = client.get(node.process(), "/health/ready");
     if (reply.status() != 503 || !node.isDamaged()) {
       return reply.status() == 200;

@@ -18,6 +18,7 @@ import org.raftactors.examples.Arguments;
  * @param seconds seconds of load and faults
  * @param faults kinds of faults that may strike the nodes
  * @param snapshots settings for the frequency of snapshots and the length of the log behind them
+ * @param load amount of writes beside those of the clients
  * @param increments number of increments of the counter; 0 for as many as the time allows
  * @param driftPercent by how much the slowest clock is slower than the fastest
  * @param sleep true if partitions sleep after 200 ms, and the load pauses now and then
@@ -33,6 +34,7 @@ record ChaosOptions(
     int seconds,
     Set<Fault.Kind> faults,
     Snapshots snapshots,
+    Amount load,
     int increments,
     int driftPercent,
     boolean sleep,
@@ -46,6 +48,15 @@ record ChaosOptions(
   static final Path NONE = Path.of("");
 
   private static final int MOST_NODES = 5;
+
+  /** Amount of load. */
+  enum Amount {
+    /** Clients that pause between their requests. */
+    LIGHT,
+
+    /** Also sessions within the nodes that write as fast as they can. */
+    FULL
+  }
 
   /** Snapshot settings of the partitions. */
   enum Snapshots {
@@ -80,7 +91,7 @@ record ChaosOptions(
       """
       Usage: chaos [--nodes 3|5] [--seconds N] [--faults LIST] [--snapshots usual|eager] [--seed N]
                    [--increments N] [--drift N] [--report FILE] [--data-dir DIR] [--patience N] [--keep]
-                   [--sleep]
+                   [--sleep] [--load light|full]
 
       Starts nodes of the key-value service on this machine, strikes them at random under load, and
       then checks all that the clients were told: linearizability of each key, one log per partition
@@ -102,6 +113,9 @@ record ChaosOptions(
                          Begins with three nodes, and a fourth joins
         --snapshots S    usual: the defaults; eager: a snapshot every 200 entries of a partition, and
                          hardly any log kept, so that whoever was away is sent one (usual)
+        --load L         light: clients that pause between their requests; full: also a session in each
+                         node with 512 writes in flight. With reshape, other faults then come one at a
+                         time, and only changes that can succeed are asked for (light)
         --increments N   how often one counter is incremented, with retries; the run goes on until all
                          are made (up to 10 a second, until the time is up)
         --drift N        the percentage by which the monotonic clock of every other node is slow, 0 to
@@ -146,6 +160,21 @@ record ChaosOptions(
     return faults.contains(Fault.Kind.RESHAPE);
   }
 
+  /** True if the nodes write as fast as they can. */
+  boolean fullLoad() {
+    return load == Amount.FULL;
+  }
+
+  /** True if changes of partitions are slow, so that a run has to make room for them. */
+  boolean reshapesUnderFullLoad() {
+    return reshapes() && fullLoad();
+  }
+
+  /** Number of partitions in the beginning. */
+  int partitions() {
+    return reshapesUnderFullLoad() ? 9 : 3;
+  }
+
   /** Number of nodes in the beginning, with one more to which replicas can move. */
   int firstNodes() {
     return reshapes() ? nodes + 1 : nodes;
@@ -164,6 +193,7 @@ record ChaosOptions(
         builder.seconds,
         builder.faults,
         builder.snapshots,
+        builder.load,
         builder.increments,
         builder.driftPercent,
         builder.sleep,
@@ -180,6 +210,7 @@ record ChaosOptions(
     private int seconds = 60;
     private Set<Fault.Kind> faults = Fault.Kind.usual();
     private Snapshots snapshots = Snapshots.USUAL;
+    private Amount load = Amount.LIGHT;
     private int increments;
     private int driftPercent = 10;
     private long seed = System.nanoTime();
@@ -206,6 +237,7 @@ record ChaosOptions(
         case "--seed" -> seed = number(name, value, 0, Long.MAX_VALUE);
         case "--faults" -> faults = faults(value);
         case "--snapshots" -> snapshots = word(name, value, Snapshots.class);
+        case "--load" -> load = word(name, value, Amount.class);
         case "--report" -> report = Path.of(value).toAbsolutePath();
         case "--data-dir" -> dataDir = Path.of(value).toAbsolutePath();
         default -> throw Arguments.unknown(PROGRAM, name);

@@ -27,11 +27,13 @@ final class FaultSchedule {
 
   private final Random random;
   private final int nodes;
+  private final int longestKill;
   private final List<Fault.Kind> kinds;
   private final List<Fault.Kind> bag = new ArrayList<>();
   private final List<Integer> toBeDamaged;
 
-  private FaultSchedule(long seed, int nodes, Set<Fault.Kind> kinds) {
+  private FaultSchedule(long seed, int nodes, Set<Fault.Kind> kinds, int longestKill) {
+    this.longestKill = longestKill;
     this.random = new Random(seed);
     this.nodes = nodes;
     this.kinds = kinds.stream().filter(Fault.Kind::isScheduled).sorted().toList();
@@ -42,11 +44,22 @@ final class FaultSchedule {
   }
 
   static List<Fault> draw(long seed, int nodes, Set<Fault.Kind> kinds, long millis) {
-    FaultSchedule schedule = new FaultSchedule(seed, nodes, kinds);
+    FaultSchedule schedule = new FaultSchedule(seed, nodes, kinds, 4_000);
     List<Fault> faults = new ArrayList<>();
     schedule.lane(faults, BEFORE_THE_FIRST, millis - AFTER_THE_LAST, 2_000, 5_000);
     schedule.lane(faults, BEFORE_THE_FIRST + 8_000, millis - AFTER_THE_LAST, 6_000, 16_000);
     faults.sort(Comparator.comparingLong(Fault::atMillis));
+    return faults;
+  }
+
+  /**
+   * Draws one lane with long gaps and short kills. Splits and merges need all replicas, and under
+   * full load a node takes ten seconds to come back.
+   */
+  static List<Fault> drawSpaced(long seed, int nodes, Set<Fault.Kind> kinds, long millis) {
+    List<Fault> faults = new ArrayList<>();
+    new FaultSchedule(seed, nodes, kinds, 600)
+        .lane(faults, 12_000, millis - AFTER_THE_LAST, 13_000, 15_000);
     return faults;
   }
 
@@ -97,7 +110,7 @@ final class FaultSchedule {
 
   private Fault draw(int number, Fault.Kind kind, long at) {
     return switch (kind) {
-      case KILL -> process(number, kind, at, between(500, 4_000), someNodes(true));
+      case KILL -> process(number, kind, at, between(500, longestKill), someNodes(true));
       case TERMINATE -> process(number, kind, at, between(1_000, 4_000), someNodes(false));
       // Longer than the longest election timeout.
       case PAUSE -> process(number, kind, at, between(2_500, 7_000), someNodes(false));

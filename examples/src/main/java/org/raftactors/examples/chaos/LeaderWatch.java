@@ -2,6 +2,7 @@ package org.raftactors.examples.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,15 @@ final class LeaderWatch implements AutoCloseable {
    */
   record Claim(long at, int node, String id, int partition, long term) {}
 
+  /**
+   * The last answer of a node.
+   *
+   * @param running partitions whose replicas run there
+   * @param led partitions that it leads
+   */
+  record Sight(Set<Integer> running, Set<Integer> led) {}
+
+  private final Map<String, Sight> sights = new ConcurrentHashMap<>();
   private final ConcurrentLinkedQueue<Claim> claims = new ConcurrentLinkedQueue<>();
   private final Set<String> sleeps = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService threads;
@@ -49,23 +59,37 @@ final class LeaderWatch implements AutoCloseable {
     String id = cluster.nodes().get(node).process().id();
     cluster
         .partitions(cluster.nodes().get(node))
-        .ifPresent(
+        .ifPresentOrElse(
             partitions -> {
+              Sight sight = new Sight(new HashSet<>(), new HashSet<>());
               for (JsonNode partition : partitions) {
+                if (partition.get("state").asText().equals("running")) {
+                  sight.running().add(partition.get("id").asInt());
+                }
                 if (partition.get("role").asText().equals("leader")) {
+                  sight.led().add(partition.get("id").asInt());
                   if (partition.path("asleep").asBoolean()) {
                     sleeps.add(partition.get("id") + " at " + partition.get("lastIndex"));
                   }
                   claims.add(
                       new Claim(
-                          clock.now(),
+                          Math.max(0, clock.now()),
                           node,
                           id,
                           partition.get("id").asInt(),
                           partition.get("term").asLong()));
                 }
               }
-            });
+              if (sights.containsKey(id) || cluster.isReady(cluster.nodes().get(node))) {
+                sights.put(id, sight);
+              }
+            },
+            () -> sights.remove(id));
+  }
+
+  /** The last answer of each node that has been ready, and has answered ever since. */
+  Map<String, Sight> sights() {
+    return Map.copyOf(sights);
   }
 
   /** Number of log positions at which a leader was seen asleep. Short sleeps are missed. */

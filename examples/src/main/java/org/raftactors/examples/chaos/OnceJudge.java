@@ -57,6 +57,16 @@ final class OnceJudge {
     }
   }
 
+  /** Judges the keys of the full load by their numbers. */
+  static void floods(List<FloodedKey> keys, Map<String, Long> values, Findings findings) {
+    findings.violations(
+        "the writes of a flood were not applied once each and in order",
+        keys.stream()
+            .filter(key -> !key.explains(values.getOrDefault(key.key(), 0L)))
+            .map(key -> "%s has come to %d".formatted(key, values.getOrDefault(key.key(), 0L)))
+            .toList());
+  }
+
   /** Judges trials by the numbers of their keys. */
   static void trials(List<Trial> trials, Map<String, Long> values, Findings findings) {
     List<String> miscounted = new ArrayList<>();

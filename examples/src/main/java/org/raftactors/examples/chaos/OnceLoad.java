@@ -19,14 +19,16 @@ import java.util.stream.Stream;
 import org.raftactors.Token;
 
 /**
- * The clients of all that is promised exactly once: increments with ids, trials, and streams. The
- * run's own thread starts, stops, settles and judges them, in this order. Streams go on to the end.
+ * The clients of all that is promised exactly once: increments with ids, trials, floods and
+ * streams. The run's own thread starts, stops, settles and judges them, in this order. Streams go
+ * on to the end.
  */
 final class OnceLoad implements AutoCloseable {
 
   private static final int CLIENTS_OF_A_KIND = 2;
   private static final int PAUSE_MILLIS = 400;
   private static final int KEYS_IN_A_CALL = 200;
+  private static final int FAILURES_SHOWN = 5;
 
   private interface Client {
     void run(Random random) throws InterruptedException;
@@ -39,6 +41,7 @@ final class OnceLoad implements AutoCloseable {
   private final Calls calls;
   private final Increments increments;
   private final Trials trials;
+  private final Floods floods;
   private final List<StreamReader> readers = new CopyOnWriteArrayList<>();
   private final ChaosCluster cluster;
   private final Ranges ranges;
@@ -62,8 +65,14 @@ final class OnceLoad implements AutoCloseable {
     this.calls = new Calls(cluster, clock, waiting, findings);
     this.increments = new Increments(calls, waiting, clock, findings);
     this.trials = new Trials(calls, waiting, findings);
+    this.floods = new Floods(options, cluster, calls, clock, findings);
     this.cluster = cluster;
     this.ranges = ranges;
+  }
+
+  /** Starts the full load, ahead of the other clients. */
+  void flood() {
+    cluster.nodes().forEach(node -> launch(writing, own -> floods.run(node, writing::isShutdown)));
   }
 
   void start() {
@@ -164,6 +173,7 @@ final class OnceLoad implements AutoCloseable {
         }
         values.put(some.get(i), answer.path("value").asLong());
         if (answer.has("index")
+            && !some.get(i).startsWith(Floods.UNSTREAMED)
             && !options.reshapes()) { // else it may be one of an earlier partition
           lastWrites.add(
               new StreamJudge.Write(
@@ -179,8 +189,9 @@ final class OnceLoad implements AutoCloseable {
    */
   long judgeValues() throws InterruptedException {
     List<Trial> done = trials.done();
-    List<String> keys =
-        Stream.concat(Stream.of(Increments.KEY), done.stream().map(Trial::key)).toList();
+    List<String> keys = new ArrayList<>(List.of(Increments.KEY));
+    done.forEach(trial -> keys.add(trial.key()));
+    floods.done().forEach(flooded -> keys.add(flooded.key()));
     if (!waiting.until("the values of all trials", () -> read(keys))) {
       findings.violation("in the end, the counter and the keys of the trials cannot be read");
       return 0;
@@ -205,9 +216,20 @@ final class OnceLoad implements AutoCloseable {
         .put("sessionUnknown", steps(Trial.Kind.SESSION, Trial.Promise.UNKNOWN))
         .put("sessionLost", steps(Trial.Kind.SESSION, Trial.Promise.OPEN));
     return counter
+        + judgeFloods()
         + done.stream()
             .mapToLong(trial -> trial.commands(values.getOrDefault(trial.key(), 0L)))
             .sum();
+  }
+
+  /** Returns the number of commands that floods have had applied. */
+  private long judgeFloods() {
+    OnceJudge.floods(floods.done(), values, findings);
+    floods.count(figures);
+    if (options.fullLoad() && floods.done().stream().allMatch(key -> key.rounds() == 0)) {
+      findings.doubt("no write of the full load succeeded");
+    }
+    return Floods.commands(floods.done(), values);
   }
 
   private long unknownIncrements() {
@@ -259,7 +281,15 @@ final class OnceLoad implements AutoCloseable {
             readers.stream().flatMap(reader -> reader.runs().stream()).toList(), findings);
     streams.alike();
     streams.contain(writes);
-    streams.count(commands, gaps == 0 && !options.reshapes());
+    List<FloodedKey> unstreamed = new ArrayList<>();
+    for (FloodedKey key : floods.done()) {
+      if (Floods.isStreamed(key)) {
+        streams.showAtMost(key.key(), Floods.commands(List.of(key), values));
+      } else {
+        unstreamed.add(key);
+      }
+    }
+    streams.count(commands - Floods.commands(unstreamed, values), gaps == 0 && !options.reshapes());
     streams.showOnlyEffects(trials.done(), values);
     streams.showAtMost(Increments.KEY, values.getOrDefault(Increments.KEY, 0L));
     if (unknownIncrements() == 0
@@ -274,7 +304,9 @@ final class OnceLoad implements AutoCloseable {
 
   /** Judges the requests of sessions that were answered with anything but a result. */
   void judgeSessions(List<Strike> strikes) {
-    List<SessionFailure> failures = calls.failures();
+    List<SessionFailure> failures =
+        Stream.concat(calls.failures().stream(), floods.failures().stream()).toList();
+    failures.stream().limit(FAILURES_SHOWN).forEach(each -> System.err.println("chaos: " + each));
     figures.put("sessionFailed", failures.size());
     findings.violations(
         "a request of a session has failed, and no fault explains it",

@@ -75,6 +75,10 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
       // A partition with a lost replica is neither split nor merged before its repair.
       settings.add("raft-actors.node.repair-after=15s");
     }
+    if (options.reshapesUnderFullLoad()) {
+      // A merge waits this long for the streams of a killed node, and any plan for its replicas.
+      settings.add("raft-actors.reshaping.give-up-after=6s");
+    }
     if (options.sleep()) {
       settings.add("raft-actors.sleep.after=200ms");
     }

@@ -41,6 +41,8 @@ final class Ranges {
 
   private record Generation(long partition, long number) {}
 
+  private final int initial;
+  private final KeySpace keys;
   private final Map<Generation, Partition> seen = new HashMap<>();
 
   /** The last generation of each partition that is not known to be gone. */
@@ -49,6 +51,12 @@ final class Ranges {
   private final Set<Integer> gone = new HashSet<>();
   private final Set<String> wrong = new TreeSet<>();
   private IntConsumer listener = partition -> {};
+
+  /** Ranges of a cluster that is created with so many partitions. */
+  Ranges(int partitions) {
+    this.initial = partitions;
+    this.keys = new KeySpace(partitions);
+  }
 
   /** Tells of each partition once, of those that are known at once. */
   synchronized void onEachPartition(IntConsumer told) {
@@ -99,6 +107,16 @@ final class Ranges {
     return gone.contains(partition);
   }
 
+  /** Number of partitions that maps have shown beyond the initial ones. */
+  synchronized int splits() {
+    return present.size() + gone.size() - initial;
+  }
+
+  /** Number of partitions that were merged into others. */
+  synchronized int merges() {
+    return gone.size();
+  }
+
   /** Lists the partitions of the newest map. */
   synchronized List<Integer> partitions() {
     return List.copyOf(present.keySet());
@@ -107,7 +125,6 @@ final class Ranges {
   /** Judges the maps, and the answers of all generations that a map has shown. */
   synchronized void judge(List<Placed> placed, Findings findings) {
     findings.violations("the ranges do not tile the key space", List.copyOf(wrong));
-    KeySpace keys = new KeySpace(ChaosCluster.PARTITIONS);
     List<String> texts = new ArrayList<>();
     for (Placed one : placed) {
       Partition owner = seen.get(new Generation(one.place().partition(), one.place().generation()));

@@ -1,6 +1,7 @@
 package org.raftactors.examples.chaos;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -8,12 +9,14 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.raftactors.examples.chaos.Choices.Choice;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.Reply;
 
@@ -21,16 +24,29 @@ import org.raftactors.examples.process.Reply;
  * Splits, merges and moves partitions and changes their leaders, as an operator does, while other
  * faults strike. Each kind has a thread of its own, so they get in each other's way. A change that
  * is refused, given up or not answered is not counted.
+ *
+ * <p>Under light load the changes are drawn blindly, which tries the refusals. Under full load they
+ * are drawn from the {@link Choices}, and further threads go on while a plan waits.
  */
 final class Reshapes implements AutoCloseable {
 
+  /** Kinds, with their share of the few changes that the map takes a second under full load. */
   private enum Change {
-    SPLIT,
-    MERGE,
-    MOVE,
-    DRAIN
+    SPLIT(3, 20),
+    MERGE(3, 20),
+    MOVE(2, 12),
+    DRAIN(1, 4);
+
+    private final int threads;
+    private final int mostPerMinute;
+
+    Change(int threads, int mostPerMinute) {
+      this.threads = threads;
+      this.mostPerMinute = mostPerMinute;
+    }
   }
 
+  private static final String DRAIN = "drain?node=";
   private static final int FEWEST = 2;
   private static final int MOST = 6;
   private static final int PAUSE_MILLIS = 4_000;
@@ -39,6 +55,9 @@ final class Reshapes implements AutoCloseable {
   /** Numbers of the faults in the schedule, and of changes of members, are below. */
   private static final int FIRST_FAULT = 2_000_000;
 
+  private final boolean looksFirst;
+  private final LeaderWatch watch;
+  private final Transfers transfers;
   private final ChaosCluster cluster;
   private final Ranges ranges;
   private final Clock clock;
@@ -49,37 +68,78 @@ final class Reshapes implements AutoCloseable {
   private final Queue<Strike> done = new ConcurrentLinkedQueue<>();
   private final Map<Change, Integer> counts = new ConcurrentHashMap<>();
 
-  Reshapes(ChaosCluster cluster, Ranges ranges, Clock clock, Waiting waiting, Findings findings) {
+  /** End of the last request for each partition. An older map would lead to a repeated request. */
+  private final Map<Integer, Long> askedUntil = new ConcurrentHashMap<>();
+
+  Reshapes(
+      ChaosOptions options,
+      ChaosCluster cluster,
+      Ranges ranges,
+      LeaderWatch watch,
+      Clock clock,
+      Findings findings) {
+    this.looksFirst = options.fullLoad();
+    this.watch = watch;
     this.cluster = cluster;
     this.ranges = ranges;
     this.clock = clock;
-    this.waiting = waiting;
+    this.waiting = new Waiting(options.patienceSeconds());
     this.findings = findings;
+    this.transfers =
+        new Transfers(cluster, watch, new Calls(cluster, clock, waiting, findings), waiting);
+  }
+
+  /** Balancing would follow each move and each split, and so keep the partitions busy. */
+  void stopBalancing() {
+    if (post(cluster.expected().get(0), "balance?enabled=false") != 200) {
+      System.err.println("chaos: balancing of replicas may still be on");
+    }
   }
 
   void start(long seed) {
     Random seeds = new Random(seed);
     for (Change change : Change.values()) {
-      Random random = new Random(seeds.nextLong());
-      threads.execute(() -> run(change, random));
+      for (int i = looksFirst ? change.threads : 1; i > 0; i--) {
+        Random random = new Random(seeds.nextLong());
+        launch(() -> run(change, random));
+      }
+    }
+    if (looksFirst) {
+      launch(() -> transfers.run(new Random(~seed), threads::isShutdown));
     }
   }
 
-  private void run(Change change, Random random) {
-    try {
-      while (!threads.isShutdown() || isMissing(change)) {
-        long until =
-            clock.nowMillis()
-                + random.nextInt(attempt(change, random) ? PAUSE_MILLIS : RETRY_MILLIS);
-        waiting.until(
-            "the next change",
-            () -> clock.nowMillis() >= until || (threads.isShutdown() && !isMissing(change)));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      findings.doubt("reshaping failed: " + e);
+  private interface Task {
+    void run() throws InterruptedException;
+  }
+
+  private void launch(Task task) {
+    threads.execute(
+        () -> {
+          try {
+            task.run();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException e) {
+            findings.doubt("reshaping failed: " + e);
+          }
+        });
+  }
+
+  private void run(Change change, Random random) throws InterruptedException {
+    while (!threads.isShutdown() || isMissing(change)) {
+      long began = clock.nowMillis();
+      boolean isDone = !isAhead(change) && attempt(change, random);
+      long until = began + random.nextInt(isDone ? PAUSE_MILLIS : RETRY_MILLIS);
+      waiting.until(
+          "the next change",
+          () -> clock.nowMillis() >= until || (threads.isShutdown() && !isMissing(change)));
     }
+  }
+
+  private boolean isAhead(Change change) {
+    return looksFirst
+        && counts.getOrDefault(change, 0) * 60_000L > change.mostPerMinute * clock.nowMillis();
   }
 
   /** No run ends without a split and a merge. A move needs a spare node, which may be lost. */
@@ -88,23 +148,30 @@ final class Reshapes implements AutoCloseable {
   }
 
   private boolean attempt(Change change, Random random) throws InterruptedException {
-    ChaosNode node = any(cluster.expected(), random);
+    long lookedAt = clock.now();
+    ChaosNode node = anyNode(random);
     List<Ranges.Partition> map = cluster.map(node);
+    Map<String, LeaderWatch.Sight> sights = sights();
     ranges.saw(map);
-    Optional<String> request = map.isEmpty() ? Optional.empty() : draw(change, map, random);
-    if (request.isEmpty()) {
+    if (map.isEmpty()) {
       return false;
     }
+    Optional<Choice> choice =
+        looksFirst
+            ? choose(change, map, lookedAt, sights, random)
+            : draw(change, map, random).map(request -> new Choice(request, Set.of()));
+    if (choice.isEmpty()) {
+      return false;
+    }
+    String request = choice.get().request();
     long began = clock.now();
-    boolean isDone =
-        post(node, request.get() + (change == Change.DRAIN ? "" : "&wait=true")) == 200;
+    boolean isDone = post(node, request + (change == Change.DRAIN ? "" : "&wait=true")) == 200;
+    choice.get().partitions().forEach(id -> askedUntil.put(id, clock.now()));
     if (change == Change.DRAIN) {
       waiting.pass(RETRY_MILLIS);
       waiting.until(
           "the end of a drain",
-          () ->
-              List.of(200, 404, 409)
-                  .contains(post(any(cluster.expected(), random), "un" + request.get())));
+          () -> List.of(200, 404, 409).contains(post(anyNode(random), "un" + request)));
     }
     if (isDone) {
       counts.merge(change, 1, Integer::sum);
@@ -118,10 +185,53 @@ final class Reshapes implements AutoCloseable {
               List.of(),
               Link.Mode.PASS,
               0);
-      done.add(new Strike(fault, began, clock.now(), Strike.Effect.full(request.get())));
+      done.add(new Strike(fault, began, clock.now(), Strike.Effect.full(request)));
       ranges.saw(cluster.map(node));
     }
     return isDone;
+  }
+
+  /** The last answers of the nodes that are in the cluster. */
+  private Map<String, LeaderWatch.Sight> sights() {
+    Map<String, LeaderWatch.Sight> sights = new TreeMap<>(watch.sights());
+    sights.keySet().retainAll(cluster.expected().stream().map(ChaosNode::toString).toList());
+    return sights;
+  }
+
+  private ChaosNode anyNode(Random random) {
+    Map<String, LeaderWatch.Sight> sights = sights();
+    List<ChaosNode> all = cluster.expected();
+    List<ChaosNode> answering =
+        all.stream().filter(node -> sights.containsKey(node.toString())).toList();
+    return any(looksFirst && !answering.isEmpty() ? answering : all, random);
+  }
+
+  private synchronized Optional<Choice> choose(
+      Change change,
+      List<Ranges.Partition> map,
+      long lookedAt,
+      Map<String, LeaderWatch.Sight> sights,
+      Random random) {
+    Map<String, Set<Integer>> running = new TreeMap<>();
+    sights.forEach((node, sight) -> running.put(node, sight.running()));
+    Set<Integer> asked = new HashSet<>(askedUntil.keySet());
+    asked.removeIf(id -> askedUntil.getOrDefault(id, 0L) < lookedAt);
+    Choices choices = new Choices(map, running, asked);
+    List<Choice> all =
+        switch (change) {
+          case SPLIT -> choices.splits();
+          case MERGE -> choices.merges();
+          case MOVE -> choices.moves();
+          case DRAIN ->
+              sights.entrySet().stream()
+                  .filter(each -> !each.getValue().led().isEmpty())
+                  .map(each -> new Choice(DRAIN + each.getKey(), Set.of()))
+                  .toList();
+        };
+    Optional<Choice> choice = all.isEmpty() ? Optional.empty() : Optional.of(any(all, random));
+    choice.ifPresent(
+        chosen -> chosen.partitions().forEach(id -> askedUntil.put(id, Long.MAX_VALUE)));
+    return choice;
   }
 
   private Optional<String> draw(Change change, List<Ranges.Partition> map, Random random) {
@@ -145,7 +255,7 @@ final class Reshapes implements AutoCloseable {
               .filter(id -> !partition.nodes().contains(id))
               .findFirst()
               .map(to -> "move?partition=%d&from=%s&to=%s".formatted(partition.id(), holder, to));
-      case DRAIN -> Optional.of("drain?node=" + holder);
+      case DRAIN -> Optional.of(DRAIN + holder);
     };
   }
 
@@ -160,7 +270,18 @@ final class Reshapes implements AutoCloseable {
   }
 
   private int post(ChaosNode node, String request) {
+    long began = clock.nowMillis();
     Reply reply = client.post(node.process(), "/cluster/" + request);
+    if (looksFirst) {
+      System.err.printf(
+          "chaos: at %d ms, %s answers %s after %d ms with %d %s%n",
+          clock.nowMillis(),
+          node,
+          request,
+          clock.nowMillis() - began,
+          reply.status(),
+          reply.status() == 200 ? "" : reply.body().strip());
+    }
     if (reply.status() == 400 || reply.status() == 500) {
       findings.violation(node + " answered " + request + " with " + reply);
     }
@@ -208,6 +329,11 @@ final class Reshapes implements AutoCloseable {
     for (Change change : Change.values()) {
       figures.put(change.name().toLowerCase(Locale.ROOT) + "s", counts.getOrDefault(change, 0));
     }
+    if (looksFirst) {
+      // The maps also show those whose answers were lost with a node.
+      figures.put("splits", ranges.splits()).put("merges", ranges.merges());
+    }
+    figures.put("transfers", transfers.done());
   }
 
   @Override

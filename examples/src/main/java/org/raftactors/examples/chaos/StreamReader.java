@@ -25,13 +25,17 @@ final class StreamReader {
   private final AtomicInteger gaps = new AtomicInteger();
   private final ObjectNode arguments = Calls.arguments();
   private volatile long index;
+
+  /** Index of the last element or gap. The next run begins there, so no part goes unjudged. */
+  private long judged;
+
   private int runMillis = RUN_MILLIS;
 
   StreamReader(Calls calls, ChaosNode node, int partition) {
     this.calls = calls;
     this.node = node;
     this.partition = partition;
-    arguments.put("partition", partition);
+    arguments.put("partition", partition).put("key", Floods.UNSTREAMED);
   }
 
   /** Runs a stream for a while; false if the node does not answer, or has nothing. */
@@ -44,11 +48,14 @@ final class StreamReader {
     runMillis = answer.isEmpty() ? Math.min(runMillis + RUN_MILLIS, 15 * RUN_MILLIS) : RUN_MILLIS;
     List<StreamRun.Element> elements = new ArrayList<>();
     long reached = index;
+    long after = judged;
     for (JsonNode json : answer) {
       Token token = Token.parse(json.get("token").asText());
       if (json.has("compacted")) {
         gaps.incrementAndGet();
+        judged = token.index();
       } else if (json.has("key")) {
+        judged = token.index();
         List<Long> amounts = new ArrayList<>();
         json.get("by").forEach(by -> amounts.add(by.asLong()));
         elements.add(
@@ -62,7 +69,7 @@ final class StreamReader {
       reached = token.index();
     }
     if (!elements.isEmpty()) {
-      runs.add(new StreamRun(node.toString(), partition, index, elements));
+      runs.add(new StreamRun(node.toString(), partition, after, elements));
     }
     index = reached;
     return !answer.isEmpty();

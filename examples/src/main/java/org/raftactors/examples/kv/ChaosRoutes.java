@@ -7,62 +7,80 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
 import org.raftactors.LogCompactedException;
 import org.raftactors.LogEvent;
 import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
+import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.core.TransferOutcome;
 
 /**
- * Lets {@code chaos} call what the service has no routes for: sessions, batches, tickets, timers
- * and streams. Each call is a {@code POST /chaos/NAME} with its arguments in JSON, and each command
- * an addition. An outcome is an object with one field: {@code result}, {@code rejected} or {@code
- * unknown}.
+ * Lets {@code chaos} call what the service has no routes for: sessions, batches, tickets, timers,
+ * streams, transfers of leadership and the full load. Each call is a {@code POST /chaos/NAME} with
+ * its arguments in JSON, and each command an addition. An outcome is an object with one field:
+ * {@code result}, {@code rejected} or {@code unknown}.
  */
 final class ChaosRoutes extends AllDirectives {
 
   /** Longer than most faults, and shorter than the server waits. */
   private static final Duration DEADLINE = Duration.ofSeconds(25);
 
+  /** A bulk load that would rather wait than be refused as overload names a long deadline. */
+  private static final Duration FLOOD_DEADLINE = Duration.ofHours(1);
+
+  private static final Duration TRANSFER_WAIT = Duration.ofSeconds(5);
   private static final int MAX_ELEMENTS = 2_000;
   private static final Set<String> ARGUMENTS =
       Set.of("key", "keys", "by", "millis", "ticket", "partition", "after");
   private static final String TIMER = "chaos";
 
   private final ActorSystem<?> system;
+  private final RaftNode node;
   private final RaftClient<KvCommand, KvQuery, KvResult> client;
   private final SharedSession sessions;
+  private final SharedSession floodSessions;
   private final RaftStreams<KvCommand> streams;
+  private final Map<String, ChaosFlood> floods = new ConcurrentHashMap<>();
 
   ChaosRoutes(
-      ActorSystem<?> system,
-      RaftClient<KvCommand, KvQuery, KvResult> client,
-      RaftStreams<KvCommand> streams) {
+      ActorSystem<?> system, RaftNode node, RaftClient<KvCommand, KvQuery, KvResult> client) {
+    this.node = node;
     this.system = system;
     this.client = client;
     this.sessions = new SharedSession(client);
-    this.streams = streams;
+    this.floodSessions = new SharedSession(client);
+    this.streams = node.streams(KvNode.APPLICATION);
   }
 
   Route create() {
@@ -104,9 +122,57 @@ final class ChaosRoutes extends AllDirectives {
               done -> true);
       case "cancel-timer" -> outcome(client.cancelTimer(key, TIMER, DEADLINE), pending -> pending);
       case "values" -> all(arguments.path("keys"), each -> value(each.asText()));
+      case "flood" -> CompletableFuture.completedStage(flood(key, arguments));
+      case "transfer" -> transfer(new PartitionId(arguments.path("partition").asLong()));
       case "stream" -> stream(arguments, Duration.ofMillis(millis));
       default -> throw new IllegalArgumentException("there is no call '" + name + "'");
     };
+  }
+
+  /**
+   * Starts a flood if its keys are given, lets it run for a time, and reports on it. Gives an empty
+   * object for one that has ended with an earlier process.
+   */
+  private JsonNode flood(String name, JsonNode arguments) {
+    if (arguments.has("keys")) {
+      List<String> keys = new ArrayList<>();
+      List<Long> amounts = new ArrayList<>();
+      arguments.get("keys").forEach(each -> keys.add(each.asText()));
+      arguments.path("by").forEach(each -> amounts.add(each.asLong()));
+      if (amounts.isEmpty()) {
+        throw new IllegalArgumentException("a flood needs at least one amount in 'by'");
+      }
+      floods.putIfAbsent(
+          name,
+          new ChaosFlood(
+              each -> floodSessions.current().propose(each.key(), each, FLOOD_DEADLINE),
+              keys,
+              amounts));
+    }
+    ChaosFlood flood = floods.get(name);
+    if (flood == null) {
+      return Answers.object();
+    }
+    flood.runFor(Duration.ofMillis(arguments.path("millis").asLong()));
+    return flood
+        .report()
+        .put("slowestMs", flood.slowestMillis())
+        .put("pid", ProcessHandle.current().pid());
+  }
+
+  /** Has the replica here hand over. The result is true if another one leads now. */
+  private CompletionStage<JsonNode> transfer(PartitionId partition) {
+    ActorRef<RaftPartition.Command> replica = node.partition(partition).orElse(null);
+    if (replica == null) {
+      return CompletableFuture.completedStage(Answers.object().put("result", false));
+    }
+    return AskPattern.<RaftPartition.Command, TransferOutcome>ask(
+            replica,
+            replyTo -> new TransferLeadership(Optional.empty(), replyTo),
+            TRANSFER_WAIT,
+            system.scheduler())
+        .handle(
+            (outcome, silence) -> Answers.object().put("result", outcome == TransferOutcome.DONE));
   }
 
   private static long sum(KvResult result) {
@@ -168,7 +234,8 @@ final class ChaosRoutes extends AllDirectives {
 
   /**
    * Follows a partition for a while. A compacted log is the last element; a split or merge has only
-   * a token.
+   * a token. Commands whose keys begin with {@code key} are left out, but for the token of the
+   * last.
    */
   private CompletionStage<JsonNode> stream(JsonNode arguments, Duration time) {
     Source<LogEvent<KvCommand>, ?> source =
@@ -176,12 +243,25 @@ final class ChaosRoutes extends AllDirectives {
             ? streams.eventsAfter(Token.parse(arguments.get("after").asText()))
             : streams.eventsFromStart(new PartitionId(arguments.get("partition").asLong()));
     ArrayNode elements = Answers.object().arrayNode();
+    String leftOut = arguments.path("key").asText();
+    AtomicReference<@Nullable LogEvent<KvCommand>> last = new AtomicReference<>();
     return source
-        .take(MAX_ELEMENTS)
         .takeWithin(time)
+        .filter(
+            event -> {
+              boolean isLeftOut = isLeftOut(event, leftOut);
+              last.set(isLeftOut ? event : null);
+              return !isLeftOut;
+            })
+        .take(MAX_ELEMENTS)
         .runForeach(element -> describe(element, elements.addObject()), system)
         .handle(
             (done, failure) -> {
+              LogEvent<KvCommand> passed = last.get();
+              // A full answer may have dropped an element before that one.
+              if (passed != null && elements.size() < MAX_ELEMENTS) {
+                elements.addObject().put("token", passed.token().asText());
+              }
               if (failure != null && Answers.cause(failure) instanceof LogCompactedException gap) {
                 elements.addObject().put("token", gap.earliest().asText()).put("compacted", true);
               } else if (failure != null && !isAbsent(Answers.cause(failure))) {
@@ -189,6 +269,12 @@ final class ChaosRoutes extends AllDirectives {
               }
               return elements;
             });
+  }
+
+  private static boolean isLeftOut(LogEvent<KvCommand> event, String prefix) {
+    return !prefix.isEmpty()
+        && event instanceof Committed<KvCommand> element
+        && element.commands().get(0).key().startsWith(prefix);
   }
 
   /** True if the partition was merged away, or is a child that this node's map still lacks. */

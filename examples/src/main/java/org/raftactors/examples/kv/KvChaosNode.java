@@ -17,11 +17,12 @@ public final class KvChaosNode {
         arguments,
         (system, node, client, deadline) ->
             new RaftBackend(system, node, client, deadline) {
+              // The routes are made anew for each request, and the session must outlive that.
+              private final ChaosRoutes chaos = new ChaosRoutes(system, node, client);
+
               @Override
               public Route adminRoutes() {
-                return new ChaosRoutes(system, client, node.streams(KvNode.APPLICATION))
-                    .create()
-                    .orElse(super.adminRoutes());
+                return chaos.create().orElse(super.adminRoutes());
               }
             });
   }

@@ -17,13 +17,14 @@ class ChaosOptionsTest {
         ChaosOptions.parse(
             SCRIPT,
             ("--nodes 5 --seconds 90 --faults kill,cut,damage --seed 7 --patience 300"
-                    + " --snapshots eager --report r.html --keep")
+                    + " --snapshots eager --load full --report r.html --keep")
                 .split(" "));
     assertThat(options.nodes()).isEqualTo(5);
     assertThat(options.seconds()).isEqualTo(90);
     assertThat(options.faults())
         .containsExactlyInAnyOrder(Fault.Kind.KILL, Fault.Kind.CUT, Fault.Kind.DAMAGE);
     assertThat(options.snapshots()).isEqualTo(ChaosOptions.Snapshots.EAGER);
+    assertThat(options.fullLoad()).isTrue();
     assertThat(options.seed()).isEqualTo(7);
     assertThat(options.patienceSeconds()).isEqualTo(300);
     assertThat(options.report().getFileName()).hasToString("r.html");
@@ -42,6 +43,7 @@ class ChaosOptionsTest {
             Fault.Kind.CUT,
             Fault.Kind.SLOW);
     assertThat(options.snapshots()).isEqualTo(ChaosOptions.Snapshots.USUAL);
+    assertThat(options.fullLoad()).isFalse();
   }
 
   @Test
@@ -50,6 +52,7 @@ class ChaosOptionsTest {
     assertWrong("--seconds is '5'", "--seconds", "5");
     assertWrong("--patience is '5'", "--patience", "5");
     assertWrong("--snapshots is 'never'", "--snapshots", "never");
+    assertWrong("--load is 'heavy'", "--load", "heavy");
     assertWrong("--faults has 'flood'", "--faults", "kill,flood");
     assertWrong("--nodes is '5'", "--nodes", "5", "--faults", "kill,members");
     assertWrong("damage and members", "--faults", "damage,members");

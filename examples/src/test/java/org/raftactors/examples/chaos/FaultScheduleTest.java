@@ -60,6 +60,18 @@ class FaultScheduleTest {
   }
 
   @Test
+  void faults_comeOneAtATime_whenTheyAreSpaced() {
+    for (long seed = 0; seed < 200; seed++) {
+      List<Fault> kills = FaultSchedule.drawSpaced(seed, 4, EnumSet.of(Fault.Kind.KILL), 60_000);
+      assertThat(kills).as("seed %s", seed).hasSizeGreaterThanOrEqualTo(3);
+      for (int i = 1; i < kills.size(); i++) {
+        Fault before = kills.get(i - 1);
+        assertThat(kills.get(i).atMillis()).isGreaterThan(before.atMillis() + before.forMillis());
+      }
+    }
+  }
+
+  @Test
   void cuts_takeAllShapes() {
     List<Fault> cuts = new ArrayList<>();
     for (long seed = 0; seed < 50; seed++) {

@@ -11,7 +11,7 @@ import org.raftactors.testkit.linearizability.RegisterOutput;
 
 class RangesTest {
 
-  private final Ranges ranges = new Ranges();
+  private final Ranges ranges = new Ranges(3);
 
   private static Ranges.Partition partition(int id, long generation, long first, long last) {
     return new Ranges.Partition(id, generation, first, last, List.of(), "");
@@ -45,6 +45,18 @@ class RangesTest {
         new Placed.Place(partition, 1, 5, 0, 2),
         0,
         1);
+  }
+
+  @Test
+  void splitsAndMerges_areCountedOnce() {
+    Ranges counting = new Ranges(1);
+    List<Ranges.Partition> split = List.of(partition(1, 2, 0, 9), partition(2, 2, 10, -1));
+    counting.saw(split);
+    assertThat(counting.merges()).isZero();
+    counting.saw(List.of(partition(1, 4, 0, -1)));
+    counting.saw(split);
+    assertThat(counting.splits()).isOne();
+    assertThat(counting.merges()).isOne();
   }
 
   @Test
