@@ -235,8 +235,8 @@ class ClientEngineTest {
     map = map(1, partition(1, 0, middle - 1, ONE, TWO), partition(2, middle, -1, THREE));
     assertThat(((ProposalResult.Committed<byte[]>) done(upper)).result()).isEqualTo(bytes("u"));
     assertThat(lower.toCompletableFuture()).isNotDone();
-    client.close();
-    assertThat(done(lower)).isInstanceOf(ProposalResult.Rejected.class);
+    replica(ONE, ClientEngineTest::commit);
+    assertThat(((ProposalResult.Committed<byte[]>) done(lower)).result()).isEqualTo(bytes("l"));
   }
 
   @Test
