@@ -34,7 +34,7 @@ record Options(long schedules, long seed, long from, long seconds, @Nullable Lon
         --schedules N  how many at most (1000)
         --seed S       of the series: the same S plays the same schedules (1)
         --from I       begins with schedule I of the series (0); a run that was ended prints which
-        --seconds T    no schedule begins after that time (no limit)
+        --seconds T    ends soon after that time (no limit)
         --replay SEED  plays one schedule, whose seed was printed, with its whole trace
       """;
 

@@ -3,6 +3,7 @@ package org.raftactors.examples.simulation;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.raftactors.testkit.simulation.Simulation;
 import org.raftactors.testkit.simulation.SimulationResult;
 
@@ -11,6 +12,7 @@ public final class Simulate {
 
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final int BLOCK = 128 * Runtime.getRuntime().availableProcessors();
   private static final int VIOLATED = 1;
   private static final int UNDECIDED = 3;
 
@@ -49,7 +51,7 @@ public final class Simulate {
   private int run() {
     if (options.replay() != null) {
       Simulation.trace(options.replay()).forEach(System.out::println);
-      play(options.replay());
+      count(options.replay(), Simulation.run(options.replay()));
     } else {
       series();
     }
@@ -80,12 +82,23 @@ public final class Simulate {
             "%,d schedules, %,d events, %,d a second; to go on from here: --seed %d --from %d%n",
             schedules, events, eventsPerSecond(), options.seed(), options.from() + schedules);
       }
-      play(Simulation.seed(options.seed(), options.from() + schedules));
+      playBlock(options.from() + schedules, Math.min(BLOCK, options.schedules() - schedules));
     }
   }
 
-  private void play(long seed) {
-    SimulationResult result = Simulation.run(seed);
+  /** Plays on all processors, and counts in order: the outcome is that of a single thread. */
+  private void playBlock(long first, long size) {
+    List<SimulationResult> results =
+        LongStream.range(first, first + size)
+            .parallel()
+            .mapToObj(number -> Simulation.run(Simulation.seed(options.seed(), number)))
+            .toList();
+    for (int i = 0; i < results.size() && violations == 0; i++) {
+      count(Simulation.seed(options.seed(), first + i), results.get(i));
+    }
+  }
+
+  private void count(long seed, SimulationResult result) {
     schedules++;
     events += result.events();
     undecided += result.undecided() ? 1 : 0;
