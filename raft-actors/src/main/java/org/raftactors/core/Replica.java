@@ -475,9 +475,7 @@ final class Replica {
     // Hardly anyone asks for entries that all have, and those that stay for a second are copied by
     // each collection of the heap. A follower sends nothing: should it lead, it reads back.
     long everyoneHas = replication == null ? Long.MAX_VALUE : replication.everyoneHas();
-    state.log.evict(
-        Math.min(applying.appliedIndex(), everyoneHas),
-        Math.min(tail, state.settings.maxAppendBytes()));
+    state.log.evict(Math.min(applying.appliedIndex(), everyoneHas), state.spareBytes());
     state.log.evict(applying.appliedIndex(), tail);
     // Uncommitted entries have their own bound. If they took this one's room, the backlog that
     // refuses proposals would not see what they pushed out.

@@ -45,6 +45,9 @@ final class ReplicaState {
    */
   private static final int YIELDED_WITHOUT_TIME = 50;
 
+  /** Divisor of a replica's share of memory that gives its spare bytes. */
+  private static final int SPARE_PART = 64;
+
   final CoreSettings settings;
   final ReplicaId self;
   final RaftLog log;
@@ -57,7 +60,7 @@ final class ReplicaState {
   final Caution caution = new Caution(this);
 
   private final RandomGenerator random;
-  private final List<Effect> effects = new ArrayList<>();
+  private List<Effect> effects = new ArrayList<>();
   private CoreObserver observer = CoreObserver.NONE;
 
   /**
@@ -76,6 +79,9 @@ final class ReplicaState {
 
   /** Bytes that the tail of the log may take in memory; never more than the settings allow. */
   private long tailBytes;
+
+  /** Bytes of the tail for applied entries that no other replica needs. */
+  private long spareBytes;
 
   private long now;
   private long electionTimeout;
@@ -105,6 +111,7 @@ final class ReplicaState {
       long now) {
     this.settings = settings;
     this.tailBytes = settings.tailBytes();
+    this.spareBytes = settings.maxAppendBytes();
     this.self = self;
     this.log = log;
     this.random = random;
@@ -130,8 +137,14 @@ final class ReplicaState {
   /** {@return true if the limit is now lower than before} */
   boolean limitTail(long bytes) {
     long before = tailBytes;
+    long spareBefore = spareBytes;
+    spareBytes = Math.min(settings.maxAppendBytes(), bytes / SPARE_PART);
     tailBytes = Math.min(settings.tailBytes(), Math.max(bytes, settings.maxAppendBytes()));
-    return tailBytes < before;
+    return tailBytes < before || spareBytes < spareBefore;
+  }
+
+  long spareBytes() {
+    return Math.min(tailBytes, spareBytes);
   }
 
   long tailBytes() {
@@ -159,15 +172,17 @@ final class ReplicaState {
     if (effects.isEmpty()) {
       return;
     }
-    List<Effect> taken = List.copyOf(effects);
-    effects.clear();
+    List<Effect> taken = effects;
+    effects = new ArrayList<>();
     int executed = 0;
     try {
       while (executed < taken.size()) {
         executor.accept(taken.get(executed++));
       }
     } finally {
-      effects.addAll(0, taken.subList(executed, taken.size()));
+      if (executed < taken.size()) {
+        effects.addAll(0, taken.subList(executed, taken.size()));
+      }
     }
   }
 

@@ -45,17 +45,32 @@ class TailLimitTest {
           100,
           1);
 
-  @Test
-  void smallerShare_appliesAtOnce_whileTheStateMachineIsAwaited() {
+  private final RaftLog log = RaftLog.empty(BASE);
+
+  /** Fills the log with committed entries. */
+  private DurableState fill() {
     List<LogEntry> entries = new ArrayList<>();
     for (int index = 1; index <= 100; index++) {
       entries.add(new LogEntry(index, 1, 0, EntryKind.COMMAND, Payload.of(new byte[100])));
     }
     Written event = new Written(new HardState(1, null), BASE, LogPosition.ZERO, entries, 100);
-    RaftLog log = RaftLog.empty(BASE);
     event.replayInto(log, MOST);
-    DurableState durable = DurableState.initial(BASE).after(event, 1);
-    RaftCore core = new RaftCore(SETTINGS, SELF, durable, log, new SplittableRandom(1), 0);
+    return DurableState.initial(BASE).after(event, 1);
+  }
+
+  @Test
+  void appliedEntries_takeLittleOfASmallShare() {
+    RaftCore core = new RaftCore(SETTINGS, SELF, fill(), log, 100, new SplittableRandom(1), 0);
+
+    core.limitTail(100 * APPEND);
+    assertThat(log.bytesInMemory()).isBetween(APPEND / 2L, (long) APPEND);
+    core.limitTail(10 * APPEND);
+    assertThat(log.bytesInMemory()).isBetween(1L, APPEND / 5L);
+  }
+
+  @Test
+  void smallerShare_appliesAtOnce_whileTheStateMachineIsAwaited() {
+    RaftCore core = new RaftCore(SETTINGS, SELF, fill(), log, new SplittableRandom(1), 0);
     assertThat(log.bytesInMemory()).isGreaterThan(5 * APPEND);
 
     core.limitTail(5 * APPEND);
