@@ -163,7 +163,16 @@ final class DurableLog {
     return previous == null
         || !event.hardState().equals(previous.hardState())
         || !event.base().configuration().equals(previous.base().configuration())
-        || event.entries().stream().anyMatch(entry -> entry.kind() == EntryKind.CONFIGURATION);
+        || hasConfiguration(event.entries());
+  }
+
+  private static boolean hasConfiguration(List<LogEntry> entries) {
+    for (LogEntry entry : entries) {
+      if (entry.kind() == EntryKind.CONFIGURATION) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

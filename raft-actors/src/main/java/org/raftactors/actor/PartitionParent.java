@@ -218,18 +218,30 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   @Override
   public Receive<RaftPartition.Command> createReceive() {
     return newReceiveBuilder()
-        .onMessageEquals(ShellMessage.Running.INSTANCE, this::onRunning)
-        .onMessageEquals(ShellMessage.Respawn.INSTANCE, this::onRespawn)
-        .onMessage(ShellMessage.Turn.class, this::onTurn)
-        .onMessage(ShellMessage.Dying.class, this::onDying)
-        .onMessage(StartGate.Stage.class, this::onStage)
-        .onMessageEquals(StartGate.Overdue.INSTANCE, this::onOverdue)
-        .onMessage(Connect.class, this::onConnect)
-        .onMessage(MessagePart.class, this::onPart)
-        .onMessage(RaftPartition.Command.class, this::onCommand)
+        .onAnyMessage(this::onMessage)
         .onSignal(Terminated.class, this::onGone)
         .onSignal(PostStop.class, signal -> onStop())
         .build();
+  }
+
+  /** Sorts by hand: a handler for each kind would be ten objects more in each request's way. */
+  private Behavior<RaftPartition.Command> onMessage(RaftPartition.Command message) {
+    if (message instanceof ShellMessage.Running) {
+      return onRunning();
+    } else if (message instanceof ShellMessage.Respawn) {
+      return onRespawn();
+    } else if (message instanceof ShellMessage.Turn turn) {
+      return onTurn(turn);
+    } else if (message instanceof ShellMessage.Dying dying) {
+      return onDying(dying);
+    } else if (message instanceof StartGate.Stage stage) {
+      return onStage(stage);
+    } else if (message instanceof StartGate.Overdue) {
+      return onOverdue();
+    } else if (message instanceof Connect connect) {
+      return onConnect(connect);
+    }
+    return message instanceof MessagePart part ? onPart(part) : onCommand(message);
   }
 
   private Behavior<RaftPartition.Command> onRunning() {

@@ -70,6 +70,9 @@ final class EntryFrames {
     if (previous.index() > Long.MAX_VALUE - count) {
       throw in.malformed("entries behind index " + previous.index());
     }
+    if (count == 1) {
+      return List.of(readOne(in, previous.index() + 1, previous.term()));
+    }
     LogEntry[] entries = new LogEntry[count];
     long lastTerm = previous.term();
     for (int i = 0; i < count; i++) {

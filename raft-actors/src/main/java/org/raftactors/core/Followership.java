@@ -82,7 +82,7 @@ final class Followership {
     if (keep < log.lastIndex()) {
       truncateAfter(keep);
     }
-    List<LogEntry> missing = entries.subList(from, entries.size());
+    List<LogEntry> missing = from == 0 ? entries : entries.subList(from, entries.size());
     log.append(missing);
     state.sawTimestamp(missing.get(missing.size() - 1).timestampMillis());
   }

@@ -282,6 +282,9 @@ public final class RaftLog {
     while (end < to && endOffsets[slot(end + 1)] - start <= maxBytes) {
       end++;
     }
+    if (end == from) {
+      return List.of(ring[slot(from)]);
+    }
     LogEntry[] entries = new LogEntry[(int) (end - from + 1)];
     for (int i = 0; i < entries.length; i++) {
       entries[i] = ring[slot(from + i)];

@@ -116,7 +116,7 @@ public record Configuration(
    * @return the members in ascending order
    */
   public List<ReplicaId> members() {
-    return union(allVoters(), learners);
+    return learners.isEmpty() ? allVoters() : union(allVoters(), learners);
   }
 
   private static List<ReplicaId> union(List<ReplicaId> some, List<ReplicaId> others) {

@@ -33,13 +33,16 @@ public final class JournalOperations {
     List<Optional<Exception>> outcomes = new ArrayList<>();
     long now = System.currentTimeMillis();
     WriteHints hints = WriteHints.NONE;
+    boolean rejected = false;
     for (AtomicWrite write : writes) {
       List<PersistentRepr> atomic = CollectionConverters.asJava(write.payload());
       events.addAll(atomic);
       for (PersistentRepr event : atomic) {
         hints = hints.with(event.payload());
       }
-      outcomes.add(encode(atomic, now, records));
+      Optional<Exception> rejection = encode(atomic, now, records);
+      rejected |= rejection.isPresent();
+      outcomes.add(rejection);
     }
     if (events.isEmpty()) {
       return Futures.successful(List.of());
@@ -59,7 +62,7 @@ public final class JournalOperations {
                         first.sequenceNr() + i - 1)));
       }
     }
-    boolean rejected = outcomes.stream().anyMatch(Optional::isPresent);
+
     return store.submit(
         new JournalWrite(
             first.persistenceId(),

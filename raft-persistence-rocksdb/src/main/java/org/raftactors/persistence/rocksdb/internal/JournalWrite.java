@@ -43,8 +43,11 @@ final class JournalWrite extends StoreTask<Iterable<Optional<Exception>>> {
     this.records = records;
     this.hints = hints;
     this.outcomes = outcomes;
-    this.bytes =
-        records.stream().mapToLong(record -> (long) record.length + StoreKeys.LENGTH).sum();
+    long sum = 0;
+    for (byte[] record : records) {
+      sum += record.length + StoreKeys.LENGTH;
+    }
+    this.bytes = sum;
   }
 
   @Override
