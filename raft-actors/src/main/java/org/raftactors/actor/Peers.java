@@ -155,6 +155,10 @@ final class Peers {
     return peer != null && peer.level == 0;
   }
 
+  boolean hasToldLevel(ReplicaId replica) {
+    return peer(replica).level != UNKNOWN;
+  }
+
   /** True if a replica has said that its release reads hosted entries and their state. */
   boolean readsHosted(ReplicaId replica) {
     return peer(replica).level >= PeerMessage.HOSTED_LEVEL;

@@ -106,6 +106,10 @@ final class SnapshotCoordinator {
       notSent(effect, "its place is unknown");
     } else if (peers.isOfOlderRelease(effect.to()) && !core.members().isPlain()) {
       notSent(effect, "its release cannot read who the members are");
+    } else if (!peers.hasToldLevel(effect.to())
+        && blueprint.environment().lookup().admitsHostedEntries()) {
+      // A sender would find that out only after it has read the whole file.
+      notSent(effect, "it has not answered a heartbeat yet");
     } else if (children == null) {
       notSent(effect, "the snapshots here are not open yet");
     } else if (!children.send(

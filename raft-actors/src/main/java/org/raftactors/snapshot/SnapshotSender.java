@@ -54,6 +54,10 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
     INSTANCE
   }
 
+  private enum OfferAgain implements RaftPartition.Command {
+    INSTANCE
+  }
+
   private enum SendNow implements RaftPartition.Command {
     INSTANCE
   }
@@ -64,6 +68,9 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
 
   private record Loaded(long offset, @Nullable Payload part, @Nullable Throwable failure)
       implements RaftPartition.Command {}
+
+  /** Offers to a busy receiver within the time after which an offer is repeated anyway. */
+  private static final int OFFERS_WHILE_BUSY = 10;
 
   private final TimerScheduler<RaftPartition.Command> timers;
   private final ReplicaSpec spec;
@@ -141,6 +148,7 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
         .onMessage(Prepared.class, this::onPrepared)
         .onMessage(SnapshotMessage.class, this::onMessage)
         .onMessageEquals(SendNow.INSTANCE, this::onSendNow)
+        .onMessageEquals(OfferAgain.INSTANCE, this::onOfferAgain)
         .onMessage(Loaded.class, this::onLoaded)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onSignal(PostStop.class, signal -> onStop())
@@ -210,11 +218,29 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
       receiver = pull.receiver();
       onPull(pull, sending);
     } else if (message.body() instanceof SnapshotMessage.Ended finished) {
+      if (finished.outcome() == SnapshotMessage.Outcome.BUSY && !isOverdue()) {
+        // A new sender would come after a growing pause, and check the whole file again.
+        Duration pause = settings.resendAfter().dividedBy(OFFERS_WHILE_BUSY);
+        timers.startSingleTimer(OfferAgain.INSTANCE, TimerLimit.cut(pause));
+        return this;
+      }
       return end(
           finished.outcome() == SnapshotMessage.Outcome.DELIVERED,
           "the receiver says " + finished.outcome());
     }
     return this;
+  }
+
+  private Behavior<RaftPartition.Command> onOfferAgain() {
+    if (info != null) {
+      offer(info);
+    }
+    return this;
+  }
+
+  /** Tells whether half of the timeout is over. A receiver that stays busy is not called silent. */
+  private boolean isOverdue() {
+    return nanos.getAsLong() - heardAt >= settings.timeout().toNanos() / 2;
   }
 
   private void onPull(SnapshotMessage.Pull pull, Outgoing sending) {

@@ -1,0 +1,88 @@
+package org.raftactors.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.snapshot.Fixtures.ONE;
+import static org.raftactors.snapshot.Fixtures.TWO;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.RaftPartition;
+import org.raftactors.SnapshotSettings;
+import org.raftactors.codec.SnapshotMessage;
+import org.raftactors.codec.SnapshotMessage.Outcome;
+
+/**
+ * A sender whose receiver has no permit. Its clock is the test's, so it repeats nothing unasked.
+ */
+class BusyReceiverTest {
+
+  private static final Duration CEILING = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofHours(1);
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final TestProbe<RaftPartition.Command> shell = kit.createTestProbe();
+  private final TestProbe<RaftPartition.Command> receiver = kit.createTestProbe();
+  private final AtomicLong nanos = new AtomicLong();
+
+  @BeforeEach
+  void offer(@TempDir Path root) throws IOException {
+    Snapshots source = Fixtures.local(root, ONE);
+    Fixtures.write(source, 20, Fixtures.state(1, 10));
+    kit.spawn(
+        SnapshotSender.create(
+            Fixtures.spec(ONE),
+            new SnapshotSettings(
+                "", "", 0, 1, 1, TIMEOUT, 0, 2, 4_096, 16_384, Duration.ofMillis(100), TIMEOUT),
+            source,
+            SnapshotLimits.get(kit.system()),
+            new SnapshotSender.Order(TWO, receiver.ref(), 1, 5, true),
+            nanos::get,
+            shell.ref()));
+  }
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  private SnapshotMessage nextOffer() {
+    return receiver.expectMessageClass(SnapshotMessage.class, CEILING);
+  }
+
+  private static void answer(SnapshotMessage message, Outcome outcome) {
+    SnapshotMessage.Offer offer = (SnapshotMessage.Offer) message.body();
+    offer
+        .sender()
+        .tell(
+            new SnapshotMessage(
+                message.group(), TWO, ONE, new SnapshotMessage.Ended(offer.file(), outcome)));
+  }
+
+  @Test
+  void sender_offersAgain_untilTheReceiverHasRoom() {
+    answer(nextOffer(), Outcome.BUSY);
+    answer(nextOffer(), Outcome.BUSY);
+    answer(nextOffer(), Outcome.DELIVERED);
+
+    assertThat(shell.expectMessageClass(SnapshotEvent.SendEnded.class, CEILING).delivered())
+        .isTrue();
+  }
+
+  @Test
+  void sender_givesUp_whenTheReceiverStaysBusy() {
+    SnapshotMessage offer = nextOffer();
+    nanos.set(TIMEOUT.toNanos() / 2);
+    answer(offer, Outcome.BUSY);
+
+    assertThat(shell.expectMessageClass(SnapshotEvent.SendEnded.class, CEILING).detail())
+        .contains("BUSY");
+  }
+}
