@@ -78,6 +78,7 @@ final class HostedPipeline {
   private long heardAt;
   private long lookedAt;
   private long prunedAt;
+  private long overloadedAt;
   private long catchingUpUntil = Long.MIN_VALUE;
 
   HostedPipeline(
@@ -156,6 +157,9 @@ final class HostedPipeline {
     if (term > knownTerm) {
       load.restart(now);
     }
+    if (now - overloadedAt >= SHORT_DEADLINE) {
+      load.forget(); // else the next failover would count as overload, too
+    }
     load.committed(now);
     if (by.equals(target) && term >= knownTerm) {
       knownTerm = term;
@@ -180,6 +184,7 @@ final class HostedPipeline {
         hint = target;
         if (sure && now >= catchingUpUntil) {
           load.overloaded();
+          overloadedAt = now;
         }
         window = sure ? Math.max(1, Math.min(window, copiesInFlight) / 2) : window;
       }

@@ -219,6 +219,21 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   @Test
+  void calls_waitThroughAStall_longAfterAnOverload() {
+    ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    submit(300, 30_000);
+    for (int i = 0; i < 4_000; i++) {
+      submit(i % 2, 30_000);
+      stepOfSlowLeader(queue);
+      submit(calls.size() < 20 ? 1 : 0, 30_000); // never at rest
+    }
+    pass(3_000);
+    int open = calls.size();
+    submit(100, 30_000);
+    assertThat(calls.size()).isEqualTo(open + 100);
+  }
+
+  @Test
   void bulkLoad_waits_whenItsDeadlineIsLong() {
     ArrayDeque<Runnable> queue = new ArrayDeque<>();
     for (int i = 0; i < 1_000; i++) {
