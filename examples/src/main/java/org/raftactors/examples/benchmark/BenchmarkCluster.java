@@ -240,14 +240,25 @@ final class BenchmarkCluster implements AutoCloseable {
 
   /** Waits until every partition has a leader on one of these nodes. */
   void awaitLeaders(List<ServerProcess> among) throws InterruptedException {
-    awaitCount("every partition has a leader", "leaders", among, options.partitions());
+    awaitCount("every partition has a leader", "leaders", among, options.partitions(), slowPace());
   }
 
   void awaitSleep() throws InterruptedException {
-    awaitCount("every replica sleeps", "sleepers", nodes, NODES * options.partitions());
+    awaitCount("every replica sleeps", "sleepers", nodes, NODES * options.partitions(), slowPace());
   }
 
-  private void awaitCount(String what, String question, List<ServerProcess> among, int wanted)
+  /** Waits until a survivor has woken its first replica. */
+  void awaitDetection() throws InterruptedException {
+    awaitCount("a replica wakes", "awake", survivors(), 1, 20);
+  }
+
+  /** Milliseconds between two questions that look at all partitions. */
+  private long slowPace() {
+    return 100 + options.partitions() / 50;
+  }
+
+  private void awaitCount(
+      String what, String question, List<ServerProcess> among, int wanted, long pause)
       throws InterruptedException {
     Until all = new Until(what);
     while (true) {
@@ -258,7 +269,7 @@ final class BenchmarkCluster implements AutoCloseable {
       if (count >= wanted) {
         return;
       }
-      all.pause(100 + options.partitions() / 50); // each question looks at all partitions
+      all.pause(pause);
     }
   }
 

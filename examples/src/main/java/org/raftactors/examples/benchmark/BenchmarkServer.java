@@ -149,6 +149,7 @@ final class BenchmarkServer {
       case "heap" -> sayings.say("heap " + liveHeapMib());
       case "write" -> write(words);
       case "leaders" -> sayings.say("leaders " + count(BenchmarkServer::leads));
+      case "awake" -> sayings.say("awake " + awake());
       case "sleepers" -> sayings.say("sleepers " + count(PartitionStatus::asleep));
       case "stop" -> stop();
       default -> throw Sayings.unknown(words);
@@ -165,6 +166,12 @@ final class BenchmarkServer {
                 Integer.parseInt(words.get(3)),
                 Integer.parseInt(words.get(4)))
             .line());
+  }
+
+  private long awake() {
+    return Monitor.get(system).active().stream()
+        .filter(status -> tallies.containsKey(status.partition()))
+        .count();
   }
 
   /** Asks no replica: thousands of questions would slow down the elections that are measured. */

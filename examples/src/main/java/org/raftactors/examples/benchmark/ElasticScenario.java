@@ -31,6 +31,7 @@ final class ElasticScenario {
     require(
         first,
         "fill-first " + ((long) options.mebibytes() << 20) / VALUE_BYTES + " " + VALUE_BYTES);
+    snapshotAll(); // a state of this size has had snapshots, and their code is compiled
     quiet(options.prewarmSeconds());
     for (int i = 0; i < SPLITS; i++) {
       results.add(quiet(options.measureSeconds()));

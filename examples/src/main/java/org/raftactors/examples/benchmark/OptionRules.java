@@ -103,10 +103,8 @@ final class OptionRules {
         options.scenario() == Scenario.OVERLOAD && !byClient,
         "--scenario overload needs --mode client or session");
     refuse(
-        options.scenario().isElastic() && (options.rate() == 0 || options.partitions() < 2),
-        "--scenario "
-            + wordOf(options.scenario())
-            + " needs a --rate above 0, and two --partitions at least");
+        options.scenario().isElastic() && options.partitions() < 2,
+        "--scenario " + wordOf(options.scenario()) + " needs two --partitions at least");
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),

@@ -91,9 +91,9 @@ record Options(
         --scenario requests  for each cell, by a client: plain writes, writes in a session, and reads
                              of each level
         --scenario split     the first of 4 --partitions is filled with values of 1 KiB, then split and
-                             merged five times while a session writes to all at --rate (1000): the
-                             longest wait of its keys, and the latency of the others until a second
-                             after the change, beside that of --measure quiet seconds
+                             merged five times while a session writes to all at --rate (1000; with
+                             0, 1024 are in flight): the longest wait of its keys, and the latency of the
+                             others until a second after the change, beside that of --measure quiet seconds
         --scenario join      a fourth node joins 16 --partitions under the same load: the time until it
                              has its share. Needs four times --mebibytes on disk, but not in memory
 

@@ -50,6 +50,8 @@ final class SleepScenario {
     boolean agree = cluster.replicasAgree();
     long killed = System.nanoTime();
     cluster.killFirst();
+    cluster.awaitDetection();
+    line.put("kill_to_detection_s", secondsSince(killed));
     cluster.awaitLeaders(cluster.survivors());
     results.add(
         line.put("kill_to_all_led_s", secondsSince(killed))
