@@ -91,7 +91,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait rather than work. -->
-          <forkCount>3</forkCount>
+          <forkCount>5</forkCount>
           <!-- Long tests first: those of the testkit. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
