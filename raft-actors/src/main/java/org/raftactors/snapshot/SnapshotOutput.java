@@ -70,17 +70,10 @@ final class SnapshotOutput extends OutputStream {
     hash.update(bytes.duplicate());
     written += bytes.remaining();
     draft.append(bytes);
-    letOthersRun();
     if (written - syncedAt >= SYNC_EVERY_BYTES) {
       draft.sync();
       syncedAt = written;
     }
-  }
-
-  /** On busy processors a request waits for one chunk, not for a time slice of this thread. */
-  @SuppressWarnings("ThreadPriorityCheck") // no correctness depends on it
-  static void letOthersRun() {
-    Thread.yield();
   }
 
   @Override
