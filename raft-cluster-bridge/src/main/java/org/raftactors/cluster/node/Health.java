@@ -41,6 +41,9 @@ public final class Health {
     for (PartitionStatus each : replicas) {
       missingState(each, snapshotDirectory).or(() -> problem(each)).ifPresent(problems::add);
     }
+    if (replicas.stream().anyMatch(each -> each.partition().equals(ClusterMap.SYSTEM))) {
+      problems.add("the node has not replayed the cluster's map from p0 since its start");
+    }
     if (!problems.isEmpty() && !starts.isOver()) {
       problems.add(0, starts.text());
     }

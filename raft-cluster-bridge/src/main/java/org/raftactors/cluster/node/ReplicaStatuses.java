@@ -58,25 +58,27 @@ public final class ReplicaStatuses {
     }
     return one(system, state, ClusterMap.SYSTEM, own, timeout)
         .thenComposeAsync(
-            status ->
-                replays(status)
-                    ? CompletableFuture.completedStage(List.of(status))
-                    : ofServing(system, state, timeout),
+            status -> {
+              if (status.caughtUp()) {
+                state.arrivals().markMapReplayed();
+              }
+              return replays(status)
+                  ? CompletableFuture.completedStage(List.of(status))
+                  : ofServing(system, state, timeout);
+            },
             system.executionContext());
   }
 
   /** Needs no leader: the other partitions serve also while the system partition has none. */
   private static boolean replays(PartitionStatus status) {
-    return status.state() == PartitionStatus.State.RESTORING
-        || (status.state() == PartitionStatus.State.RUNNING
-            && (status.leader().isPresent()
-                ? !status.caughtUp()
-                : status.appliedIndex() < status.commitIndex()));
+    return status.state() != PartitionStatus.State.RUNNING
+        || (status.leader().isPresent()
+            ? !status.caughtUp()
+            : !status.caughtUp() && status.appliedIndex() < status.commitIndex());
   }
 
   private static CompletionStage<List<PartitionStatus>> ofServing(
       ActorSystem<?> system, NodeState state, Duration timeout) {
-    state.arrivals().markMapReplayed();
     return of(
         system,
         state,

@@ -93,6 +93,23 @@ class ReplayedMapTest {
   void node_isReady_withoutALeaderOfTheSystemPartition() {
     restartAt(ClusterMap.RESHAPE_LEVEL);
     assertThat(isReadyWith(status(State.RUNNING, false, 9, false))).isTrue();
+    assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).as("led again").isFalse();
+  }
+
+  @Test
+  void node_isNotReady_whileItsSystemPartitionHasFailed() {
+    restartAt(ClusterMap.RESHAPE_LEVEL);
+    assertThat(isReadyWith(status(State.FAILED, false, 9, false))).isFalse();
+  }
+
+  @Test
+  void node_waitsForItsMap_onceItLearnsOfChangesThatItMissed() {
+    restartAt(ClusterMap.MEMBERS_LEVEL);
+    assertThat(isReadyWith(status)).isTrue();
+    state.follow(
+        Whereabouts.of(
+            SystemPartitionTest.initial().withLevel(ClusterMap.RESHAPE_LEVEL).withVersion(3)));
+    assertThat(isReadyWith(status)).isFalse();
   }
 
   @Test
