@@ -35,6 +35,10 @@ final class PlanAttempt {
   private final long begunAt;
   private final Map<NodeId, PlanMessage.Progress> answers = new TreeMap<>();
   private final Set<NodeId> asked = new HashSet<>();
+
+  /** The last word of each node that was asked, by partition. A silence does not end it. */
+  private final Map<NodeId, Map<PartitionId, Boolean>> readersBehind = new HashMap<>();
+
   private Optional<String> refusal = Optional.empty();
   private @Nullable PlanStep step;
   private long stepSince;
@@ -57,14 +61,22 @@ final class PlanAttempt {
   /** Notes the answer of a node, or with null its silence. */
   void heard(NodeId node, PlanMessage.@Nullable Progress progress) {
     asked.remove(node);
+    Map<PartitionId, Boolean> behind = readersBehind.computeIfAbsent(node, any -> new HashMap<>());
     if (progress == null) {
       answers.remove(node);
       return;
     }
+    progress.replicas().forEach(each -> behind.put(each.partition(), each.readersBehind()));
     answers.put(node, progress);
     if (progress.refused()) {
       refused("node " + node + " refuses: " + progress.problem().orElse(""));
     }
+  }
+
+  /** Notes that a node is not heard at all. Nobody waits for its readers. */
+  void absent(NodeId node) {
+    readersBehind.remove(node);
+    heard(node, null);
   }
 
   /** Notes a reason to give the plan up, if it still can be. */
@@ -75,14 +87,15 @@ final class PlanAttempt {
   /** Finds the next step, with the answers so far. */
   PlanStep next(ClusterMap map, Plan plan, Duration giveUpAfter, long now) {
     Optional<String> giveUp = refusal;
-    if (giveUp.isEmpty() && Duration.ofNanos(now - begunAt).compareTo(giveUpAfter) >= 0) {
+    boolean isOverdue = Duration.ofNanos(now - begunAt).compareTo(giveUpAfter) >= 0;
+    if (giveUp.isEmpty() && isOverdue) {
       giveUp =
           Optional.of(
               "it took longer than raft-actors.reshaping.give-up-after = %d ms%s"
                   .formatted(giveUpAfter.toMillis(), problems()));
     }
     PlanStep next = PlanStep.next(map, plan, reports(), giveUp);
-    if (giveUp.isEmpty() && deletesUnreadLog(next)) {
+    if (!isOverdue && deletesUnreadLog(next)) {
       next = new PlanStep.Wait("readers of " + plan.source() + " have not reached its seal");
     }
     if (!next.equals(step)) {
@@ -96,9 +109,9 @@ final class PlanAttempt {
   private boolean deletesUnreadLog(PlanStep next) {
     return next instanceof PlanStep.Tell tell
         && tell.plan().phase() == Plan.Phase.DONE
-        && answers.values().stream()
-            .flatMap(progress -> progress.replicas().stream())
-            .anyMatch(PartitionStatus::readersBehind);
+        && tell.plan().kind() != Plan.Kind.SPLIT
+        && (!readersBehind.keySet().containsAll(asked)
+            || readersBehind.values().stream().anyMatch(node -> node.containsValue(true)));
   }
 
   /** The first problem that a node has told, to be appended to a sentence; empty if none has. */

@@ -185,7 +185,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     timers.startSingleTimer(new Round(id), attempt.pause(System.nanoTime()));
     for (MappedNode node : nodesOf(map, plan)) {
       if (!state.presence().isPresent(node.id())) {
-        attempt.heard(node.id(), null);
+        attempt.absent(node.id());
         decide(id);
       } else if (questions < MOST_QUESTIONS && attempt.ask(node.id())) {
         inquire(plan, node);

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.node.MergeWatch.Verdict;
 import org.raftactors.cluster.node.NodeState;
@@ -87,10 +89,41 @@ class TroubledPlansTest {
     return staging.progress(List.of()).refused();
   }
 
+  @Test
+  void merge_keepsTheSourcesLog_untilItsReadersAreKnownToBeDone() {
+    ClusterMap map =
+        Planner.after(before, new SystemCommand.PlanMerge(before.version(), P1, P2, "test"));
+    long id = map.plans().get(0).id();
+    map =
+        Planner.after(
+            map, new SystemCommand.DecideMerge(map.version(), id, new SealedState(id, 0)));
+    ClusterMap switched = Planner.after(map, new SystemCommand.SwitchPlan(map.version(), id));
+    Plan plan = switched.plans().get(0);
+    NodeId reader = new NodeId("n2");
+    PlanAttempt attempt = new PlanAttempt(0);
+    Supplier<PlanStep> next = () -> attempt.next(switched, plan, Duration.ofHours(1), 0);
+
+    attempt.ask(reader);
+    attempt.heard(settings.self(), progress(P1, "", plan.targetGeneration(), false));
+    assertThat(next.get()).as("before its answer").isInstanceOf(PlanStep.Wait.class);
+    attempt.heard(reader, progress(P2, "", 0, true));
+    attempt.heard(reader, null);
+    assertThat(next.get()).as("after a late answer").isInstanceOf(PlanStep.Wait.class);
+    attempt.refused("a disk was full");
+    assertThat(next.get()).as("after a refusal").isInstanceOf(PlanStep.Wait.class);
+    attempt.absent(reader);
+    assertThat(next.get()).as("without its node").isInstanceOf(PlanStep.Tell.class);
+  }
+
   private static PlanMessage.Progress progress(String detail) {
+    return progress(P1, detail, 0, false);
+  }
+
+  private static PlanMessage.Progress progress(
+      PartitionId partition, String detail, long snapshotGeneration, boolean readersBehind) {
     PartitionStatus status =
         new PartitionStatus(
-            P1,
+            partition,
             R1,
             PartitionStatus.State.RUNNING,
             detail,
@@ -115,8 +148,8 @@ class TroubledPlansTest {
             1,
             false,
             Optional.of(true),
-            0,
-            false);
+            snapshotGeneration,
+            readersBehind);
     return new PlanMessage.Progress(List.of(status), Optional.empty(), Optional.empty(), false);
   }
 }
