@@ -67,6 +67,10 @@ final class Permits {
     return ticket;
   }
 
+  synchronized boolean areWanted() {
+    return !waiting.isEmpty();
+  }
+
   /** A permit if there is one now. */
   synchronized @Nullable Ticket tryNow() {
     if (free == 0) {

@@ -218,7 +218,7 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
       receiver = pull.receiver();
       onPull(pull, sending);
     } else if (message.body() instanceof SnapshotMessage.Ended finished) {
-      if (finished.outcome() == SnapshotMessage.Outcome.BUSY && !isOverdue()) {
+      if (finished.outcome() == SnapshotMessage.Outcome.BUSY && mayWait(sent)) {
         // A new sender would come after a growing pause, and check the whole file again.
         Duration pause = settings.resendAfter().dividedBy(OFFERS_WHILE_BUSY);
         timers.startSingleTimer(OfferAgain.INSTANCE, TimerLimit.cut(pause));
@@ -238,9 +238,14 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
     return this;
   }
 
-  /** Tells whether half of the timeout is over. A receiver that stays busy is not called silent. */
-  private boolean isOverdue() {
-    return nanos.getAsLong() - heardAt >= settings.timeout().toNanos() / 2;
+  /**
+   * Allows as much time as the sending would take: a small snapshot may only stand in for the log.
+   * The wait ends before the timeout, which is for silence, and when others need the permit.
+   */
+  private boolean mayWait(SnapshotInfo sent) {
+    double sending = 1e9 * (double) sent.sizeBytes() / (double) limits.bytesPerSecond();
+    return nanos.getAsLong() - heardAt < Math.min((long) sending, settings.timeout().toNanos() / 2)
+        && !limits.sends().areWanted();
   }
 
   private void onPull(SnapshotMessage.Pull pull, Outgoing sending) {

@@ -7,6 +7,7 @@ import static org.raftactors.snapshot.Fixtures.TWO;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -77,9 +78,21 @@ class BusyReceiverTest {
   }
 
   @Test
+  void sender_givesUp_whenOthersWaitForItsPermit() {
+    SnapshotMessage offer = nextOffer();
+    Permits sends = SnapshotLimits.get(kit.system()).sends();
+    CompletableFuture<Boolean> granted = new CompletableFuture<>();
+    sends.request(() -> {});
+    sends.request(() -> granted.complete(true));
+    answer(offer, Outcome.BUSY);
+
+    assertThat(granted).succeedsWithin(CEILING);
+  }
+
+  @Test
   void sender_givesUp_whenTheReceiverStaysBusy() {
     SnapshotMessage offer = nextOffer();
-    nanos.set(TIMEOUT.toNanos() / 2);
+    nanos.set(Duration.ofMillis(50).toNanos());
     answer(offer, Outcome.BUSY);
 
     assertThat(shell.expectMessageClass(SnapshotEvent.SendEnded.class, CEILING).detail())
