@@ -86,6 +86,10 @@ final class LogReaders {
     return !holds.containsKey(reader) && holds.size() + waiting.size() >= maxReaders;
   }
 
+  boolean areThere() {
+    return !holds.isEmpty() || feed.hasReaders();
+  }
+
   /** Serves those who wait for more to be applied. Called after each step. */
   void wake() {
     feed.wake();

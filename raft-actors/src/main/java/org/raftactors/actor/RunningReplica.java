@@ -355,6 +355,7 @@ final class RunningReplica<C, Q, R> {
     hosted.stepEnded(now);
     effects.execute(now);
     logReaders.wake();
+    core.expectReaders(logReaders.areThere());
     core.limitTail(tails.share());
     // A sleeper has no later step that would publish this one.
     boolean sleepIsNews = sleep.stepEnded() || core.asleep() != null;

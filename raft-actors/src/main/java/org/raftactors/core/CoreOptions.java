@@ -42,6 +42,15 @@ public abstract class CoreOptions extends CoreQueries {
   }
 
   /**
+   * Keeps the last applied entries in memory, however small the tail is.
+   *
+   * @param expected true while streams or other readers follow the log
+   */
+  public void expectReaders(boolean expected) {
+    state.expectReaders(expected);
+  }
+
+  /**
    * Lets other voters campaign first. This replica still leads if none of them can.
    *
    * @param avoid false to end that

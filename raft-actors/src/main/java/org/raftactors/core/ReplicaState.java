@@ -83,6 +83,8 @@ final class ReplicaState {
   /** Bytes of the tail for applied entries that no other replica needs. */
   private long spareBytes;
 
+  private boolean hasReaders;
+
   private long now;
   private long electionTimeout;
   private long electionDeadline;
@@ -144,7 +146,11 @@ final class ReplicaState {
   }
 
   long spareBytes() {
-    return Math.min(tailBytes, spareBytes);
+    return Math.min(tailBytes, hasReaders ? settings.maxAppendBytes() : spareBytes);
+  }
+
+  void expectReaders(boolean expected) {
+    hasReaders = expected;
   }
 
   long tailBytes() {

@@ -124,6 +124,11 @@ public final class LogFeed {
     }
   }
 
+  /** Tells whether any stream follows the log here. */
+  public boolean hasReaders() {
+    return !readers.isEmpty();
+  }
+
   /** Serves the waiting readers if more was applied. Called after each step of the replica. */
   public void wake() {
     if (log.appliedIndex() != announcedIndex) {

@@ -64,6 +64,10 @@ class TailLimitTest {
 
     core.limitTail(100 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(APPEND / 2L, (long) APPEND);
+    core.expectReaders(true);
+    core.limitTail(20 * APPEND);
+    assertThat(log.bytesInMemory()).isBetween(APPEND / 2L, (long) APPEND);
+    core.expectReaders(false);
     core.limitTail(10 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(1L, APPEND / 5L);
   }
