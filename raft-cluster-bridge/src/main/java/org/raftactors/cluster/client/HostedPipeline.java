@@ -102,6 +102,7 @@ final class HostedPipeline {
       load.restart(now);
     } else if (!request.isInDoubt()
         && load.refuses(calls.size(), now + patience(call.deadline - now), now)) {
+      overloadedAt = now;
       calls.refuse(call, load.retryAfter(calls.size(), now));
       return;
     }

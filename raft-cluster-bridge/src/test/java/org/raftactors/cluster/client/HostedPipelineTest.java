@@ -219,7 +219,7 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   @Test
-  void calls_waitThroughAStall_longAfterAnOverload() {
+  void calls_waitThroughAStall_afterAnOverloadHasPassed() {
     ArrayDeque<Runnable> queue = new ArrayDeque<>();
     submit(300, 30_000);
     for (int i = 0; i < 4_000; i++) {
