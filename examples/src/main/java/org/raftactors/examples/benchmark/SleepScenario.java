@@ -48,10 +48,13 @@ final class SleepScenario {
 
     cluster.awaitSleep();
     boolean agree = cluster.replicasAgree();
+    boolean leads = cluster.statuses().get(0).leads() > 0; // else its death wakes nobody
     long killed = System.nanoTime();
     cluster.killFirst();
-    cluster.awaitDetection();
-    line.put("kill_to_detection_s", secondsSince(killed));
+    if (leads) {
+      cluster.awaitDetection();
+      line.put("kill_to_detection_s", secondsSince(killed));
+    }
     cluster.awaitLeaders(cluster.survivors());
     results.add(
         line.put("kill_to_all_led_s", secondsSince(killed))
