@@ -46,7 +46,10 @@ final class ProgressWatch {
   CompletionStage<Done> joined(Supplier<CompletionStage<Boolean>> ready) {
     return poll(
         () -> {
-          if (state.started().isCompletedExceptionally()) {
+          // A refusal fails the start only a moment after the node has stopped.
+          boolean wasRefused = state.stopped().isDone() && state.joinRefusal() != null;
+          if (state.started().isCompletedExceptionally()
+              || (wasRefused && !state.started().isDone())) {
             return state.started().thenApply(never -> DONE);
           }
           requireRunning();
