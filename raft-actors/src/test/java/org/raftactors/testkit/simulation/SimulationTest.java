@@ -101,6 +101,12 @@ class SimulationTest {
     }
   }
 
+  /** The replica loses its state and is muted, so the leader goes by its earlier answers. */
+  @Test
+  void onlyVoter_needNotServe_ifItsLossWasNotReported() {
+    holds(5650889118208440263L);
+  }
+
   private static List<Long> knownSeeds() throws IOException {
     List<Long> seeds = new ArrayList<>();
     try (InputStream in =

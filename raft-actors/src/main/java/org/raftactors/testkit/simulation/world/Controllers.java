@@ -59,6 +59,8 @@ final class Controllers {
   private final long[] led;
 
   private final Map<ReplicaId, Long> stateLostAt = new TreeMap<>();
+  private final UnreportedLosses unreported = new UnreportedLosses();
+
   private long interval;
   private long hint;
   private int phase;
@@ -186,6 +188,11 @@ final class Controllers {
 
   void stateLost(Node node) {
     stateLostAt.put(node.id(), world.now());
+    unreported.lost(node.id());
+  }
+
+  UnreportedLosses unreported() {
+    return unreported;
   }
 
   /**

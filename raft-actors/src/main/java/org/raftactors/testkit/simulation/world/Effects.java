@@ -79,6 +79,7 @@ final class Effects implements Consumer<Effect> {
   private void send(Effect.Send send) {
     world.safety().promises().leaves(node, send.to(), send.message());
     world.leases().leaves(node, send.to(), send.message());
+    world.controllers().unreported().leaves(node.id(), send.to(), send.message());
     shell.checks().leaves(send.to(), SleepChecks.plain(send.message()));
     if (SleepChecks.plain(send.message()) instanceof Heartbeat heartbeat) {
       world.safety().confirmations().leaves(node, heartbeat, world.inputs());

@@ -46,6 +46,18 @@ final class HealingPhase {
   }
 
   void play() {
+    try {
+      healAndServe();
+    } catch (Violation e) {
+      if (e.property() != Property.LIVENESS
+          || !world.controllers().unreported().haveStopped(world)) {
+        throw e;
+      }
+    }
+    world.clients().history().check(CONFIGURATIONS_MAX);
+  }
+
+  private void healAndServe() {
     world.trace("the faults are over");
     world.faults().over();
     world.controllers().over();
@@ -77,7 +89,6 @@ final class HealingPhase {
     if (all.stream().allMatch(world.watches()::knowsSleep)) {
       new SleepDrills(world, this, all, random).play();
     }
-    world.clients().history().check(CONFIGURATIONS_MAX);
   }
 
   void require(BooleanSupplier condition, String what, List<Node> members) {

@@ -181,7 +181,11 @@ final class Shell {
       case FETCHED -> fetched(event);
       case MEMBERS -> {
         if (event.payload instanceof Controllers.Ask ask && world.controllers().counts(ask)) {
+          long lastIndex = core.lastProposedIndex();
           MembersAnswer answer = core.changeMembers(ask.expected(), ask.wanted(), node.localNow());
+          if (core.lastProposedIndex() > lastIndex) {
+            world.controllers().unreported().chosen(node.id(), ask.wanted().voters());
+          }
           settle();
           world.controllers().answered(node, ask, answer);
         }
@@ -214,6 +218,7 @@ final class Shell {
       Node from = world.node(event.from);
       checks.receives(from.id(), message);
       world.safety().arrives(node, from, message);
+      world.controllers().unreported().arrives(from.id(), node.id(), message);
       HardState before = core.hardState();
       core.receive(from.id(), sent, node.localNow());
       if (!sleep.received(from.id(), sent)) {
