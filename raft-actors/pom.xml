@@ -91,7 +91,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait rather than work. -->
-          <forkCount>5</forkCount>
+          <forkCount>3</forkCount>
           <!-- Long tests first: those of the testkit. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
