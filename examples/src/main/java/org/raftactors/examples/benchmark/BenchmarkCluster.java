@@ -254,7 +254,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
   /** Milliseconds between two questions that look at all partitions. */
   private long slowPace() {
-    return 100 + options.partitions() / 50;
+    return 100L + options.partitions() / 50;
   }
 
   private void awaitCount(
