@@ -245,7 +245,8 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    running.values().parallelStream().forEach(each -> ActorTestKit.shutdown(each.system(), LONG));
+    running.values().forEach(each -> each.system().terminate());
+    running.values().forEach(each -> ActorTestKit.shutdown(each.system(), LONG));
     running.clear();
   }
 }

@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 /**
  * A power cut of all nodes after which two of the three disks have lost the end of the last write,
@@ -59,6 +62,20 @@ class TornEndsTest {
     Files.write(log, bytes);
   }
 
+  /** A note on n3 of the write that is torn would have the others refused as rolled back. */
+  private static void awaitNotesWritten(TestCluster.Running node) {
+    RocksDbStore store = RocksDbStores.get(node.system()).open();
+    AtomicLong last = new AtomicLong(-1);
+    await()
+        .atMost(LONG)
+        .during(Duration.ofSeconds(3))
+        .until(
+            () -> {
+              long batch = store.syncedBatch().orElseThrow();
+              return last.getAndSet(batch) == batch;
+            });
+  }
+
   @Test
   void writesLostOnTwoDisks_areThere_onceTheThirdIsUp() throws Exception {
     Path after = Files.createDirectories(directory.resolve("after"));
@@ -66,6 +83,8 @@ class TornEndsTest {
     try (cluster) {
       IDS.forEach(id -> cluster.up(id, SETTINGS));
       cluster.awaitReady();
+      cluster.awaitIntroduced();
+      awaitNotesWritten(cluster.get("n3"));
       cluster.put("n1", "account", "100");
       await()
           .atMost(LONG)

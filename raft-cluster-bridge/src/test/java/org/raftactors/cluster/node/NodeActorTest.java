@@ -61,7 +61,8 @@ class NodeActorTest {
 
   @AfterEach
   void stopAll() {
-    running.parallelStream().forEach(TestNode::stop);
+    running.forEach(node -> node.system.terminate());
+    running.forEach(TestNode::stop);
   }
 
   @Test
