@@ -1,10 +1,11 @@
 package org.raftactors.testkit.simulation.world;
 
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
@@ -17,13 +18,13 @@ import org.raftactors.core.message.RaftMessage;
 final class UnreportedLosses {
 
   /** The last loss of a replica: its answers since then, and the replicas that got one. */
-  private record Loss(Set<RaftMessage> answers, Set<ReplicaId> told) {}
+  private record Loss(List<RaftMessage> answers, Set<ReplicaId> told) {}
 
   private final Map<ReplicaId, Loss> losses = new TreeMap<>();
-  private final Set<List<ReplicaId>> blindlyChosen = new HashSet<>();
+  private final List<List<ReplicaId>> blindlyChosen = new ArrayList<>();
 
   void lost(ReplicaId replica) {
-    losses.put(replica, new Loss(new HashSet<>(), new HashSet<>(Set.of(replica))));
+    losses.put(replica, new Loss(new ArrayList<>(), new TreeSet<>(Set.of(replica))));
   }
 
   void leaves(ReplicaId from, ReplicaId to, RaftMessage message) {
