@@ -86,12 +86,12 @@ public final class ClusterPartitions {
 
   /**
    * Lists the partitions as this node knows them. Asks no other node, so the list is an old one
-   * while this node starts or is cut off.
+   * while this node starts or is cut off, and empty until it knows its cluster.
    *
    * @return the ranges by position, so that neighbours follow each other; then the named partitions
    */
   public List<ClusterPartition> list() {
-    return PartitionViews.all(state.map());
+    return state.isMapped() ? PartitionViews.all(state.map()) : List.of();
   }
 
   /**
@@ -104,7 +104,7 @@ public final class ClusterPartitions {
     return latestMap().thenApply(PartitionViews::all);
   }
 
-  /** {@return the ids of {@link #list}, ascending} */
+  /** {@return the ids of {@link #list}, ascending} Before that has any, those of the settings. */
   public List<PartitionId> ids() {
     return state.map().partitions().all().stream()
         .filter(each -> !each.isRetired())
@@ -118,6 +118,9 @@ public final class ClusterPartitions {
    * @param id any id
    */
   public Optional<ClusterPartition> get(PartitionId id) {
+    if (!state.isMapped()) {
+      return Optional.empty();
+    }
     ClusterMap map = state.map();
     return PartitionViews.find(map, id).map(found -> PartitionViews.of(map, found));
   }
@@ -133,7 +136,8 @@ public final class ClusterPartitions {
   }
 
   /**
-   * {@return the partition of {@link #list} that holds a key}
+   * {@return the partition of {@link #list} that holds a key} Until this node knows its cluster,
+   * the answer follows from its settings, and may be wrong.
    *
    * @param key any text
    */
