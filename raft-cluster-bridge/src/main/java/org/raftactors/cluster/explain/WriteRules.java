@@ -83,7 +83,9 @@ record WriteRules(Survey survey, Group group, Findings findings) {
   private void behind(Member member, PartitionStatus leader) {
     PartitionStatus own = member.status().orElseThrow();
     long match = group.matchIndex(member).orElseThrow();
-    long entries = leader.commitIndex() - Math.max(match, own.commitIndex());
+    // A follower learns that entries are committed also before its own disk has them.
+    long stored = Math.min(own.commitIndex(), own.durableIndex());
+    long entries = leader.commitIndex() - Math.max(match, stored);
     if (entries <= 0) {
       return; // it has them, and the leader has yet to learn that
     }

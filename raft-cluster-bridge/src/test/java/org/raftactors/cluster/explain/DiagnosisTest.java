@@ -92,6 +92,15 @@ class DiagnosisTest {
   }
 
   @Test
+  void follower_isBehind_whileCommittedEntriesAreOnlyInItsMemory() {
+    n1.earlier = Optional.of(new ReplicaFacts.Earlier(100, 100, 100, 100));
+    n3.notDurable = 7;
+
+    assertThat(found()).containsExactly("WARNING replica-behind n3");
+    assertThat(text()).contains("7 entries behind");
+  }
+
+  @Test
   void thousandPartitions_makeOneFindingForOneCause() {
     Scene large = new Scene(1_000);
     large.withoutLeader();

@@ -32,6 +32,7 @@ final class Scene {
     long leaderlessMillis;
     long term = 2;
     long last = 100;
+    long notDurable;
     long commit = 100;
     long applied = 100;
     List<Integer> voters = List.of(1, 2, 3);
@@ -46,6 +47,10 @@ final class Scene {
     Optional<PlacementFacts> placement = Optional.empty();
     final Map<Integer, String> objections = new HashMap<>();
     final Map<Integer, Long> silenceMillis = new HashMap<>();
+
+    long durable() {
+      return last - notDurable;
+    }
   }
 
   private static final List<Integer> ALL = List.of(1, 2, 3);
@@ -113,7 +118,7 @@ final class Scene {
             .map(
                 other ->
                     new PartitionStatus.Peer(
-                        new ReplicaId(other), "REPLICATE", node(other).last, 0))
+                        new ReplicaId(other), "REPLICATE", node(other).durable(), 0))
             .toList();
     PartitionStatus status =
         new PartitionStatus(
@@ -127,7 +132,7 @@ final class Scene {
             true,
             node.commit,
             node.applied,
-            node.last,
+            node.durable(),
             node.last,
             node.snapshots,
             ids(node.voters),
