@@ -260,10 +260,12 @@ final class Hellos {
     boolean undecided = map.get().version() < 0; // no store is known yet
     boolean hasItsStore = undecided || isStoreOf(from, hello.greeting().store());
     if (knows(from) && !initial && !hasItsStore) {
-      warn(
-          from,
-          "node %s came with store %s, which is not the one that its cluster knows it by: it is not listened to until it comes with its own data"
-              .formatted(from, hello.greeting().store()));
+      if (map.get().named(from) != null) { // else only the settings name it, and the map lags
+        warn(
+            from,
+            "node %s came with store %s, which is not the one that its cluster knows it by: it is not listened to until it comes with its own data"
+                .formatted(from, hello.greeting().store()));
+      }
       return false;
     }
     Last last = heard.get(from);

@@ -109,6 +109,20 @@ class HellosTest {
     assertThat(hellos.isElsewhere(hello("n3", "s-n3", 5, 2, news(place("h-n3"))))).isFalse();
   }
 
+  /** A node that joins may name nodes that are newer than the map it was given. */
+  @Test
+  void configuredNode_isNotBlamedForItsStore_whileTheMapLacksIt() {
+    ClusterMap before = state.map();
+    List<MappedNode> nodes = List.of(node("n1", NodeStanding.UP), node("n3", NodeStanding.UP));
+    state.follow(new ClusterMap(1, 1, nodes, before.partitions(), before.lastPartition()));
+
+    assertThat(hellos.accepts(hello("n2", "s-n2", 5, 1, news("a2")), false)).isFalse();
+    assertThat(hellos.accepts(hello("n3", "other", 5, 1, news("a3")), false)).isFalse();
+
+    assertThat(state.presence().objection(new NodeId("n2"))).isEmpty();
+    assertThat(state.presence().objection(new NodeId("n3"))).contains("came with store other");
+  }
+
   /** A node that lost its disk, and is started again and again, must not pass for the lost one. */
   @Test
   void initialNode_isAbsent_whileItComesWithAnotherStore() {
