@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,6 +38,7 @@ final class ChildProcess implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Several JVMs share few cores: start fast, compile little.
     command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-XX:CompileThresholdScaling=8", "-XX:MetaspaceSize=128m"));
     command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(KilledNode.class.getName());
@@ -66,9 +68,18 @@ final class ChildProcess implements AutoCloseable {
 
   /** Waits for its next answer, which must begin like this; returns the rest. */
   String answer(String beginning) {
+    return answer(beginning, LONG);
+  }
+
+  /** Waits for the end of its start, which is the work of one thread among those of all tests. */
+  void awaitStart() {
+    answer("started", LONG.multipliedBy(5));
+  }
+
+  private String answer(String beginning, Duration ceiling) {
     String line;
     try {
-      line = await(beginning).atMost(LONG).until(this::next, next -> next != null);
+      line = await(beginning).atMost(ceiling).until(this::next, next -> next != null);
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("it does not say " + beginning + log(), e);
     }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -23,6 +27,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
+import org.raftactors.core.Role;
 
 /** Answers to a client where trying again would not help, on one node as on many. */
 class HonestOutcomesTest {
@@ -113,19 +118,39 @@ class HonestOutcomesTest {
     cluster.up("n1", application);
     cluster.up("n2", application);
     cluster.awaitReady();
-    String leader = cluster.awaitLeader(cluster.get("n1").node().partitionFor("k"));
+    List<ProposalResult<String>> results =
+        await()
+            .atMost(TestCluster.LONG)
+            .until(this::proposeWithinOneTerm, Optional::isPresent)
+            .orElseThrow();
+
+    ProposalResult<String> lost = new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+    assertThat(results.get(0)).as("oversized, elsewhere").isEqualTo(lost);
+    assertThat(results.get(1)).as("large, elsewhere").isInstanceOf(ProposalResult.Committed.class);
+    assertThat(results.get(2))
+        .as("oversized, at the leader")
+        .isInstanceOfSatisfying(
+            ProposalResult.Committed.class, yes -> assertThat((String) yes.result()).hasSize(ROOM));
+    assertThat(results.get(3)).as("null").isEqualTo(lost);
+  }
+
+  /** Empty after an election, which leaves open which of the two clients was at the leader. */
+  private Optional<List<ProposalResult<String>>> proposeWithinOneTerm() {
+    PartitionId partition = cluster.get("n1").node().partitionFor("k");
+    String leader = cluster.awaitLeader(partition);
+    PartitionStatus before = cluster.status(leader, partition);
     RaftClient<String, String, String> here = cluster.get(leader).client();
     RaftClient<String, String, String> elsewhere =
         cluster.get(leader.equals("n1") ? "n2" : "n1").client();
-    ProposalResult<String> lost = new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
-
-    assertThat(TestCluster.done(elsewhere.propose("k", "" + ROOM))).isEqualTo(lost);
-    assertThat(TestCluster.done(elsewhere.propose("k", "" + (1 << 20))))
-        .isInstanceOf(ProposalResult.Committed.class);
-    assertThat(TestCluster.done(here.propose("k", "" + ROOM)))
-        .isInstanceOfSatisfying(
-            ProposalResult.Committed.class, yes -> assertThat((String) yes.result()).hasSize(ROOM));
-    assertThat(TestCluster.done(here.propose("k", "0"))).as("null").isEqualTo(lost);
+    List<ProposalResult<String>> results =
+        List.of(
+            TestCluster.done(elsewhere.propose("k", "" + ROOM)),
+            TestCluster.done(elsewhere.propose("k", "" + (1 << 20))),
+            TestCluster.done(here.propose("k", "" + ROOM)),
+            TestCluster.done(here.propose("k", "0")));
+    PartitionStatus after = cluster.status(leader, partition);
+    boolean led = before.role() == Role.LEADER && after.role() == Role.LEADER;
+    return led && after.term() == before.term() ? Optional.of(results) : Optional.empty();
   }
 
   @Test

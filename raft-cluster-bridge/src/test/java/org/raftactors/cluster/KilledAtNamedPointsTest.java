@@ -104,6 +104,7 @@ class KilledAtNamedPointsTest {
     Path unpacked = Files.createDirectories(directory.resolve("native-" + children.size()));
     ChildProcess child = ChildProcess.start(unpacked, arguments.toArray(String[]::new));
     children.add(child);
+    child.awaitStart();
     return child;
   }
 

@@ -110,6 +110,7 @@ final class KilledNode {
                 }))
         .toCompletableFuture()
         .get();
+    say("started");
     KilledNode killed = new KilledNode(system, node, machine);
     if (!first) {
       killed.sayWhatIsThere();
@@ -125,7 +126,11 @@ final class KilledNode {
         || status.appliedIndex() < status.commitIndex()
         || status.snapshots().installing()) {
       TimeUnit.MILLISECONDS.sleep(20); // this is a program, and nobody else can tell it
+      PartitionStatus before = status;
       status = status();
+      if (!status.equals(before)) {
+        System.err.println(status); // shown if the test waits in vain
+      }
     }
     say("restored " + status.lastIndex() + " " + summary());
   }
