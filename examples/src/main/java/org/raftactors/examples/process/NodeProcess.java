@@ -20,13 +20,21 @@ public final class NodeProcess {
   /** Time limit of a whole request to such a node. */
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
 
+  /** Options of a JVM whose start is most of its work: it compiles late, and verifies nothing. */
+  static final String SHORT_LIVED =
+      "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8"
+          + " -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions"
+          + " -XX:-BytecodeVerificationRemote";
+
   /**
    * Several JVMs and a test share few cores: start fast, compile little. What cannot be served is
    * refused, or given up, sooner than for users; and remoting's tables change within the time that
    * a test takes, not only every minute.
    */
   private static final String JAVA_OPTS =
-      "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkv.request-timeout="
+      "-Xmx256m "
+          + SHORT_LIVED
+          + " -Dkv.request-timeout="
           + REQUEST_TIMEOUT.toSeconds()
           + "s"
           + " -Dpekko.remote.artery.advanced.compression.actor-refs.advertisement-interval=2s"
@@ -85,7 +93,7 @@ public final class NodeProcess {
     command.addAll(arguments);
   }
 
-  /** A lone node, the only one of its cluster, that leaves the archive when it is terminated. */
+  /** Node n1, which leaves the archive when it is terminated. */
   static NodeProcess archiving(
       Path script, InetSocketAddress http, List<String> arguments, Path log) {
     return new NodeProcess(

@@ -35,7 +35,7 @@ class BenchmarkIT {
     arguments.add("-Draft-actors.partition.max-queue-time=1m"); // a stall is no error here
     arguments.addAll(List.of("--data-dir", directory.toString()));
     if (!arguments.contains("--class-archive")) {
-      arguments.add(SharedClasses.option());
+      arguments.addAll(List.of(SharedClasses.options().split(" ")));
     }
     arguments.add(0, Path.of("bin", "benchmark").toString());
     Path out = output.resolve("out");
@@ -48,7 +48,7 @@ class BenchmarkIT {
             "JAVA_OPTS",
             String.join(" ", SMALL)
                 + " "
-                + SharedClasses.option()
+                + SharedClasses.options()
                 + " -Dtest.fork="
                 + Integer.getInteger("test.fork", 0));
     Process benchmark = builder.start();

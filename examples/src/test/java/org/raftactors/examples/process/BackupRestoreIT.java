@@ -43,11 +43,7 @@ class BackupRestoreIT {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     String heap = arguments[0].equals("get") ? "" : "-Xmx16m"; // get holds the state of a partition
-    builder
-        .environment()
-        .put(
-            "JAVA_OPTS",
-            heap + " -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " + SharedClasses.option());
+    builder.environment().put("JAVA_OPTS", heap + " " + SharedClasses.options());
     Process process = builder.start();
     assertThat(process.waitFor(300, TimeUnit.SECONDS)).as("%s ends", command).isTrue();
     return new Ended(process.exitValue(), Files.readString(output));

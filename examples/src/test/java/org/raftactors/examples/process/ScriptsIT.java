@@ -54,8 +54,7 @@ class ScriptsIT {
   }
 
   private static Map<String, String> smallNodes() throws Exception {
-    return Map.of(
-        "JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " + SharedClasses.option());
+    return Map.of("JAVA_OPTS", "-Xmx256m " + SharedClasses.options());
   }
 
   @Test

@@ -42,10 +42,14 @@ public final class SharedClasses {
     }
   }
 
-  /** Makes the archive if need be, and returns the option for a JVM that a script of bin starts. */
-  public static String option() throws IOException, InterruptedException {
+  /**
+   * Makes the archive if need be, and returns the options for a JVM that a script of bin starts.
+   */
+  public static String options() throws IOException, InterruptedException {
     prepare();
-    return "-XX:SharedArchiveFile=" + NodeProcess.classArchive(SCRIPT).toAbsolutePath();
+    return NodeProcess.SHORT_LIVED
+        + " -XX:SharedArchiveFile="
+        + NodeProcess.classArchive(SCRIPT).toAbsolutePath();
   }
 
   private static long newestJarMillis() throws IOException {
@@ -59,39 +63,57 @@ public final class SharedClasses {
     }
   }
 
+  /** Runs a cluster of two: a lone node loads little of remoting. */
   private static void make(Path archive) throws IOException, InterruptedException {
     Files.deleteIfExists(archive);
     TestCluster.delete(ROOT);
-    List<Integer> ports = FreePorts.find(2);
+    List<Integer> ports = FreePorts.find(4);
     NodeProcess node =
-        NodeProcess.archiving(
-            SCRIPT,
-            InetSocketAddress.createUnresolved(HOST, ports.get(1)),
-            List.of(
-                "--node-id",
-                "n1",
-                "--host",
-                HOST,
-                "--port",
-                Integer.toString(ports.get(0)),
-                "--http-port",
-                Integer.toString(ports.get(1)),
-                "--seeds",
-                "n1@" + HOST + ":" + ports.get(0),
-                "--data-dir",
-                ROOT.resolve("data").toAbsolutePath().toString()),
-            ROOT.resolve("node.log"));
-    node.start();
+        NodeProcess.archiving(SCRIPT, http(1, ports), arguments(1, ports), ROOT.resolve("n1.log"));
+    NodeProcess other =
+        new NodeProcess(
+            SCRIPT, "n2", http(2, ports), List.of(), arguments(2, ports), ROOT.resolve("n2.log"));
     try {
-      NodeClient client = new NodeClient();
-      awaiting("the lone node serves").until(() -> client.put(node, "a", "1").status() == 200);
+      node.start();
+      other.start();
+      use(node, other);
       assertThat(node.terminate()).as(node.outputTail(60)).isZero();
       assertThat(archive).as(node.outputTail(60)).exists();
     } finally {
-      if (node.isAlive()) {
-        node.kill();
+      for (NodeProcess each : List.of(node, other)) {
+        if (each.isAlive()) {
+          each.kill();
+        }
       }
     }
     TestCluster.delete(ROOT.resolve("data"));
+  }
+
+  private static void use(NodeProcess node, NodeProcess other) {
+    NodeClient client = new NodeClient();
+    for (String key : List.of("a", "b", "c", "d")) {
+      for (NodeProcess each : List.of(node, other)) {
+        awaiting(each + " serves").until(() -> client.put(each, key, "1").status() == 200);
+      }
+    }
+    for (String path :
+        List.of(
+            "/health/ready", "/kv/a", "/raft/partitions", "/cluster/members", "/cluster/nodes")) {
+      awaiting(node + " answers " + path).until(() -> client.get(node, path).status() == 200);
+    }
+  }
+
+  private static InetSocketAddress http(int node, List<Integer> ports) {
+    return InetSocketAddress.createUnresolved(HOST, ports.get(node + 1));
+  }
+
+  private static List<String> arguments(int node, List<Integer> ports) {
+    return List.of(
+        "--node-id", "n" + node,
+        "--host", HOST,
+        "--port", Integer.toString(ports.get(node - 1)),
+        "--http-port", Integer.toString(http(node, ports).getPort()),
+        "--seeds", "n1@%1$s:%2$d,n2@%1$s:%3$d".formatted(HOST, ports.get(0), ports.get(1)),
+        "--data-dir", ROOT.resolve("data").resolve("n" + node).toAbsolutePath().toString());
   }
 }
