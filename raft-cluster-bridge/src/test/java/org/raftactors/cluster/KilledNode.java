@@ -129,7 +129,7 @@ final class KilledNode {
       PartitionStatus before = status;
       status = status();
       if (!status.equals(before)) {
-        System.err.println(status); // shown if the test waits in vain
+        ANSWERS.println(status); // without the mark: the test shows it if it waits in vain
       }
     }
     say("restored " + status.lastIndex() + " " + summary());

@@ -116,11 +116,15 @@ class HellosTest {
     List<MappedNode> nodes = List.of(node("n1", NodeStanding.UP), node("n3", NodeStanding.UP));
     state.follow(new ClusterMap(1, 1, nodes, before.partitions(), before.lastPartition()));
 
-    assertThat(hellos.accepts(hello("n2", "s-n2", 5, 1, news("a2")), false)).isFalse();
-    assertThat(hellos.accepts(hello("n3", "other", 5, 1, news("a3")), false)).isFalse();
+    List<String> errors = new ArrayList<>();
+    Hellos own =
+        hellos(
+            NodeSettings.read(NodeConfigs.of("n1", ROSTER, Path.of("unused"))), recording(errors));
 
-    assertThat(state.presence().objection(new NodeId("n2"))).isEmpty();
-    assertThat(state.presence().objection(new NodeId("n3"))).contains("came with store other");
+    assertThat(own.accepts(hello("n2", "s-n2", 5, 1, news("a2")), false)).isFalse();
+    assertThat(own.accepts(hello("n3", "other", 5, 1, news("a3")), false)).isFalse();
+
+    assertThat(errors).singleElement().asString().contains("node n3 came with store other");
   }
 
   /** A node that lost its disk, and is started again and again, must not pass for the lost one. */
@@ -142,15 +146,7 @@ class HellosTest {
   @Test
   void successor_reportsNoWrongAddress_whenItHasThatOfItsPredecessor() {
     List<String> errors = new ArrayList<>();
-    Logger log =
-        (Logger)
-            Proxy.newProxyInstance(
-                Logger.class.getClassLoader(),
-                new Class<?>[] {Logger.class},
-                (proxy, method, arguments) -> {
-                  errors.add(method.getName() + Arrays.deepToString(arguments));
-                  return null;
-                });
+    Logger log = recording(errors);
     Config config =
         ConfigFactory.parseString("raft-actors.node { join = on, replaces = n1 }")
             .withFallback(NodeConfigs.of("n2", ROSTER, Path.of("unused")));
@@ -160,6 +156,17 @@ class HellosTest {
                 .accepts(hello("n3", "s3", 1, 1, news("a3")), true))
         .isFalse();
     assertThat(errors).isEmpty();
+  }
+
+  private static Logger recording(List<String> calls) {
+    return (Logger)
+        Proxy.newProxyInstance(
+            Logger.class.getClassLoader(),
+            new Class<?>[] {Logger.class},
+            (proxy, method, arguments) -> {
+              calls.add(method.getName() + Arrays.deepToString(arguments));
+              return null;
+            });
   }
 
   private String place(String host) {
