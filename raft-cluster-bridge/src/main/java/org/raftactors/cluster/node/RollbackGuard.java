@@ -86,8 +86,7 @@ final class RollbackGuard {
             new OtherRun(run, setup.addresses().own()),
             patience(context.getSystem(), setup.settings().helloInterval()).toNanos(),
             presence,
-            setup.store()::syncedBatch,
-            setup.settings().disksRestored());
+            setup.store()::syncedBatch);
     String store =
         context.getSystem().settings().config().getString(NodePlugins.JOURNAL + ".store");
     this.cleanup = new RocksDbCleanup(context.getSystem(), store);

@@ -235,8 +235,6 @@ final class PlanApplication {
         false,
         List.of(),
         "",
-        old.restores(),
-        false,
         Optional.of(begun),
         Optional.of(Whereabouts.of(map)));
   }

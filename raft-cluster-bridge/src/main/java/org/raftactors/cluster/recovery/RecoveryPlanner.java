@@ -46,10 +46,6 @@ final class RecoveryPlanner {
             "there are two reports of node "
                 + each.node()
                 + ": give that of its newest directory only");
-      } else if (!each.restore().equals(newest.restore())) {
-        throw new RecoveryRefusedException(
-            "node %s last took part in raft-actors.node.disks-restored = '%s', node %s in '%s': their logs cannot be compared. Leave one of them out"
-                .formatted(each.node(), each.restore(), newest.node(), newest.restore()));
       }
       for (SurvivingLog log : each.logs()) {
         logs.computeIfAbsent(log.partition(), any -> new ArrayList<>())
@@ -153,7 +149,8 @@ final class RecoveryPlanner {
     if (!isNeeded) {
       warnings.add(
           "the survivors are a majority in every partition, and need no recovery: start them, and"
-              + " replace the other nodes");
+              + " replace the other nodes. Copies of disks that were taken node by node do need"
+              + " it");
     }
     for (Survivor each : survivors) {
       each.doubts().forEach(doubt -> warnings.add("node " + each.node() + " " + doubt));

@@ -75,7 +75,6 @@ final class Survey {
             history.cluster().lineage(),
             history.applied(),
             history.fencedBy().map(NodeRecord::clusterId).orElse(""),
-            notes.restores().isEmpty() ? "" : notes.restores().get(notes.restores().size() - 1),
             doubts(files),
             hadMap(map),
             Stream.concat(logs.keySet().stream(), copies.logs().stream()).toList(),

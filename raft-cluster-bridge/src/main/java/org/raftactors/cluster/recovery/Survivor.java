@@ -10,7 +10,6 @@ import java.util.List;
  * @param lineage the last cluster that it has run in, behind those that this was recovered from
  * @param applied all plans that were applied to it, also such as it was never started with
  * @param fencedBy the recovered cluster that has stopped it; empty if none has
- * @param restore name of the last restore of all disks from copies; empty if there was none
  * @param doubts reasons why the store may lack something, or should not be a survivor
  * @param hadMap true if its system partition is known to have decided on a map
  * @param logs of its replicas, and its copies of the sources of merges
@@ -22,7 +21,6 @@ record Survivor(
     List<String> lineage,
     List<String> applied,
     String fencedBy,
-    String restore,
     List<String> doubts,
     boolean hadMap,
     List<SurvivingLog> logs,

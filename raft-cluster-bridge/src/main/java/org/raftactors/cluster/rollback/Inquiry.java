@@ -72,14 +72,9 @@ final class Inquiry {
     }
   }
 
-  /** A node does not count any more. */
-  void withdraw(String node) {
-    answered.remove(node);
-  }
-
   /** Something is wrong with a node: it does not count, and the waiting begins anew. */
   void object(String node, long now) {
-    withdraw(node);
+    answered.remove(node);
     quietSince = now;
   }
 

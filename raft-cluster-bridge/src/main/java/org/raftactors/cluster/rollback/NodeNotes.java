@@ -14,8 +14,6 @@ import org.raftactors.cluster.system.Whereabouts;
  * @param journalsSeen true if it is known which partitions have begun here
  * @param notBegun if so, those that had not
  * @param forgotten reason why this store must not take part; empty if it may
- * @param restores names of the times at which all disks were restored from copies
- * @param restoring true if the replicas have not started since the last of them
  * @param laterBegun replicas that have begun here, but for those of the first partitions that the
  *     node's cluster began with
  * @param whereabouts the newest known nodes of the cluster, if its map was ever changed
@@ -27,8 +25,6 @@ public record NodeNotes(
     boolean journalsSeen,
     List<Long> notBegun,
     String forgotten,
-    List<String> restores,
-    boolean restoring,
     Optional<List<StoredReplica>> laterBegun,
     Optional<Whereabouts> whereabouts) {
 
@@ -37,7 +33,7 @@ public record NodeNotes(
 
   /** Of a store that has none yet: a new one, or one of an earlier version. */
   public static final NodeNotes NONE =
-      new NodeNotes(VERSION, List.of(), List.of(), false, List.of(), "", List.of(), false);
+      new NodeNotes(VERSION, List.of(), List.of(), false, List.of(), "");
 
   /** Of a node whose cluster has always had the same nodes. */
   public NodeNotes(
@@ -46,9 +42,7 @@ public record NodeNotes(
       List<KnownMark> known,
       boolean journalsSeen,
       List<Long> notBegun,
-      String forgotten,
-      List<String> restores,
-      boolean restoring) {
+      String forgotten) {
     this(
         version,
         starts,
@@ -56,8 +50,6 @@ public record NodeNotes(
         journalsSeen,
         notBegun,
         forgotten,
-        restores,
-        restoring,
         Optional.empty(),
         Optional.empty());
   }
@@ -67,6 +59,5 @@ public record NodeNotes(
     starts = List.copyOf(starts);
     known = List.copyOf(known);
     notBegun = List.copyOf(notBegun);
-    restores = List.copyOf(restores);
   }
 }

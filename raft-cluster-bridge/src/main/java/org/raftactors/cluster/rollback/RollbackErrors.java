@@ -16,7 +16,7 @@ final class RollbackErrors {
           + " with. If that is gone, start a node with a new id, an empty data directory,"
           + " raft-actors.node.join = on and raft-actors.node.replaces = %1$s: it takes the place"
           + " of this one. Only if the disks of all nodes were restored from copies, stop all"
-          + " nodes, and start all with raft-actors.node.disks-restored set to the same new name";
+          + " nodes, and make one plan from all copies with the command recover";
 
   private RollbackErrors() {}
 
@@ -59,20 +59,9 @@ final class RollbackErrors {
         .formatted(own.node(), from, other, self, own.store(), own.place());
   }
 
-  static String missedRestore(NodeIdentity own, String from, String restore) {
-    return "the store of node %s (%s in %s) is from before the disks of all nodes were restored from copies: node %s took part in raft-actors.node.disks-restored = %s, this store did not. %s"
-        .formatted(
-            own.node(), own.store(), own.place(), from, restore, TO_DO.formatted(own.node()));
-  }
-
   static String asking(List<String> silent) {
     return "the replicas start once a majority of the nodes has said how far it knows this store to have been; not heard from: %s"
         .formatted(silent);
-  }
-
-  static String restoring(String restore, List<String> missing) {
-    return "raft-actors.node.disks-restored = %s: the replicas start once a majority of the nodes was started with it; not yet: %s"
-        .formatted(restore, missing);
   }
 
   private static String text(Optional<StoreMark> mark) {

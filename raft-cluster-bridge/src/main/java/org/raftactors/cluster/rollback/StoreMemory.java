@@ -29,9 +29,6 @@ import org.raftactors.cluster.system.Whereabouts;
  *       too: the store never takes part again.
  * </ul>
  *
- * <p>If the disks of all nodes were restored from copies, what was known before is dropped. That is
- * durable before it is told, and only nodes that have told the same count then.
- *
  * <p>A crash loses of what is remembered of others at most the batches of the last minute, never a
  * start: a new one is written down as soon as it is heard.
  */
@@ -50,7 +47,6 @@ public final class StoreMemory {
   private final OtherRun self;
   private final long presence;
   private final Supplier<OptionalLong> synced;
-  private final String restore;
   private final RecentRuns recentRuns;
   private final Map<String, KnownMark> known = new TreeMap<>();
   private final Inquiry inquiry;
@@ -61,8 +57,6 @@ public final class StoreMemory {
   private State state = State.ASKING;
   private StoreHistory history = new StoreHistory(List.of());
   private final Holdings holdings = new Holdings();
-  private DiskRestores restores = new DiskRestores(List.of(), false);
-  private String toldRestore = "";
   private String forgotten = "";
   private @Nullable NodeNotes writing;
   private boolean wanted;
@@ -81,21 +75,18 @@ public final class StoreMemory {
    * @param patience nanoseconds for which the rest is waited for once a majority has answered
    * @param presence nanoseconds for which a run counts as present after a hello
    * @param synced gives the last batch that is synced, or nothing if the store does not sync
-   * @param restore names the restore of all disks from copies that this start belongs to, or empty
    */
   public StoreMemory(
       NodeIdentity own,
       OtherRun self,
       long patience,
       long presence,
-      Supplier<OptionalLong> synced,
-      String restore) {
+      Supplier<OptionalLong> synced) {
     this.own = own;
     this.self = self;
     this.inquiry = new Inquiry(own, self.run(), patience);
     this.presence = presence;
     this.synced = synced;
-    this.restore = restore;
     this.recentRuns = new RecentRuns(presence);
   }
 
@@ -115,13 +106,6 @@ public final class StoreMemory {
     history = new StoreHistory(durable.starts());
     holdings.load(durable);
     holdings.holders().ifPresent(inquiry::among);
-    DiskRestores before = new DiskRestores(durable.restores(), durable.restoring());
-    toldRestore = before.last();
-    restores = before.with(restore);
-    if (!restores.equals(before)) {
-      write(history);
-      return taken();
-    }
     durable.known().forEach(each -> known.put(each.node(), each));
     forgotten = durable.forgotten();
     return forgotten.isEmpty() ? taken() : refused(forgotten);
@@ -165,18 +149,13 @@ public final class StoreMemory {
       return taken();
     }
     if (news.isEmpty()) {
-      if (!restores.waiting()) {
-        inquiry.count(from); // it remembers nothing, and can commit
-      }
+      inquiry.count(from); // it remembers nothing, and can commit
       return decided(now);
     }
     StoreNews said = news.get();
     recentRuns.heard(from, new OtherRun(run, said.address()), now);
-    if (restores.isAwaitedOf(said)) {
-      inquiry.withdraw(from);
-      return decided(now);
-    }
-    boolean holds = isOfTheSameRestore(from, said) && remember(from, store, said);
+    said.known().ifPresent(mark -> compare(from, mark));
+    boolean holds = remember(from, store, said);
     if (!isAlone(from, said, now) || !holds) {
       inquiry.object(from, now);
     } else if (inquiry.isAnsweredBy(said)) {
@@ -239,7 +218,6 @@ public final class StoreMemory {
     writing = null;
     writtenAt = now;
     history = new StoreHistory(notes.starts());
-    toldRestore = new DiskRestores(notes.restores(), false).last();
     if (!notes.forgotten().isEmpty()) {
       return refused(notes.forgotten());
     } else if (state == State.FORGOTTEN) {
@@ -298,7 +276,6 @@ public final class StoreMemory {
         synced.get().orElse(0),
         Optional.ofNullable(known.get(to)),
         recentRuns.beside(to, address, now),
-        toldRestore,
         Optional.ofNullable(held.get(to)),
         asks() ? inquiry.question() : Inquiry.NONE,
         answered);
@@ -309,28 +286,7 @@ public final class StoreMemory {
     if (state != State.ASKING || !wanted) {
       return "";
     }
-    return restores.waiting()
-        ? RollbackErrors.restoring(restores.last(), inquiry.silent())
-        : RollbackErrors.asking(inquiry.silent());
-  }
-
-  /** Memories from before a restore of all disks say nothing about the copies. */
-  private boolean isOfTheSameRestore(String from, StoreNews said) {
-    if (restores.waiting() && !said.restore().equals(restores.last())) {
-      return false;
-    }
-    if (restores.isLaterThan(said.restore())) {
-      objectedTo.add(from);
-      return false;
-    }
-    if (restores.hasMissed(said.restore())) {
-      if (!said.starts().isEmpty()) {
-        halt(RollbackErrors.missedRestore(own, from, said.restore()));
-      }
-      return false;
-    }
-    said.known().ifPresent(mark -> compare(from, mark));
-    return true;
+    return RollbackErrors.asking(inquiry.silent());
   }
 
   /** Compares what another node remembers of this store with what is there. */
@@ -423,8 +379,6 @@ public final class StoreMemory {
 
   /** Without syncs a power failure may lose the end of the store, so it tells nobody of a start. */
   private void begin() {
-    urgent |= restores.waiting();
-    restores = restores.begun();
     OptionalLong batch = synced.get();
     if (batch.isPresent()) {
       write(history.startedBy(self.run(), batch.getAsLong()));
@@ -453,8 +407,6 @@ public final class StoreMemory {
             holdings.begun().seen(),
             holdings.begun().notYet(),
             forgotten,
-            restores.names(),
-            restores.waiting(),
             holdings.begun().noted(),
             holdings.whereabouts());
     outputs.add(new MemoryOutput.Write(writing));

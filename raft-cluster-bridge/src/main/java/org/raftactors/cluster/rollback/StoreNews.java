@@ -12,8 +12,6 @@ import java.util.Optional;
  * @param batch the last batch that is synced there
  * @param known the furthest mark of the receiver's store that the sender remembers, if any
  * @param other another run of the receiver's node that spoke to the sender not long ago
- * @param restore the last time at which all disks were restored from copies, as far as the sender's
- *     store knows; empty if there was none
  * @param held the mark that the receiver remembered last, if the sender has found that its store
  *     holds it: the last starts may not reach back to it
  * @param question a number that the receiver is to give back at once, 0 for none
@@ -25,7 +23,6 @@ public record StoreNews(
     long batch,
     Optional<KnownMark> known,
     Optional<OtherRun> other,
-    String restore,
     Optional<StoreMark> held,
     long question,
     long answered) {

@@ -15,8 +15,6 @@ import org.raftactors.cluster.NodeId;
  * @param backgroundStartsPerSecond pace at which replicas start that nothing has needed
  * @param bootstrap true if this node may take part in creating a cluster
  * @param clusterId the cluster that this node belongs to, empty if any
- * @param disksRestored names the restore of all disks from copies that this start belongs to, or
- *     empty
  * @param helloInterval between two hellos to each other node
  * @param join of a node that joins a cluster that exists
  * @param repairAfter time for which a node may be silent until others take over what it holds
@@ -38,7 +36,6 @@ public record NodeSettings(
     int backgroundStartsPerSecond,
     boolean bootstrap,
     String clusterId,
-    String disksRestored,
     Duration helloInterval,
     JoinSettings join,
     Duration repairAfter,
@@ -64,7 +61,6 @@ public record NodeSettings(
           "background-starts-per-second",
           "bootstrap",
           "cluster-id",
-          "disks-restored",
           "join",
           "replaces",
           "join-timeout",
@@ -114,7 +110,6 @@ public record NodeSettings(
         reader.number("background-starts-per-second", 1, 100_000),
         reader.flag("bootstrap"),
         reader.text("cluster-id"),
-        reader.text("disks-restored"),
         reader.duration("hello-interval", tenMillis, minute),
         join,
         reader.duration("repair-after", Duration.ofSeconds(1), Duration.ofDays(100)),

@@ -63,7 +63,6 @@ class FuzzedNodeMessagesTest {
           77,
           Optional.of(KNOWN),
           Optional.of(new StoreNews.OtherRun(8, "pekko://x@c:3")),
-          "monday",
           Optional.of(new StoreMark(2, 6, 41)),
           11,
           -12);
@@ -111,15 +110,7 @@ class FuzzedNodeMessagesTest {
   @Test
   void notes_areReadAsWritten_withFieldsOfALaterVersion() throws Exception {
     NodeNotes notes =
-        new NodeNotes(
-            1,
-            List.of(new StoreStart(1, 5, 0)),
-            List.of(KNOWN),
-            true,
-            List.of(7L),
-            "x",
-            List.of("r"),
-            true);
+        new NodeNotes(1, List.of(new StoreStart(1, 5, 0)), List.of(KNOWN), true, List.of(7L), "x");
     SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
     CBORMapper mapper = new CBORMapper();
     ObjectNode tree = (ObjectNode) mapper.readTree(serializer.toBinary(notes));

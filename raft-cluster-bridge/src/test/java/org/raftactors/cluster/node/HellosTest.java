@@ -68,7 +68,6 @@ class HellosTest {
         30,
         Optional.empty(),
         Optional.empty(),
-        "",
         Optional.empty(),
         0,
         0);

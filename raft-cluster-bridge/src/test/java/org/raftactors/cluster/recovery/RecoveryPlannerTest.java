@@ -71,7 +71,6 @@ class RecoveryPlannerTest {
         lineage,
         List.of(),
         "",
-        "",
         doubts,
         map.version() > 0,
         List.of(logs),

@@ -53,7 +53,7 @@ final class Machines {
     boolean standsStill;
     @Nullable String refused;
 
-    Incarnation(String node, Disk disk, String address, String restore) {
+    Incarnation(String node, Disk disk, String address) {
       this.node = node;
       this.disk = disk;
       this.run = new OtherRun(++runs, address);
@@ -63,8 +63,7 @@ final class Machines {
               run,
               PATIENCE,
               PRESENCE,
-              () -> OptionalLong.of(disk.batch),
-              restore);
+              () -> OptionalLong.of(disk.batch));
       execute(memory.start(disk.notes, now));
       execute(memory.begin(now));
     }
@@ -138,12 +137,8 @@ final class Machines {
 
   /** Starts a node; there is one process at an address. */
   Incarnation start(String node, Disk disk, String address) {
-    return start(node, disk, address, "");
-  }
 
-  /** Starts a node with a name for the restore of all disks. */
-  Incarnation start(String node, Disk disk, String address, String restore) {
-    Incarnation process = new Incarnation(node, disk, address, restore);
+    Incarnation process = new Incarnation(node, disk, address);
     up.put(address, process);
     return process;
   }
