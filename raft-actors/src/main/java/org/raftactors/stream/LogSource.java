@@ -142,7 +142,16 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       return null;
     }
 
+    /** Fails the stream itself: Pekko would log the end of a node or partition as an error. */
     private void step() {
+      try {
+        advance();
+      } catch (RuntimeException e) {
+        failStage(e);
+      }
+    }
+
+    private void advance() {
       long now = System.nanoTime();
       LogEvent<C> event = isAvailable(out) ? next(now) : null;
       if (event != null) {

@@ -264,7 +264,9 @@ final class ChaosRoutes extends AllDirectives {
               }
               if (failure != null && Answers.cause(failure) instanceof LogCompactedException gap) {
                 elements.addObject().put("token", gap.earliest().asText()).put("compacted", true);
-              } else if (failure != null && !isAbsent(Answers.cause(failure))) {
+              } else if (failure != null
+                  && !isAbsent(Answers.cause(failure))
+                  && !hasStopped(Answers.cause(failure))) {
                 throw new CompletionException(Answers.cause(failure));
               }
               return elements;
@@ -282,6 +284,12 @@ final class ChaosRoutes extends AllDirectives {
     return failure instanceof PartitionGoneException
         || (failure instanceof IllegalArgumentException
             && String.valueOf(failure.getMessage()).contains(" is none of "));
+  }
+
+  /** True if the stream has ended with its node, which serves HTTP for a moment longer. */
+  private static boolean hasStopped(Throwable failure) {
+    return failure instanceof IllegalStateException
+        && String.valueOf(failure.getMessage()).endsWith(" has stopped");
   }
 
   private static void describe(LogEvent<KvCommand> event, ObjectNode json) {
