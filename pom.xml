@@ -30,8 +30,8 @@
     <!-- A fixed time stamp makes two builds of one commit identical, byte for byte. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- JVMs with tests are short-lived and share few processors: the second compiler, early compilation and the verifier cost more than they gain. -->
-    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
+    <!-- JVMs with tests are short-lived and share few processors: the second compiler and the verifier cost more than they gain. Huge pages exist on Linux only. -->
+    <test.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
 
     <!-- Every version of a dependency or plugin stands here and nowhere else. -->
     <scala.version>2.13.18</scala.version>

@@ -120,7 +120,8 @@
         <configuration>
           <!-- The nodes get the class path of the tests, which must therefore be a real one. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
-          <runOrder>alphabetical</runOrder>
+          <!-- A short test is the last, so that no processor idles for long. -->
+          <runOrder>reversealphabetical</runOrder>
           <!-- A test that -Dit.test names belongs to only one of the two executions. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
         </configuration>

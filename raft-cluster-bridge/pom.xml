@@ -57,7 +57,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait rather than work. -->
-          <forkCount>6</forkCount>
+          <forkCount>5</forkCount>
           <!-- Long tests first: those of whole nodes, in the top package. -->
           <runOrder>alphabetical</runOrder>
         </configuration>

@@ -20,11 +20,11 @@ public final class NodeProcess {
   /** Time limit of a whole request to such a node. */
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
 
-  /** Options of a JVM whose start is most of its work: it compiles late, and verifies nothing. */
+  /** Options of a JVM that lives for a minute. Only Linux knows the one for huge pages. */
   static final String SHORT_LIVED =
-      "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8"
-          + " -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions"
-          + " -XX:-BytecodeVerificationRemote";
+      "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m"
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+          + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off";
 
   /**
    * Several JVMs and a test share few cores: start fast, compile little. What cannot be served is
