@@ -240,6 +240,9 @@ record NodeArguments(
 
   private Map<String, Object> more() {
     Map<String, Object> more = new HashMap<>(settings);
+    // Only remoting has connections of Pekko here. On its threads, they cost fewer thread switches.
+    more.put("pekko.io.tcp.worker-dispatcher", "pekko.remote.default-remote-dispatcher");
+    more.put("pekko.io.tcp.management-dispatcher", "pekko.remote.default-remote-dispatcher");
     if (!mayCreate) {
       more.put("raft-actors.node.bootstrap", "off");
     }
