@@ -73,7 +73,7 @@ final class ChildProcess implements AutoCloseable {
 
   /** Waits for the end of its start, which is the work of one thread among those of all tests. */
   void awaitStart() {
-    answer("started", LONG.multipliedBy(5));
+    answer("started", LONG.multipliedBy(3));
   }
 
   private String answer(String beginning, Duration ceiling) {

@@ -30,7 +30,8 @@ import org.raftactors.core.Role;
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
 public final class TestCluster implements AutoCloseable {
 
-  public static final Duration LONG = Duration.ofSeconds(60);
+  /** Longest wait for a condition. A machine under load needs a multiple of the usual time. */
+  public static final Duration LONG = Duration.ofSeconds(120);
 
   /** Setting of a node that says nothing to anybody when its actor system ends. */
   static final String ABRUPT = "pekko.coordinated-shutdown.run-by-actor-system-terminate = off";
@@ -240,7 +241,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(90, TimeUnit.SECONDS).join();
+    return stage.toCompletableFuture().orTimeout(LONG.toSeconds() + 30, TimeUnit.SECONDS).join();
   }
 
   @Override
