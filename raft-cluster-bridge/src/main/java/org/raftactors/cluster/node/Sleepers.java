@@ -59,6 +59,7 @@ final class Sleepers {
   private final Map<PartitionId, Sleeper> sleepers = new HashMap<>();
   private final WakeQueue queue = new WakeQueue();
   private volatile boolean crowded;
+  private boolean hadRoom = true;
 
   /** Makes the watch of a node that has heard nobody yet. */
   Sleepers(NodeId self, SleepSettings settings, Supplier<ClusterMap> map) {
@@ -152,9 +153,12 @@ final class Sleepers {
         });
   }
 
-  /** Queues all, without haste. */
-  synchronized void wakeAll() {
-    sleepers.keySet().forEach(partition -> queue.add(partition, Turn.LAST));
+  /** Queues all when room gets short: each makes some by a snapshot, if its log is worth it. */
+  synchronized void followDisk(boolean hasRoom) {
+    if (hadRoom && !hasRoom) {
+      sleepers.keySet().forEach(partition -> queue.add(partition, Turn.LAST));
+    }
+    hadRoom = hasRoom;
   }
 
   /** Tells whether any replica waits to be woken. */

@@ -31,7 +31,6 @@ final class Waker {
   private final NodeSetup setup;
   private final Sleepers sleepers;
   private boolean pausing;
-  private boolean hadRoom = true;
   private long ticks;
   private long wokeAt = System.nanoTime();
 
@@ -73,11 +72,7 @@ final class Waker {
     if (++ticks % RETRY_EVERY == 0) {
       sleepers.retryElections();
     }
-    boolean hasRoom = setup.store().pressure() == StorePressure.NONE;
-    if (hadRoom && !hasRoom) {
-      sleepers.wakeAll(); // each makes room by a snapshot, if its log is worth it
-    }
-    hadRoom = hasRoom;
+    sleepers.followDisk(setup.store().pressure() == StorePressure.NONE);
     wakeSome();
   }
 

@@ -101,6 +101,23 @@ class SleepersTest {
   }
 
   @Test
+  void shortageOfRoom_wakesAllOnce() {
+    n2.sleepers.followDisk(true);
+    assertThat(n2.woken()).isEmpty();
+
+    n2.sleepers.followDisk(false);
+    assertThat(n2.woken()).hasSize(PARTITIONS);
+
+    n2.watch(7).changed(FOLLOWS);
+    n2.sleepers.followDisk(false);
+    assertThat(n2.woken()).isEmpty();
+
+    n2.sleepers.followDisk(true);
+    n2.sleepers.followDisk(false);
+    assertThat(n2.woken()).containsExactly(7L);
+  }
+
+  @Test
   void restartedNode_wakesThoseThatItLed() {
     n2.hears(node("n1"), 2);
     assertThat(n2.woken()).hasSize(PARTITIONS);
