@@ -39,6 +39,9 @@ final class PlanAttempt {
   /** The last word of each node that was asked, by partition. A silence does not end it. */
   private final Map<NodeId, Map<PartitionId, Boolean>> readersBehind = new HashMap<>();
 
+  /** Nodes that were asked, and have neither answered once nor been found absent. */
+  private final Set<NodeId> unheard = new HashSet<>();
+
   private Optional<String> refusal = Optional.empty();
   private @Nullable PlanStep step;
   private long stepSince;
@@ -55,17 +58,21 @@ final class PlanAttempt {
 
   /** Notes a question to a node. Returns false if the last one is still open. */
   boolean ask(NodeId node) {
+    if (!readersBehind.containsKey(node)) {
+      unheard.add(node);
+    }
     return asked.add(node);
   }
 
   /** Notes the answer of a node, or with null its silence. */
   void heard(NodeId node, PlanMessage.@Nullable Progress progress) {
     asked.remove(node);
-    Map<PartitionId, Boolean> behind = readersBehind.computeIfAbsent(node, any -> new HashMap<>());
     if (progress == null) {
       answers.remove(node);
       return;
     }
+    unheard.remove(node);
+    Map<PartitionId, Boolean> behind = readersBehind.computeIfAbsent(node, any -> new HashMap<>());
     progress.replicas().forEach(each -> behind.put(each.partition(), each.readersBehind()));
     answers.put(node, progress);
     if (progress.refused()) {
@@ -75,7 +82,8 @@ final class PlanAttempt {
 
   /** Notes that a node is not heard at all. Nobody waits for its readers. */
   void absent(NodeId node) {
-    readersBehind.remove(node);
+    readersBehind.put(node, new HashMap<>());
+    unheard.remove(node);
     heard(node, null);
   }
 
@@ -110,7 +118,7 @@ final class PlanAttempt {
     return next instanceof PlanStep.Tell tell
         && tell.plan().phase() == Plan.Phase.DONE
         && tell.plan().kind() != Plan.Kind.SPLIT
-        && (!readersBehind.keySet().containsAll(asked)
+        && (!unheard.isEmpty()
             || readersBehind.values().stream().anyMatch(node -> node.containsValue(true)));
   }
 

@@ -106,6 +106,8 @@ class TroubledPlansTest {
     attempt.ask(reader);
     attempt.heard(settings.self(), progress(P1, "", plan.targetGeneration(), false));
     assertThat(next.get()).as("before its answer").isInstanceOf(PlanStep.Wait.class);
+    attempt.heard(reader, null);
+    assertThat(next.get()).as("after a first silence").isInstanceOf(PlanStep.Wait.class);
     attempt.heard(reader, progress(P2, "", 0, true));
     attempt.heard(reader, null);
     assertThat(next.get()).as("after a late answer").isInstanceOf(PlanStep.Wait.class);
