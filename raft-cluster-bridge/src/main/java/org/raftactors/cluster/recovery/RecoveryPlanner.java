@@ -94,7 +94,7 @@ final class RecoveryPlanner {
             .filter(node -> node.standing() != NodeStanding.GONE && !survives(node))
             .map(node -> node.id().value())
             .toList(),
-        warnings(isNeeded),
+        warnings(isNeeded, before),
         partitions,
         RecoveryFiles.encode(RecoveredMap.of(old, after, founders, ranges.lastPartition())));
   }
@@ -144,13 +144,21 @@ final class RecoveryPlanner {
         .toList();
   }
 
-  private List<String> warnings(boolean isNeeded) {
+  private List<String> warnings(boolean isNeeded, List<MappedNode> nodes) {
     List<String> warnings = new ArrayList<>();
     if (!isNeeded) {
       warnings.add(
-          "the survivors are a majority in every partition, and need no recovery: start them, and"
-              + " replace the other nodes. Copies of disks that were taken node by node do need"
-              + " it");
+          "unless their directories are copies from different moments, the survivors need no"
+              + " recovery: they are a majority in every partition. Then start them, and replace"
+              + " the other nodes. For copies, the losses named here leave out all that was written"
+              + " after them");
+    }
+    for (MappedNode node : nodes) {
+      if (node.standing() == NodeStanding.GONE && survives(node)) {
+        warnings.add(
+            "node %s has left the cluster since its directory was last used, and would be a member again: leave it out"
+                .formatted(node.id()));
+      }
     }
     for (Survivor each : survivors) {
       each.doubts().forEach(doubt -> warnings.add("node " + each.node() + " " + doubt));

@@ -216,7 +216,9 @@ final class Survey {
       doubts.add("may lack the last write that it acknowledged before a power cut");
     }
     if (!notes.forgotten().isEmpty()) {
-      doubts.add("has an older copy of its data");
+      doubts.add(
+          "has an older copy of its data, and was started on it: if it took part in an election,"
+              + " its logs may win over newer ones. Restore the copy once more");
     }
     if (history.hasLeft()) {
       doubts.add("has left its cluster, which may still run");

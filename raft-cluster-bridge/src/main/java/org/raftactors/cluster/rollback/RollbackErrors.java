@@ -16,7 +16,8 @@ final class RollbackErrors {
           + " with. If that is gone, start a node with a new id, an empty data directory,"
           + " raft-actors.node.join = on and raft-actors.node.replaces = %1$s: it takes the place"
           + " of this one. Only if the disks of all nodes were restored from copies, stop all"
-          + " nodes, and make one plan from all copies with the command recover";
+          + " nodes, restore the copies once more, and make one plan from them with the command"
+          + " recover";
 
   private RollbackErrors() {}
 

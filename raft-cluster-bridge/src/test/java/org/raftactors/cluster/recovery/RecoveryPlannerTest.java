@@ -129,6 +129,23 @@ class RecoveryPlannerTest {
   }
 
   @Test
+  void survivor_isWarnedOf_ifANewerMapSaysThatItHasLeft() throws IOException {
+    List<MappedNode> nodes =
+        MAP.nodes().stream()
+            .map(node -> node.id().value().equals("n2") ? node.as(NodeStanding.GONE) : node)
+            .toList();
+    ClusterMap later = new ClusterMap(5, 1, nodes, MAP.partitions(), MAP.lastPartition());
+    SurvivingLog system = log("c", 0, 1, 9, 1, List.of(THREE));
+
+    Plan plan =
+        plan(
+            survivor("n1", List.of("c"), List.of(), later, system, log(1, 5, 1)),
+            survivor("n2", log(2, 4, 1)));
+
+    assertThat(plan.warnings()).anyMatch(text -> text.startsWith("node n2 has left the cluster"));
+  }
+
+  @Test
   void learner_isChosen_ifItIsAheadButNotIfItIsEmpty() throws IOException {
     assertThat(first(survivor("n1", log(1, 5, 1)), survivor("n4", log(4, 6, 1))).text())
         .contains("log of n4", "no voter");
