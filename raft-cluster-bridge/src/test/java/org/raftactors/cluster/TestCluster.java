@@ -31,7 +31,7 @@ import org.raftactors.core.Role;
 public final class TestCluster implements AutoCloseable {
 
   /** Longest wait for a condition. A machine under load needs a multiple of the usual time. */
-  public static final Duration LONG = Duration.ofSeconds(120);
+  public static final Duration LONG = Duration.ofMinutes(2);
 
   /** Setting of a node that says nothing to anybody when its actor system ends. */
   static final String ABRUPT = "pekko.coordinated-shutdown.run-by-actor-system-terminate = off";
