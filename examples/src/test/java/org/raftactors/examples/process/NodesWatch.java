@@ -5,9 +5,11 @@ import static org.raftactors.examples.process.TestCluster.awaiting;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +30,10 @@ final class NodesWatch implements AutoCloseable {
   private final NodeProcess asked;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final Map<String, Integer> reached = new HashMap<>();
+
+  /** Nodes that were seen with all their replicas. Before, a slow start may be a true silence. */
+  private final Set<String> started = new HashSet<>();
+
   private final Queue<String> lies = new ConcurrentLinkedQueue<>();
 
   /**
@@ -53,12 +59,16 @@ final class NodesWatch implements AutoCloseable {
     int replicas = 0;
     for (JsonNode node : reply.json().get("nodes")) {
       int life = LIFE.indexOf(node.get("state").asText());
-      Integer before = reached.put(node.get("id").asText(), life);
+      String id = node.get("id").asText();
+      Integer before = reached.put(id, life);
       boolean isSilent = node.has("unreachableSince");
       boolean wrong =
           (before != null && life < before)
               || (life == LIFE.indexOf("gone") && node.get("replicas").asInt() > 0)
-              || (isSilent && running.contains(node.get("id").asText()));
+              || (isSilent && running.contains(id) && started.contains(id));
+      if (node.path("caughtUp").asInt() >= TestCluster.PARTITIONS) {
+        started.add(id);
+      }
       if (wrong) {
         lies.add(reply.body());
       }
