@@ -12,11 +12,9 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
-import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.WakeUp;
-import org.raftactors.WrongGeneration;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.Payload;
@@ -222,14 +220,13 @@ final class PartitionClient {
 
   private final class Effects implements PipelineEffects {
 
+    /** One proposal goes as a batch, too: an ask would take an actor and a timer of its own. */
     @Override
     public void send(ProposalBatch batch) {
       ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), batch.to);
       long fence = owner.fence(environment.routes().map());
       if (replica == null) {
         answered(batch, 0, Collections.nCopies(batch.proposals.size(), Retries.UNAVAILABLE));
-      } else if (batch.proposals.size() == 1) {
-        sendAlone(batch, replica, fence);
       } else {
         BatchReplies replies = environment.replies();
         batch.id =
@@ -237,27 +234,9 @@ final class PartitionClient {
                 batch.proposals.size(), some -> answered(batch, some.first(), some.results()));
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
         ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor(), fence);
-        replica.tell(environment.large().fit(replica, message, environment.maxBatchBytes()));
+        int mostBytes = Math.max(environment.maxBatchBytes(), commands.get(0).length());
+        replica.tell(environment.large().fit(replica, message, mostBytes));
       }
-    }
-
-    /** One hop less on the way back. */
-    private void sendAlone(
-        ProposalBatch batch, ActorRef<RaftPartition.Command> replica, long fence) {
-      PendingProposal proposal = batch.proposals.get(0);
-      DirectAsk.<RaftPartition.Command, Object>ask(
-          replica,
-          replyTo ->
-              environment
-                  .large()
-                  .fit(
-                      replica,
-                      new Propose(proposal.command, true, replyTo, fence),
-                      proposal.command.length()),
-          Duration.ofNanos(Math.max(1, proposal.deadline - environment.now())),
-          environment.scheduler(),
-          result -> answered(batch, 0, List.of(outcome(result))),
-          () -> {}); // the pipeline knows the deadline
     }
 
     @Override
@@ -310,13 +289,6 @@ final class PartitionClient {
           .inbox()
           .put(() -> step(() -> pipeline.answered(batch, first, results, environment.now())));
     }
-  }
-
-  @SuppressWarnings("unchecked") // the result was asked for as bytes
-  private static ProposalResult<byte[]> outcome(Object answer) {
-    return answer instanceof WrongGeneration
-        ? Retries.UNAVAILABLE
-        : (ProposalResult<byte[]>) answer;
   }
 
   private void described(PartitionStatus status) {

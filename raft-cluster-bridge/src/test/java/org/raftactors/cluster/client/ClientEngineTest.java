@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,6 @@ import org.raftactors.BatchResults;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
@@ -153,17 +153,17 @@ class ClientEngineTest {
     return new ClientEngine(KIT.system(), settings, routes, maxRequestBytes);
   }
 
-  @SuppressWarnings("unchecked") // the client asks for encoded results
   private static void commit(RaftPartition.Command message) {
-    if (message instanceof ProposeBatch batch) {
-      int half = batch.commands().size() / 2; // in parts, and the later one first
-      batch.replyTo().tell(echo(batch, half, batch.commands().size()));
+    ProposeBatch batch = (ProposeBatch) message;
+    int half = batch.commands().size() / 2; // in parts, and the later one first
+    batch.replyTo().tell(echo(batch, half, batch.commands().size()));
+    if (half > 0) {
       batch.replyTo().tell(echo(batch, 0, half));
-    } else {
-      Propose propose = (Propose) message;
-      ((ActorRef<ProposalResult<byte[]>>) propose.replyTo())
-          .tell(new ProposalResult.Committed<>(propose.command().bytes(), TOKEN));
     }
+  }
+
+  private static boolean hasSeveral(RaftPartition.Command message) {
+    return message instanceof ProposeBatch batch && batch.commands().size() > 1;
   }
 
   private static BatchResults echo(ProposeBatch batch, int from, int to) {
@@ -175,11 +175,12 @@ class ClientEngineTest {
     return new BatchResults(batch.id(), from, results);
   }
 
-  @SuppressWarnings("unchecked") // the client asks for encoded results
   private static void reject(RaftPartition.Command message, Optional<ReplicaId> leader) {
-    if (message instanceof Propose propose) {
-      ((ActorRef<ProposalResult<byte[]>>) propose.replyTo())
-          .tell(new ProposalResult.Rejected<>(RejectReason.NOT_LEADER, leader, Duration.ZERO));
+    if (message instanceof ProposeBatch batch) {
+      ProposalResult<byte[]> no =
+          new ProposalResult.Rejected<>(RejectReason.NOT_LEADER, leader, Duration.ZERO);
+      int size = batch.commands().size();
+      batch.replyTo().tell(new BatchResults(batch.id(), 0, Collections.nCopies(size, no)));
     }
   }
 
@@ -364,7 +365,7 @@ class ClientEngineTest {
         ONE,
         message -> {
           awaitLatch(submitted);
-          if (message instanceof ProposeBatch) {
+          if (hasSeveral(message)) {
             batches.incrementAndGet();
           }
           handler.accept(message);
@@ -398,7 +399,7 @@ class ClientEngineTest {
             3,
             Duration.ofSeconds(3),
             message -> {
-              if (message instanceof Propose) {
+              if (!hasSeveral(message)) {
                 commit(message);
               }
             });

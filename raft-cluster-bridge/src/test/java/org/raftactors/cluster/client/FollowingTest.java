@@ -15,11 +15,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.raftactors.BatchResults;
 import org.raftactors.HostedResult;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
@@ -78,27 +78,27 @@ class FollowingTest implements Routes, HostedGate {
   @Test
   void proposals_keepTheirOrder_overASplitAndAMerge() {
     propose(1);
-    Propose sent = next(first, Propose.class);
+    ProposeBatch sent = next(first, ProposeBatch.class);
     assertThat(sent.generation()).as("below the level").isEqualTo(Fence.UNFENCED);
     propose(2);
     publish(PARENT, CHILD);
     propose(3);
-    tell(sent.replyTo(), Retries.UNAVAILABLE);
+    answer(sent, Retries.UNAVAILABLE);
 
-    sent = next(second, Propose.class);
-    assertThat(sent.command().bytes()).containsExactly(1);
+    sent = next(second, ProposeBatch.class);
+    assertThat(numbers(sent)).containsExactly(1);
     assertThat(sent.generation()).isEqualTo(2);
-    tell(sent.replyTo(), committed(new byte[0]));
+    answer(sent, committed(new byte[0]));
     ProposeBatch rest = next(second, ProposeBatch.class);
     publish(range(1, 4, 0, -1));
     propose(4);
     tell(rest.replyTo(), new WrongGeneration(CHILD.id(), rest.id(), 2, 3, true));
 
-    sent = next(first, Propose.class);
-    assertThat(sent.command().bytes()).containsExactly(2);
-    tell(sent.replyTo(), committed(new byte[0]));
+    sent = next(first, ProposeBatch.class);
+    assertThat(numbers(sent)).containsExactly(2);
+    answer(sent, committed(new byte[0]));
     rest = next(first, ProposeBatch.class);
-    assertThat(rest.commands()).map(each -> (int) each.bytes()[0]).containsExactly(3, 4);
+    assertThat(numbers(rest)).containsExactly(3, 4);
     assertThat(rest.generation()).isEqualTo(4);
   }
 
@@ -106,12 +106,12 @@ class FollowingTest implements Routes, HostedGate {
   void silentOwner_holdsNoLaterProposalBackForLong() {
     client = client(Duration.ofMillis(10));
     var early = propose(1);
-    Propose unanswered = next(first, Propose.class);
+    ProposeBatch unanswered = next(first, ProposeBatch.class);
     publish(PARENT, CHILD);
     propose(2);
 
-    assertThat(next(second, Propose.class).command().bytes()).containsExactly(2);
-    tell(unanswered.replyTo(), committed(new byte[0]));
+    assertThat(numbers(next(second, ProposeBatch.class))).containsExactly(2);
+    answer(unanswered, committed(new byte[0]));
     assertThat(early).succeedsWithin(LONG).isInstanceOf(ProposalResult.Committed.class);
   }
 
@@ -137,7 +137,8 @@ class FollowingTest implements Routes, HostedGate {
     HostedScope scope = new HostedScope(named.id(), List.of());
     publish(WHOLE, named);
     var proposal = client.propose(named.id(), new byte[1], EVER);
-    tell(next(second, Propose.class).replyTo(), new WrongGeneration(named.id(), 0, 1, 2, true));
+    ProposeBatch sent = next(second, ProposeBatch.class);
+    tell(sent.replyTo(), new WrongGeneration(named.id(), sent.id(), 1, 2, true));
     var read = client.read(named, new byte[1], ReadLevel.LINEARIZABLE, EVER);
     var inDoubt = sentInASession(scope, second);
 
@@ -184,6 +185,14 @@ class FollowingTest implements Routes, HostedGate {
 
   private static void answer(ProposeHosted request, Outcome outcome) {
     request.replyTo().tell(new HostedResult(request.id(), 0, List.of(committed(outcome.encode()))));
+  }
+
+  private static void answer(ProposeBatch request, ProposalResult<byte[]> result) {
+    request.replyTo().tell(new BatchResults(request.id(), 0, List.of(result)));
+  }
+
+  private static List<Integer> numbers(ProposeBatch request) {
+    return request.commands().stream().map(each -> (int) each.bytes()[0]).toList();
   }
 
   private static ProposalResult<byte[]> committed(byte[] result) {
