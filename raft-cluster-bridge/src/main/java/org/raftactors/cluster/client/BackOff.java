@@ -1,38 +1,76 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.raftactors.RejectReason;
+import org.raftactors.cluster.settings.ClientSettings;
 
 /**
  * Exponential back-off with full jitter: many clients that failed together do not return together.
+ *
+ * <p>A partition that is being split or merged is about to serve, and nothing is wrong with it. Its
+ * first pauses are <b>brisk</b>: each is a small part of the wait so far, and so adds little to it.
  */
 final class BackOff {
+
+  private static final long BRISK_FOR = Duration.ofSeconds(3).toNanos();
+  private static final int BRISK_PART = 8;
 
   private final long min;
   private final long max;
   private final RandomGenerator random;
+  private final BooleanSupplier reshaping;
   private int failures;
+  private long briskWait;
 
-  BackOff(Duration min, Duration max, RandomGenerator random) {
-    this.min = min.toNanos();
-    this.max = max.toNanos();
+  /**
+   * Makes one without failures.
+   *
+   * @param reshaping true while the partition has an open split or merge
+   */
+  BackOff(ClientSettings settings, RandomGenerator random, BooleanSupplier reshaping) {
+    this.min = settings.backOffMin().toNanos();
+    this.max = settings.backOffMax().toNanos();
     this.random = random;
+    this.reshaping = reshaping;
   }
 
-  /** Number of pauses in a row. */
+  /** Number of pauses in a row, without the brisk ones. */
   int failures() {
     return failures;
   }
 
   void reset() {
     failures = 0;
+    briskWait = 0;
+  }
+
+  /** The wait that a rejection needs. A replica that starts names the time of an election. */
+  Duration after(RejectReason reason, Duration retryAfter) {
+    return reason != RejectReason.OVERLOADED && isBrisk() ? Duration.ZERO : retryAfter;
   }
 
   /** The next pause in nanoseconds, at least the given one. */
   long next(Duration atLeast) {
+    return Math.max(atLeast.toNanos(), isBrisk() ? nextBrisk() : nextDoubled());
+  }
+
+  private boolean isBrisk() {
+    return briskWait < BRISK_FOR && reshaping.getAsBoolean();
+  }
+
+  private long nextBrisk() {
+    long bound = Math.min(max, Math.max(min, briskWait / BRISK_PART));
+    long pause = bound - random.nextLong(bound / 2 + 1);
+    briskWait += pause;
+    return pause;
+  }
+
+  private long nextDoubled() {
     int doublings = Math.min(failures, 30);
     failures++;
     long bound = min << doublings >> doublings == min ? Math.min(max, min << doublings) : max;
-    return Math.max(atLeast.toNanos(), random.nextLong(bound + 1));
+    return random.nextLong(bound + 1);
   }
 }

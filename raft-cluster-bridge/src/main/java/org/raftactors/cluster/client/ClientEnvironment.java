@@ -5,7 +5,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Scheduler;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.remoting.LargeMessages;
 import scala.concurrent.ExecutionContextExecutor;
 
@@ -41,6 +43,12 @@ record ClientEnvironment(
   /** The most that a message with several commands carries. */
   int maxBatchBytes() {
     return WaitingProposals.maxBatchBytes(maxRequestBytes);
+  }
+
+  /** Tells whether the map has an open split, merge or removal of a partition. */
+  boolean isReshaping(PartitionId id) {
+    MappedPartition partition = routes.map().partition(id);
+    return partition != null && partition.plan().isPresent();
   }
 
   /** For back-off. Used by many threads. */

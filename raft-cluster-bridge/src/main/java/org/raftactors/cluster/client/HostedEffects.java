@@ -20,4 +20,7 @@ interface HostedEffects {
 
   /** Returns the replica to ask when no leader is known. */
   ReplicaId nearest();
+
+  /** Tells whether the partition is being split or merged. */
+  boolean isReshaping();
 }

@@ -90,7 +90,7 @@ final class HostedPipeline {
     this.calls = calls;
     this.channel = calls.channel();
     this.effects = effects;
-    this.backOff = new BackOff(settings.backOffMin(), settings.backOffMax(), random);
+    this.backOff = new BackOff(settings, random, effects::isReshaping);
     this.suspectAfter = settings.suspectAfter().toNanos();
     this.maxBatchBytes = maxBatchBytes;
     this.target = effects.nearest();
@@ -176,7 +176,8 @@ final class HostedPipeline {
 
   private void failed(ProposalResult<byte[]> result, long now) {
     if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
-      notBefore = Math.max(notBefore, now + rejected.retryAfter().toNanos());
+      Duration wait = backOff.after(rejected.reason(), rejected.retryAfter());
+      notBefore = Math.max(notBefore, now + wait.toNanos());
       if (rejected.reason() != RejectReason.OVERLOADED) {
         load.restart(now);
         sure = false;

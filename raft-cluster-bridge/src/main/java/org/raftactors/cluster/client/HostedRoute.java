@@ -216,6 +216,11 @@ final class HostedRoute implements HostedEffects {
     return environment.routes().nearest(mapped());
   }
 
+  @Override
+  public boolean isReshaping() {
+    return environment.isReshaping(partition.id());
+  }
+
   private MappedPartition mapped() {
     partition =
         Objects.requireNonNullElse(environment.routes().map().partition(partition.id()), partition);

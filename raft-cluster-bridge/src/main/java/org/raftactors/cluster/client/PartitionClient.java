@@ -269,6 +269,11 @@ final class PartitionClient {
       describe(nearest);
     }
 
+    @Override
+    public boolean isReshaping() {
+      return environment.isReshaping(partition);
+    }
+
     private void describe(ReplicaId replica) {
       environment
           .routes()

@@ -80,8 +80,10 @@ final class PendingRead extends Addressed {
                 .of(to.id(), level)
                 .or(() -> client.routing().leader(to.id()))
                 .orElse(nearest);
-    ReadPlan plan =
-        new ReadPlan(environment.settings(), to.replicas(), first, environment.random(), deadline);
+    BackOff backOff =
+        new BackOff(
+            environment.settings(), environment.random(), () -> environment.isReshaping(to.id()));
+    ReadPlan plan = new ReadPlan(environment.settings(), to.replicas(), first, backOff, deadline);
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     return perform(course, plan.proceed(environment.now()));
   }

@@ -22,4 +22,7 @@ interface PipelineEffects {
 
   /** Ask only the replica on this node, which costs next to nothing. */
   void lookHere();
+
+  /** Tell whether the partition is being split or merged. */
+  boolean isReshaping();
 }

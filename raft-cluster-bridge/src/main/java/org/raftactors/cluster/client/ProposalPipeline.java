@@ -102,7 +102,7 @@ final class ProposalPipeline {
     this.local = local;
     this.target = local;
     this.effects = effects;
-    this.backOff = new BackOff(settings.backOffMin(), settings.backOffMax(), random);
+    this.backOff = new BackOff(settings, random, effects::isReshaping);
     this.silence = new LeaderSilence(settings);
   }
 
@@ -347,8 +347,9 @@ final class ProposalPipeline {
     } else {
       load.forget();
     }
-    if (rejected.retryAfter().compareTo(pause) > 0) {
-      pause = rejected.retryAfter();
+    Duration wait = backOff.after(rejected.reason(), rejected.retryAfter());
+    if (wait.compareTo(pause) > 0) {
+      pause = wait;
     }
   }
 

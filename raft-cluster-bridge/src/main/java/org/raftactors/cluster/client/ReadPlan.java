@@ -3,7 +3,6 @@ package org.raftactors.cluster.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadResult.Rejected;
 import org.raftactors.RejectReason;
@@ -68,10 +67,10 @@ final class ReadPlan {
       ClientSettings settings,
       List<MappedReplica> replicas,
       ReplicaId first,
-      RandomGenerator random,
+      BackOff backOff,
       long deadline) {
     this.attemptTimeout = settings.readAttemptTimeout().toNanos();
-    this.backOff = new BackOff(settings.backOffMin(), settings.backOffMax(), random);
+    this.backOff = backOff;
     this.replicas = replicas;
     this.target = first;
     this.deadline = deadline;
@@ -90,17 +89,18 @@ final class ReadPlan {
     if (!Retries.isWorthwhile(rejection.reason())) {
       return new Step.Finish(rejection);
     }
+    Duration wait = backOff.after(rejection.reason(), rejection.retryAfter());
     @Nullable ReplicaId hint = rejection.leader().orElse(null);
     if (hint != null && !hint.equals(target) && hops < MAX_HOPS) {
       hops++;
       target = hint;
-      return pause(rejection.retryAfter().toNanos(), now);
+      return pause(wait.toNanos(), now);
     }
     hops = 0;
     if (rejection.reason() != RejectReason.OVERLOADED) {
       target = next();
     }
-    return pause(backOff.next(rejection.retryAfter()), now);
+    return pause(backOff.next(wait), now);
   }
 
   /** The replica did not answer in time. */

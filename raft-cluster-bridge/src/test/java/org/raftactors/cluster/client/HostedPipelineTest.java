@@ -59,6 +59,7 @@ class HostedPipelineTest implements HostedEffects {
   private long index;
   private long submitted;
   private int messages;
+  private boolean reshaping;
 
   @Override
   public void send(HostedBatch batch, List<Payload> entries) {
@@ -78,6 +79,11 @@ class HostedPipelineTest implements HostedEffects {
   @Override
   public ReplicaId nearest() {
     return NEAR;
+  }
+
+  @Override
+  public boolean isReshaping() {
+    return reshaping;
   }
 
   /** The position of each command is the number of its call. */
@@ -146,6 +152,23 @@ class HostedPipelineTest implements HostedEffects {
   private void openWith(int count) {
     submit(count, 60_000);
     answer(0, this::apply);
+  }
+
+  @Test
+  void childOfASplit_isAskedAgainSoon_whileItStarts() {
+    reshaping = true;
+    submit(1, 60_000);
+    var starting =
+        new ProposalResult.Rejected<byte[]>(
+            RejectReason.RESTORING, Optional.empty(), Duration.ofSeconds(1));
+    while (now < 800 * MILLI) {
+      answer(0, any -> starting);
+      assertThat(pipeline.nextDeadline() - now).isLessThanOrEqualTo(100 * MILLI);
+      now = pipeline.nextDeadline();
+      pipeline.advance(now);
+    }
+    assertThat(messages).isLessThan(50);
+    serve();
   }
 
   @Test

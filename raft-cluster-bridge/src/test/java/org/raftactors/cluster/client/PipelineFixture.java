@@ -80,9 +80,15 @@ abstract class PipelineFixture {
             public void lookHere() {
               looksHere++;
             }
+
+            @Override
+            public boolean isReshaping() {
+              return reshaping;
+            }
           });
   final Set<ProposalBatch> open = new HashSet<>();
   boolean flushAsked;
+  boolean reshaping;
   int looksHere;
   long now = 10_000 * MILLI;
 

@@ -244,4 +244,9 @@ final class PipelineSchedule implements PipelineEffects {
 
   @Override
   public void lookHere() {}
+
+  @Override
+  public boolean isReshaping() {
+    return false;
+  }
 }

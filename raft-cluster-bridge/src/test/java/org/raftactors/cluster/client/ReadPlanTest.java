@@ -27,8 +27,14 @@ class ReadPlanTest {
           ProposalPipelineTest.settings(),
           Stream.of(ONE, TWO, THREE).map(ReadPlanTest::replica).toList(),
           ONE,
-          new SplittableRandom(3),
+          new BackOff(ProposalPipelineTest.settings(), new SplittableRandom(3), this::isReshaping),
           5 * SECOND);
+
+  private boolean reshaping;
+
+  private boolean isReshaping() {
+    return reshaping;
+  }
 
   private static MappedReplica replica(ReplicaId id) {
     return new MappedReplica(id, new NodeId("n" + id.value()), ReplicaRole.VOTER);
@@ -78,6 +84,26 @@ class ReadPlanTest {
         new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ofSeconds(2));
     assertThat(plan.rejected(overloaded, 0)).isEqualTo(new ReadPlan.Step.Pause(2 * SECOND));
     assertThat(asked(plan.proceed(2 * SECOND))).isEqualTo(ONE);
+  }
+
+  @Test
+  void partitionThatIsReshaped_isAskedAgainSoon_forSomeSeconds() {
+    reshaping = true;
+    Rejected<byte[]> starting =
+        new Rejected<>(RejectReason.RESTORING, Optional.empty(), Duration.ofSeconds(1));
+    long waited = 0;
+    while (waited < 3 * SECOND) {
+      long pause = ((ReadPlan.Step.Pause) plan.rejected(starting, 0)).nanos();
+      assertThat(pause).isBetween(SECOND / 200, Math.max(SECOND / 100, waited / 8));
+      waited += pause;
+    }
+    assertThat(plan.rejected(starting, 0)).isEqualTo(new ReadPlan.Step.Pause(SECOND));
+  }
+
+  @Test
+  void overload_countsDuringASplitToo() {
+    reshaping = true;
+    overloadedReplica_isAskedAgain_afterTheNamedTime();
   }
 
   @Test
