@@ -283,9 +283,13 @@ final class Replica {
     if (index <= state.commitIndex()) {
       return false;
     }
+    boolean passesFence = state.generationAt(index) != state.generationAt(state.commitIndex());
     state.commitTo(index);
     proposals.committed(index);
     applying.advance();
+    if (passesFence) {
+      leading.heartbeat(); // keys wait for the followers, and no append may follow for a while
+    }
     reconfiguration.committed(leading, isOwnTermCommitted());
     return true;
   }
