@@ -1,6 +1,6 @@
 package org.raftactors.testkit;
 
-/** Something that simulated clients use besides plain proposals and reads. More may be added. */
+/** Something that a simulation uses besides plain proposals and reads. More may be added. */
 public enum Feature {
   /** Commands go through a session, several at a time, and are repeated until they are answered. */
   SESSIONS,
@@ -15,5 +15,7 @@ public enum Feature {
   /** Some reads go to any replica, with the token of their client's last answer. */
   TOKEN_READS,
   /** Two streams follow the log, and resume from their last token now and then. */
-  STREAMS
+  STREAMS,
+  /** The partition falls asleep between requests, in two of three runs. */
+  SLEEP
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
 import org.raftactors.SnapshotReader;
 
-/** Sessions, request ids, tickets, timers, read levels and streams at real replicas. */
+/** Sessions, request ids, tickets, timers, read levels, streams and sleep at real replicas. */
 @ExtendWith(QuietLogs.class)
 class FeaturesInSimulationsTest {
   private static final long FIRST = Long.getLong("features.seed", 1);
@@ -136,6 +136,22 @@ class FeaturesInSimulationsTest {
             .run();
 
     assertThat(report.elections()).isGreaterThan(report.seeds());
+  }
+
+  /** Also run with a planted bug. */
+  static SimulationReport runTimersInSleep() {
+    return withEverything()
+        .using(Feature.TIMERS, Feature.SLEEP)
+        .faults()
+        .clients(1)
+        .operations(10)
+        .seeds(1, 3)
+        .run();
+  }
+
+  @Test
+  void timers_fire_inAPartitionThatSleeps() {
+    assertThat(runTimersInSleep().trace()).anyMatch(line -> line.contains("falls asleep"));
   }
 
   @Test

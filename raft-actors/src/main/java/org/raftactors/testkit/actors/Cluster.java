@@ -30,6 +30,7 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final AppliedLog log;
   private final States<C, Q, R, M> states;
   private final Staleness staleness;
+  private final SleepWatches sleepWatches;
   private final List<Node<C, Q, R, M>> nodes = new ArrayList<>();
   private final RandomGenerator random;
   private final RandomGenerator machines;
@@ -67,6 +68,7 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
             plan.deterministicApply(),
             index -> staleness.applied(index, system.loop().now()));
     this.states = new States<>(plan, load.questions(), log, findings);
+    this.sleepWatches = new SleepWatches(this, randoms.of("sleep"));
     List<ReplicaId> ids =
         LongStream.rangeClosed(1, plan.replicas()).mapToObj(ReplicaId::new).toList();
     for (ReplicaId id : ids) {
@@ -171,6 +173,10 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   States<C, Q, R, M> states() {
     return states;
+  }
+
+  SleepWatches sleepWatches() {
+    return sleepWatches;
   }
 
   Staleness staleness() {

@@ -16,6 +16,7 @@ final class Disks {
   private Trace trace;
   private long maxLatencyNanos;
   private double readFailures;
+  private boolean healed;
 
   Disks(EventLoop loop) {
     this.loop = loop;
@@ -34,6 +35,7 @@ final class Disks {
     random = generator;
     maxLatencyNanos = latencyNanos;
     readFailures = 0;
+    healed = false;
     trace = toTrace;
   }
 
@@ -45,6 +47,12 @@ final class Disks {
   /** The probability that reading, or saving a snapshot, fails. */
   void readFailures(double probability) {
     readFailures = probability;
+  }
+
+  /** From now on nothing fails, and no thread waits for long: that may outlast any timeout. */
+  void heal() {
+    readFailures = 0;
+    healed = true;
   }
 
   boolean failsRead() {
@@ -62,7 +70,7 @@ final class Disks {
 
   /** The time that a thread waits for a disk: now and then for many elections' time. */
   long blockingNanos() {
-    long most = chance(0.1) ? Math.max(maxLatencyNanos, SLOW_NANOS) : maxLatencyNanos;
+    long most = chance(0.1) && !healed ? Math.max(maxLatencyNanos, SLOW_NANOS) : maxLatencyNanos;
     return Randoms.skewed(random, maxLatencyNanos / 100, most);
   }
 

@@ -247,7 +247,7 @@ final class Nemesis<C, Q, R, M extends StateMachine<C, Q, R>> {
   void heal() {
     stop();
     cluster.trace().add("nemesis", "heals everything");
-    cluster.system().disks().readFailures(0);
+    cluster.system().disks().heal();
     cluster.network().heal();
     cluster.calm();
     for (Node<C, Q, R, M> node : cluster.nodes()) {

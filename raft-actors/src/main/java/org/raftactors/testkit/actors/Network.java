@@ -75,6 +75,10 @@ final class Network {
     cuts.add(new Direction(from, to));
   }
 
+  boolean isCut(long from, long to) {
+    return cuts.contains(new Direction(from, to));
+  }
+
   void mend(long from, long to) {
     cuts.remove(new Direction(from, to));
   }

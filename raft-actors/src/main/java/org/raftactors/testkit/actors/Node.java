@@ -17,7 +17,6 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.PartitionParent;
@@ -187,7 +186,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
             system -> limits,
             system -> ReplicaLinks.NONE,
             new Tenancies(),
-            ReplicaLookup.NONE));
+            cluster.sleepWatches().started(this)));
   }
 
   private ObservedMachine<C, Q, R> observe(

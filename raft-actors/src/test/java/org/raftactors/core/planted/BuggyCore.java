@@ -3,14 +3,12 @@ package org.raftactors.core.planted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,9 +23,6 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
-import org.apache.pekko.actor.DeadLetterSuppression;
-import org.jspecify.annotations.NullMarked;
-import org.raftactors.core.RaftCore;
 
 /**
  * The core with a bug in it, compiled in memory, and everything that tests the core, in a class
@@ -93,15 +88,7 @@ final class BuggyCore extends ClassLoader {
     sources.forEach((name, text) -> files.add(new Source(name, text)));
     StringWriter errors = new StringWriter();
     List<String> options =
-        List.of(
-            "-proc:none",
-            "-nowarn",
-            "-classpath",
-            String.join(
-                File.pathSeparator,
-                home(RaftCore.class),
-                jspecify(),
-                home(DeadLetterSuppression.class)));
+        List.of("-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
     try (JavaFileManager manager =
         new MemoryFiles(compiler.getStandardFileManager(null, null, null), classes)) {
       boolean compiled = compiler.getTask(errors, manager, null, options, null, files).call();
@@ -112,18 +99,6 @@ final class BuggyCore extends ClassLoader {
     Map<String, byte[]> bytes = new HashMap<>();
     classes.forEach((name, content) -> bytes.put(name, content.toByteArray()));
     return bytes;
-  }
-
-  private static String jspecify() {
-    return home(NullMarked.class);
-  }
-
-  private static String home(Class<?> type) {
-    try {
-      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException("cannot locate " + type, e);
-    }
   }
 
   @Override

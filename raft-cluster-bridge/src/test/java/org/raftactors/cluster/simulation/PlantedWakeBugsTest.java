@@ -1,0 +1,43 @@
+package org.raftactors.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Bugs in the rules of waking that belong to the node, and the scenario that finds each. */
+class PlantedWakeBugsTest {
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          stuck-part-wakes-nobody; !stuck.isEmpty(); false; stoppedLeader_wakesItsPartOfTheNumber
+          full-disk-wakes-nobody; hadRoom && !hasRoom; false; shortageOfRoom_wakesAllOnce
+          no-second-try; leader() == null && hasMajority(sleeper); leader() == null && false; \
+          replicaWithoutLeader_triesAgain_ifItHearsAMajority
+          """)
+  void plantedBug_failsItsScenario(
+      String name, String original, String replacement, String scenario, @TempDir Path directory)
+      throws IOException, ReflectiveOperationException {
+    var bug =
+        new ClusterBug(name, Promise.CONVERGENCE, "node/Sleepers.java", original, replacement);
+    try (URLClassLoader buggy = bug.plant(directory)) {
+      Class<?> scenarios = buggy.loadClass("org.raftactors.cluster.node.SleepersTest");
+      Constructor<?> constructor = scenarios.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      Object nodes = constructor.newInstance();
+      Method play = scenarios.getDeclaredMethod(scenario);
+      play.setAccessible(true);
+
+      assertThatThrownBy(() -> play.invoke(nodes)).hasCauseInstanceOf(AssertionError.class);
+    }
+  }
+}
