@@ -18,7 +18,7 @@ final class WakeQueue {
     /** The partition may have no leader. */
     NEXT(WakeCause.CHECK, 1),
     /** No election waits for it. A node that is back has to start a replica for each of these. */
-    LAST(WakeCause.CHECK, 10);
+    LAST(WakeCause.CHECK, 30);
 
     private final WakeCause cause;
     private final int price;

@@ -133,7 +133,7 @@ class SleepersTest {
   void downgradedNode_wakesItsLeadersSlowly() {
     n1.sleepers.heard(n3.id, 2, Optional.empty());
     assertThat(n1.watch(1).knowsSleep(R3)).isFalse();
-    assertThat(n1.sleepers.take(Duration.ofSeconds(1))).hasSize(100);
+    assertThat(n1.sleepers.take(Duration.ofSeconds(3))).hasSize(100);
   }
 
   @Test
