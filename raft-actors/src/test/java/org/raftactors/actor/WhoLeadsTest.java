@@ -102,7 +102,9 @@ class WhoLeadsTest {
     partition.commit("a");
     ReplicaId id = partition.awaitLeader();
     Semaphore steps = ((Stepwise) partition.ledger(id)).steps;
-    long applied = partition.describe(id).appliedIndex();
+    long applied = partition.describe(id).commitIndex();
+    // The proposer hears of its command before the replica does.
+    TestPartition.await(() -> partition.describe(id).appliedIndex() == applied);
     List<Payload> commands = Collections.nCopies(5000, Payload.of(PlainCodecs.TEXT.encode("b")));
     partition
         .ref(id)
