@@ -107,6 +107,12 @@ class SimulationTest {
     holds(5650889118208440263L);
   }
 
+  /** The only snapshot is damaged, and the replay of the log takes another at a lower index. */
+  @Test
+  void damagedSnapshot_displacesNoGoodOne_afterAStartThatFoundNone() {
+    holds(-8922393712892716947L);
+  }
+
   private static List<Long> knownSeeds() throws IOException {
     List<Long> seeds = new ArrayList<>();
     try (InputStream in =

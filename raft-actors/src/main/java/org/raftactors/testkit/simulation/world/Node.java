@@ -162,8 +162,8 @@ final class Node implements ReplicaView {
     LostFiles.draw(this, world);
     Start start = Start.of(this, durable);
     SnapshotFile file = start.file();
-    if (file != null) {
-      files.tried(file.index());
+    if (file != null || start.position().index() == 0) { // storage of its own tries none
+      files.tried(start.position().index());
     }
     world.safety().restarted(this, file == null ? start.position().index() : 0);
     if (file != null) {
