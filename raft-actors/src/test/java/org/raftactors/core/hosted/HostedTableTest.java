@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Close;
@@ -29,6 +30,7 @@ class HostedTableTest {
   private final TestTable log = new TestTable();
 
   @Test
+  @DisplayName("53: a request that is repeated in a session is applied once")
   void lane_appliesEachNumberOnceAndInOrder() {
     LaneId lane = log.open(100);
     log.expect(Kind.EARLY, new Numbered(0, lane, 2, 1, 0, B));
@@ -165,6 +167,7 @@ class HostedTableTest {
   }
 
   @Test
+  @DisplayName("S-9: an open ticket ends")
   void ticket_expires_inAnIdlePartition() {
     log.apply(new Prepare(0, id(1), 60_000, 100, A));
     log.millis += 60_000;
