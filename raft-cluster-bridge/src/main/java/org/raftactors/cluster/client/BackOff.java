@@ -17,12 +17,17 @@ final class BackOff {
   private static final long BRISK_FOR = Duration.ofSeconds(3).toNanos();
   private static final int BRISK_PART = 8;
 
+  /** Pauses in a row until the first look, and brisk ones between two looks. */
+  private static final int LOOK_AFTER = 3;
+
   private final long min;
   private final long max;
   private final RandomGenerator random;
   private final BooleanSupplier reshaping;
   private int failures;
+  private int briskPauses;
   private long briskWait;
+  private boolean wasBrisk;
 
   /**
    * Makes one without failures.
@@ -36,24 +41,27 @@ final class BackOff {
     this.reshaping = reshaping;
   }
 
-  /** Number of pauses in a row, without the brisk ones. */
-  int failures() {
-    return failures;
+  /** Tells whether all replicas should be asked who leads during the pause that has just begun. */
+  boolean isLookDue() {
+    return wasBrisk ? briskPauses % LOOK_AFTER == 0 : failures + briskPauses >= LOOK_AFTER;
   }
 
   void reset() {
     failures = 0;
+    briskPauses = 0;
     briskWait = 0;
   }
 
   /** The wait that a rejection needs. A replica that starts names the time of an election. */
   Duration after(RejectReason reason, Duration retryAfter) {
-    return reason != RejectReason.OVERLOADED && isBrisk() ? Duration.ZERO : retryAfter;
+    boolean starts = reason == RejectReason.RESTORING || reason == RejectReason.NOT_LEADER;
+    return starts && isBrisk() ? Duration.ZERO : retryAfter;
   }
 
   /** The next pause in nanoseconds, at least the given one. */
   long next(Duration atLeast) {
-    return Math.max(atLeast.toNanos(), isBrisk() ? nextBrisk() : nextDoubled());
+    wasBrisk = isBrisk();
+    return Math.max(atLeast.toNanos(), wasBrisk ? nextBrisk() : nextDoubled());
   }
 
   private boolean isBrisk() {
@@ -63,6 +71,7 @@ final class BackOff {
   private long nextBrisk() {
     long bound = Math.min(max, Math.max(min, briskWait / BRISK_PART));
     long pause = bound - random.nextLong(bound / 2 + 1);
+    briskPauses++;
     briskWait += pause;
     return pause;
   }

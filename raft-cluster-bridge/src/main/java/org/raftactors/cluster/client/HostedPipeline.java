@@ -39,9 +39,6 @@ final class HostedPipeline {
   /** Number of hints that are followed without a pause: two replicas may name each other. */
   private static final int MAX_HOPS = 2;
 
-  /** Pauses in a row after which all replicas are asked who leads. */
-  private static final int FAILURES_BEFORE_LOOK = 2;
-
   /** Bytes that a message needs for each entry beside the entry. */
   private static final int ENTRY_OVERHEAD = 32;
 
@@ -271,10 +268,11 @@ final class HostedPipeline {
       return 0;
     }
     hops = 0;
-    if (!sure && backOff.failures() >= FAILURES_BEFORE_LOOK) {
+    long pause = backOff.next(Duration.ZERO);
+    if (!sure && backOff.isLookDue()) {
       effects.look(true);
     }
-    return backOff.next(Duration.ZERO);
+    return pause;
   }
 
   private void startOver(ReplicaId with) {

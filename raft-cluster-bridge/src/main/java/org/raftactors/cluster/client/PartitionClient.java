@@ -234,8 +234,8 @@ final class PartitionClient {
                 batch.proposals.size(), some -> answered(batch, some.first(), some.results()));
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
         ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor(), fence);
-        int mostBytes = Math.max(environment.maxBatchBytes(), commands.get(0).length());
-        replica.tell(environment.large().fit(replica, message, mostBytes));
+        int bytes = commands.size() == 1 ? commands.get(0).length() : environment.maxBatchBytes();
+        replica.tell(environment.large().fit(replica, message, bytes));
       }
     }
 

@@ -14,7 +14,7 @@ final class ProposalBatch {
   /** Number of them in flight with it. */
   int open;
 
-  /** Under which its answers come; 0 for a proposal alone. The sender's. */
+  /** Under which its answers come; 0 if it could not be sent. The sender's. */
   long id;
 
   ProposalBatch(List<PendingProposal> proposals, ReplicaId to) {

@@ -46,9 +46,6 @@ final class ProposalPipeline {
   /** Number of hints that are followed without a pause: two replicas may name each other. */
   private static final int MAX_HOPS = 2;
 
-  /** Rejections by this node's replica without a hint after which the others are asked too. */
-  private static final int FAILURES_BEFORE_LOOK = 2;
-
   private static final long NEVER = Long.MAX_VALUE;
 
   private final PipelineEffects effects;
@@ -384,7 +381,7 @@ final class ProposalPipeline {
       } else if (!stay) {
         target = local;
       }
-      if (backOff.failures() > FAILURES_BEFORE_LOOK) {
+      if (backOff.isLookDue()) {
         effects.look();
       }
     }

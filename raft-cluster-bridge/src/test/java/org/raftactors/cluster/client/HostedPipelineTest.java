@@ -59,6 +59,7 @@ class HostedPipelineTest implements HostedEffects {
   private long index;
   private long submitted;
   private int messages;
+  private int looksEverywhere;
   private boolean reshaping;
 
   @Override
@@ -74,7 +75,9 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   @Override
-  public void look(boolean everywhere) {}
+  public void look(boolean everywhere) {
+    looksEverywhere += everywhere ? 1 : 0;
+  }
 
   @Override
   public ReplicaId nearest() {
@@ -168,6 +171,7 @@ class HostedPipelineTest implements HostedEffects {
       pipeline.advance(now);
     }
     assertThat(messages).isLessThan(50);
+    assertThat(looksEverywhere).as("another replica may lead already").isBetween(1, messages / 3);
     serve();
   }
 

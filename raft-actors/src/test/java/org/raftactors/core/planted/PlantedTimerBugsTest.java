@@ -10,7 +10,7 @@ import org.raftactors.testkit.QuietLogs;
 
 /** A timer wakes its partition by a rule of the shell, which the simulation of actors guards. */
 @ExtendWith(QuietLogs.class)
-class PlantedTimerSleepBugTest {
+class PlantedTimerBugsTest {
 
   private static final PlantedBug BUG =
       new PlantedBug(
