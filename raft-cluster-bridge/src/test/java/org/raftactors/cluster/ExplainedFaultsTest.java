@@ -329,7 +329,9 @@ class ExplainedFaultsTest {
         "raft-actors.persistence.rocksdb.store.min-free-disk = "
             + cluster.directory.toFile().getUsableSpace() / 2 * 5;
     up("n4", "raft-actors.node.join = on", full);
-    finds("n1", "disk-full: n4", "move-waits: .* to n4 waits: n4 has a full disk");
+    // The move may begin before the first report of that disk.
+    String begun = "move-waits: .* to n4 waits: n4 has a full disk";
+    finds("n1", "disk-full: n4", begun + "|placement-waits: .* no disk of \\[n4] has room");
 
     // Without this actor, a node looks like one of the first release.
     cluster
