@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
+import org.raftactors.core.membership.ReplicaId;
 
 /** Findings for states that are hard to hold still in a real cluster, and their absence. */
 class DiagnosisTest {
@@ -60,6 +62,20 @@ class DiagnosisTest {
     n1.placement = Optional.of(new PlacementFacts(waits, Map.of()));
 
     assertThat(found()).containsExactly("WARNING placement-waits", "INFO placement-waits");
+  }
+
+  @Test
+  void openMove_isTold_withItsWait() {
+    PartitionId id = new PartitionId(1);
+    ClusterMap map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    Optional<ReplicaId> leaving = Optional.of(new ReplicaId(3));
+    scene.map =
+        Planner.after(map, new SystemCommand.Assign(map.version(), id, Optional.empty(), leaving));
+    long move = Objects.requireNonNull(scene.map.partition(id)).move().orElseThrow().id();
+    n1.placement = Optional.of(new PlacementFacts(List.of(), Map.of(move, "r2 has not answered")));
+
+    assertThat(found()).contains("WARNING move-waits");
+    assertThat(text()).contains("from n3 waits: r2 has not answered");
   }
 
   @Test
