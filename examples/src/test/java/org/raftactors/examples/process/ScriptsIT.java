@@ -88,11 +88,19 @@ class ScriptsIT {
     }
   }
 
+  private static void assertSecondStartLeavesAlone(String data) throws Exception {
+    Ended second = run(Map.of(), "kv-cluster", "--fresh", "--data-dir", data);
+    assertThat(second.status()).isEqualTo(1);
+    assertThat(second.output()).contains("is running");
+    assertThat(Path.of(data, "n1")).isNotEmptyDirectory();
+  }
+
   @Test
   void kvCluster_servesAfterAKillAndStopsAllItStarted() throws Exception {
     int port = FreePorts.findBlock(6);
     int http = port + 3;
     Path output = ROOT.resolve("cluster.out");
+    String data = ROOT.resolve("my data").toString();
     Process cluster =
         start(
             output,
@@ -101,7 +109,7 @@ class ScriptsIT {
                 BIN.resolve("kv-cluster").toString(),
                 "--fresh",
                 "--data-dir",
-                ROOT.resolve("data").toString(),
+                data,
                 "--port",
                 Integer.toString(port),
                 "--http-port",
@@ -118,16 +126,14 @@ class ScriptsIT {
       Map<String, String> toAll =
           Map.of(
               "KV_NODES",
-              "http://127.0.0.1:"
-                  + http
-                  + ",http://127.0.0.1:"
-                  + (http + 1)
-                  + ",http://127.0.0.1:"
-                  + (http + 2));
+              "http://127.0.0.1:%d,http://127.0.0.1:%d,http://127.0.0.1:%d"
+                  .formatted(http, http + 1, http + 2));
       assertThat(run(toAll, "kv", "put", "a key", "1").status()).isZero();
+      assertSecondStartLeavesAlone(data);
       nodes.get(0).destroyForcibly();
       awaiting("kv-cluster tells how to start the node again")
           .until(() -> Files.readString(output).contains("kv-node --node-id n1"));
+
       // Its leader may have died with it: until there is another, a request is refused (3), or
       // was on its way to the dead node and nobody knows (4). Swapped once, it is never again.
       awaiting("the surviving nodes swap")
@@ -140,7 +146,7 @@ class ScriptsIT {
       assertThat(run(toAll, "kv", "get", "a key").output()).endsWith("2");
       cluster.destroy();
       assertThat(cluster.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(Files.readString(output)).contains("Stopped. The data stays in");
+      assertThat(Files.readString(output)).contains("Stopped. The data stays in", "my\\ data/n1");
       assertThat(nodes).hasSize(3).noneMatch(ProcessHandle::isAlive);
     } finally {
       List<ProcessHandle> started = cluster.descendants().toList(); // also before it is ready
