@@ -113,6 +113,18 @@ class SimulationTest {
     holds(-8922393712892716947L);
   }
 
+  /** Of three new voters one is away, one has lost its state, and the third lags behind its log. */
+  @Test
+  void majority_needNotServe_ifOnlyAVoterThatLeavesHasTheState() {
+    holds(3674714268940171584L);
+  }
+
+  /** A heartbeat of an old term wakes the followers alone, and they hold an election. */
+  @Test
+  void timeOfTheLog_isJudged_duringAnElection() {
+    holds(882116480043130446L);
+  }
+
   private static List<Long> knownSeeds() throws IOException {
     List<Long> seeds = new ArrayList<>();
     try (InputStream in =

@@ -1,6 +1,7 @@
 package org.raftactors.testkit.simulation.world;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -9,6 +10,7 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.write.DurableState;
 import org.raftactors.testkit.simulation.check.Majority;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Request;
@@ -167,7 +169,29 @@ final class HealingPhase {
     Configuration committed = world.safety().committedMembers();
     List<Node> voters = members.stream().filter(node -> committed.isVoter(node.id())).toList();
     return world.membersInForce().stream().allMatch(c -> isMajority(c, members, null))
-        && (voters.size() == members.size() || !isLed(members) || hasState(voters));
+        && (voters.size() == members.size() || !isLed(members) || hasState(voters))
+        && !needsOneThatLeaves(members);
+  }
+
+  /**
+   * Returns whether the longest log belongs to a replica without state, and only a voter that this
+   * log drops has a state that reaches it. That one never leads, like a learner.
+   */
+  private static boolean needsOneThatLeaves(List<Node> members) {
+    Node longest =
+        members.stream()
+            .max(
+                Comparator.comparingLong((Node node) -> node.disk().state().last().term())
+                    .thenComparingLong(node -> node.durable().lastIndex()))
+            .orElseThrow();
+    DurableState log = longest.disk().state();
+    List<Node> staying =
+        members.stream().filter(node -> log.configurations().latest().isVoter(node.id())).toList();
+    long base = log.base().position().index();
+    return staying.size() < members.size()
+        && Start.isMissing(longest)
+        && staying.stream()
+            .allMatch(node -> Start.isMissing(node) || node.durable().lastIndex() < base);
   }
 
   /** As few as may elect and commit, whichever members count when that ends. */
@@ -373,7 +397,8 @@ final class HealingPhase {
 
   /** Whatever the clocks say, the time of the log goes on, about as fast as it should. */
   private void checkTime(List<Node> all) {
-    long before = anyLeader().shell().machine().timestampMillis();
+    Node witness = anyLeader().isRunning() ? anyLeader() : all.get(0); // during an election
+    long before = witness.shell().machine().timestampMillis();
     long passing = QUIET_HEARTBEATS * step;
     world.await(() -> false, step, passing);
     require(() -> tries(Request.Kind.PUT, anyLeader()), "write after a while", all);
