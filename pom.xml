@@ -77,6 +77,7 @@
     <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
+    <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <pitest-maven.version>1.22.0</pitest-maven.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <maven-checkstyle-plugin.version>3.6.0</maven-checkstyle-plugin.version>

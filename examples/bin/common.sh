@@ -4,19 +4,24 @@
 bin="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
 project="$(cd "$bin/../.." && pwd)"
 target="$project/examples/target"
+java_found=
 
 fail() {
   echo "$(basename "$0"): $*" >&2
   exit 1
 }
 
-# Sets $java to a Java of at least 17.
+# Sets $java to a Java of at least 17, and $java_build to its exact version.
 find_java() {
+  [ -z "$java_found" ] || return 0
   java="${JAVA_HOME:+$JAVA_HOME/bin/}java"
   command -v "$java" >/dev/null || fail "there is no Java at '$java': install JDK 17 or set JAVA_HOME"
-  local version
-  version="$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.specification\.version = //p')"
+  local properties version
+  properties="$("$java" -XshowSettings:properties -version 2>&1)" || true
+  version="$(sed -n 's/^ *java\.specification\.version = //p' <<<"$properties")"
+  java_build="$(sed -n 's/^ *java\.vm\.version = //p' <<<"$properties")"
   [ "${version%%.*}" -ge 17 ] 2>/dev/null || fail "'$java' is Java ${version:-of an unknown version}, but 17 or later is needed"
+  java_found=yes
 }
 
 # The jar with a module's classes, not those with its sources and documentation.

@@ -5,10 +5,9 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
+import org.raftactors.examples.process.Folders;
 
 /** The launcher: for each round starts nodes, measures, and lets a peer do the same. */
 public final class Benchmark {
@@ -116,10 +115,8 @@ public final class Benchmark {
       System.err.println("The data and logs of the nodes are in " + root);
       return;
     }
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      Folders.delete(root);
     } catch (IOException e) {
       System.err.println("benchmark: " + root + " could not be removed: " + e);
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.raftactors.examples.process.Folders;
 import org.raftactors.examples.process.NodeProcess;
 
 /** One run: nodes, load, faults, healing, verdict. */
@@ -119,7 +120,7 @@ public final class Chaos {
     if (result.status() != 0 || options.keep()) {
       System.err.println("chaos: data and logs of the nodes are in " + root);
     } else {
-      delete(root);
+      Folders.delete(root);
     }
     return result;
   }
@@ -129,14 +130,6 @@ public final class Chaos {
       cluster.close();
     } catch (IOException e) {
       System.err.println("chaos: " + e);
-    }
-  }
-
-  private static void delete(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.examples.process.SharedClasses;
 
 /**
  * A minute of kills, pauses, cuts and damaged files, while partitions split, merge and move, and
@@ -19,7 +18,7 @@ class ChaosIT {
   @Test
   @DisplayName("50, 52: nodes killed, paused, cut off and damaged under load keep all promises")
   void cluster_keepsAllPromises_whileNodesAreKilledPausedCutOffAndDamaged() throws Exception {
-    SharedClasses.prepare();
+
     ChaosOptions options =
         ChaosOptions.parse(
             Path.of("bin", "chaos-node"),

@@ -53,7 +53,7 @@ class ScriptsIT {
     return new Ended(process.exitValue(), Files.readString(output));
   }
 
-  private static Map<String, String> smallNodes() throws Exception {
+  private static Map<String, String> smallNodes() {
     return Map.of("JAVA_OPTS", "-Xmx256m " + SharedClasses.options());
   }
 
@@ -68,6 +68,15 @@ class ScriptsIT {
     assertThat(bad.status()).isEqualTo(2);
     assertThat(bad.output()).contains("kv-node: --port is 'http', but must be a number from 1 to");
     assertThat(run(Map.of(), "kv-cluster", "--port", "x").output()).contains("a port is 'x'");
+  }
+
+  @Test
+  void kvNode_loadsItsClassesFromTheArchiveOfTheBuild_unlessItIsToWriteOne() throws Exception {
+    assertThat(run(Map.of("JAVA_OPTS", "-Xlog:class+load"), "kv-node", "--help").output())
+        .contains("kv.KvNode source: shared objects file");
+    // A JVM that has such an archive refuses to write another.
+    Ended own = run(Map.of("JAVA_OPTS", "-XX:ArchiveClassesAtExit=own.jsa"), "kv-node", "--help");
+    assertThat(own.status()).as(own.output()).isZero();
   }
 
   @Test

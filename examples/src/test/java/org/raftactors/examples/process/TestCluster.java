@@ -67,7 +67,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void beforeEach(ExtensionContext context) throws Exception {
-    SharedClasses.prepare();
+
     root =
         Path.of(
             "target",
