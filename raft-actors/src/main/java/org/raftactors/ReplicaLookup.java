@@ -36,6 +36,16 @@ public interface ReplicaLookup {
   }
 
   /**
+   * Tells whether the replica stands in the very first election of its partition without waiting
+   * for a timeout. Asked at each start, and without effect once the replica has seen an election.
+   *
+   * @return true at one of the voters, so that a new partition serves sooner
+   */
+  default boolean campaignsFirst() {
+    return false;
+  }
+
+  /**
    * Tells whether the others should lead rather than this replica. It then lets three election
    * time-outs pass before it campaigns. Asked as {@link #find} is.
    *

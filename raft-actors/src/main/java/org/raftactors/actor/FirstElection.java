@@ -11,8 +11,8 @@ import org.raftactors.reshape.Birth;
 
 /**
  * The replica's half of a deferred start: campaigns at once if its {@link StartGate} says so, and
- * tells that how far it is. The child of a split campaigns at once where its parent leads. Belongs
- * to the first incarnation; nothing is durable.
+ * tells that how far it is. The child of a split campaigns at once where its parent leads, and an
+ * empty partition where its node says so. Belongs to the first incarnation; nothing is durable.
  */
 final class FirstElection {
 
@@ -25,7 +25,7 @@ final class FirstElection {
   private StartGate.Stage told = StartGate.Stage.READING;
   private boolean wanted;
 
-  /** Null unless this is the candidate of a child that has had no election. */
+  /** Null unless this is the candidate of a partition that has had no election. */
   private @Nullable FirstCampaign newborn;
 
   FirstElection(Incarnation<?, ?, ?> incarnation, RaftCore core) {
@@ -38,6 +38,8 @@ final class FirstElection {
       long now = incarnation.blueprint().environment().clock().nanos();
       FirstCampaign campaign = new FirstCampaign(core, birth.seed().position().term(), now);
       this.newborn = birth.campaigns() ? campaign : null;
+    } else if (start == null && incarnation.blueprint().environment().lookup().campaignsFirst()) {
+      this.newborn = new FirstCampaign(core);
     }
   }
 

@@ -1,19 +1,24 @@
 package org.raftactors.core;
 
 /**
- * Shortcut to the first election in the child of a split. Its replicas appear one by one, so the
+ * Shortcut to the first election of a new partition. Its replicas appear one by one, so the
  * candidate asks for pre-votes at short intervals, for one election timeout. Nothing is durable.
  */
 public final class FirstCampaign {
 
-  private static final long REPEAT_NANOS = 20_000_000;
+  /** Keys wait for a child. */
+  private static final long CHILD_REPEAT_NANOS = 20_000_000;
+
+  /** Hundreds of empty partitions may begin at once. */
+  private static final long EMPTY_REPEAT_NANOS = 150_000_000;
 
   private final RaftCore core;
   private final long firstTerm;
+  private final long repeatNanos;
   private long until = ReplicaState.NEVER;
 
   /**
-   * Begins with a core that has just been made.
+   * Begins for the child of a split, with a core that has just been made.
    *
    * @param core of a founder of the child
    * @param firstTerm term of the seed, in which nobody leads, and so nobody was promised a lease
@@ -22,9 +27,21 @@ public final class FirstCampaign {
   public FirstCampaign(RaftCore core, long firstTerm, long now) {
     this.core = core;
     this.firstTerm = firstTerm;
+    this.repeatNanos = CHILD_REPEAT_NANOS;
     if (core.state.term() == firstTerm) {
       core.state.promise.madeNoneSince(now - core.state.settings.electionTimeoutMin());
     }
+  }
+
+  /**
+   * Begins for a partition that starts empty. Does nothing for a replica that has seen an election.
+   *
+   * @param core has just been made
+   */
+  public FirstCampaign(RaftCore core) {
+    this.core = core;
+    this.firstTerm = 0;
+    this.repeatNanos = EMPTY_REPEAT_NANOS;
   }
 
   /**
@@ -44,7 +61,7 @@ public final class FirstCampaign {
       return true;
     }
     if (state.role() == Role.PRE_CANDIDATE) {
-      state.campaignAt(Math.min(state.electionDeadline(), now + REPEAT_NANOS));
+      state.campaignAt(Math.min(state.electionDeadline(), now + repeatNanos));
     }
     return false;
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionSettings;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
@@ -35,8 +36,9 @@ class FirstCampaignTest {
 
   private static RaftCore core(DurableState durable) {
     RaftCore core =
-        new RaftCore(SETTINGS, SELF, durable, RaftLog.empty(BASE), new SplittableRandom(1), 0);
-    core.machineStarted(Birth.SEED, 1_000, 0);
+        new RaftCore(
+            SETTINGS, SELF, durable, RaftLog.empty(durable.base()), new SplittableRandom(1), 0);
+    core.machineStarted(durable.base().position(), 1_000, 0);
     return core;
   }
 
@@ -59,6 +61,22 @@ class FirstCampaignTest {
     }
 
     assertThat(now).isEqualTo(SETTINGS.electionTimeoutMin());
+  }
+
+  @Test
+  void candidateOfAnEmptyPartition_asksAtOnce_unlessItHasSeenAnElection() {
+    SnapshotBase empty = new SnapshotBase(LogPosition.ZERO, BASE.configuration());
+    DurableState initial = DurableState.initial(empty);
+    RaftCore fresh = core(initial);
+    RaftCore restarted =
+        core(
+            initial.after(
+                new Written(new HardState(1, OTHER), empty, LogPosition.ZERO, List.of(), 0), 1));
+
+    assertThat(new FirstCampaign(fresh).hurry(0)).isFalse();
+    assertThat(sent(fresh, new PreVoteRequest(1, LogPosition.ZERO))).isOne();
+    assertThat(new FirstCampaign(restarted).hurry(0)).isTrue();
+    assertThat(sent(restarted, new PreVoteRequest(2, LogPosition.ZERO))).isZero();
   }
 
   @Test

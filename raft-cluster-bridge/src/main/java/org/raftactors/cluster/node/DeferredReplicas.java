@@ -5,8 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -94,16 +96,26 @@ public final class DeferredReplicas {
     return allNeeded;
   }
 
-  /** The voters on nodes that are heard. Those that may lead take turns at being first. */
+  /** Tells whether a new partition is to be led by a node. All nodes come to the same one. */
+  boolean leadsFirst(MappedPartition partition, NodeId node) {
+    List<MappedReplica> all = inTurn(partition, any -> true);
+    return !all.isEmpty() && all.get(0).node().equals(node);
+  }
+
+  /** The voters on nodes that are heard, in turn. */
   List<MappedReplica> candidatesOf(MappedPartition partition) {
+    return inTurn(
+        partition,
+        node -> state.presence().isPresent(node) && !state.releases().isFirstRelease(node));
+  }
+
+  /** The voters on some nodes. Those that may lead take turns at being first. */
+  private List<MappedReplica> inTurn(MappedPartition partition, Predicate<NodeId> among) {
     List<MappedReplica> willing = new ArrayList<>();
     List<MappedReplica> drained = new ArrayList<>();
     for (MappedReplica replica : partition.replicas()) {
       MappedNode node = state.map().node(replica.node());
-      if (node != null
-          && replica.role() != ReplicaRole.LEARNER
-          && state.presence().isPresent(node.id())
-          && !state.releases().isFirstRelease(node.id())) {
+      if (node != null && replica.role() != ReplicaRole.LEARNER && among.test(node.id())) {
         (node.mayLead() ? willing : drained).add(replica);
       }
     }

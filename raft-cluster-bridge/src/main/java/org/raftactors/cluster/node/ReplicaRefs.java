@@ -83,6 +83,12 @@ public final class ReplicaRefs {
       }
 
       @Override
+      public boolean campaignsFirst() {
+        MappedPartition mapped = state.map().partition(partition);
+        return mapped != null && state.deferred().leadsFirst(mapped, self);
+      }
+
+      @Override
       public boolean isDrained() {
         MappedNode own = state.map().node(self);
         return own != null && !own.mayLead();
