@@ -102,8 +102,21 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>org.bouncycastle</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <!-- Kept from the nodes: Pekko opens each jar at a start, and the JVM then verifies these signed ones. -->
+          <execution>
+            <id>class-path-of-the-throw-away-ca</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeGroupIds>org.bouncycastle</includeGroupIds>
+              <outputDirectory>${project.build.directory}/lib/ca</outputDirectory>
             </configuration>
           </execution>
         </executions>

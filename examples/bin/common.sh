@@ -78,11 +78,11 @@ use_utf8() {
   esac
 }
 
-# Replaces this process by a program of the examples.
+# Replaces this process by a program of the examples. With $with_ca, that can make certificates.
 run_program() {
   use_utf8
   find_java
   need_built
   # shellcheck disable=SC2086 # JAVA_OPTS is a list of words
-  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*" "$@"
+  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_ca:+:$target/lib/ca/*}" "$@"
 }

@@ -1,6 +1,7 @@
 package org.raftactors.examples.benchmark;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A node in a JVM of its own, which obeys lines on its stdin and answers with lines on its stdout;
@@ -68,9 +71,16 @@ final class ServerProcess {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(compilation());
     command.addAll(jvm);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+    command.addAll(List.of("-cp", classPath(), program.getName()));
     command.addAll(arguments);
     return new ServerProcess(name, command, log);
+  }
+
+  /** Leaves out the signed jars of the throw-away CA, whose verification slows each start. */
+  private static String classPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(jar -> !Path.of(jar).resolveSibling("").endsWith(Path.of("lib", "ca")))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** The options of this process for tiers of compilation, such as those of bin/java-options. */
