@@ -115,7 +115,8 @@ final class NodeLifecycle {
     }
     registerShutdown();
     RaftPartition.refuseUndelivered(system, partitionSettings);
-    BatchReplies.get(system); // clients may be made later, even while the system stops
+    // Made here, since clients may be made later, even while the system stops.
+    BatchReplies.get(system).tellRefusalsTo(state.lag()::refused);
     NodeRoutes.watch(
         state, system.executionContext(), () -> clients().forEach(ClientEngine::mapChanged));
     FactsActor.start(system, state, this::store);

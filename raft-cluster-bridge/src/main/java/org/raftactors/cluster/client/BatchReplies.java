@@ -39,6 +39,7 @@ public final class BatchReplies implements Extension {
   private final Map<Long, Awaited> open = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
   private final ActorRef<Object> actor;
+  private volatile Consumer<WrongGeneration> refusals = any -> {};
 
   private BatchReplies(ActorSystem<?> system) {
     this.actor =
@@ -55,6 +56,7 @@ public final class BatchReplies implements Extension {
     } else if (answer instanceof HostedResult some) {
       deliver(new BatchResults(some.batch(), some.first(), some.results()));
     } else if (answer instanceof WrongGeneration all) {
+      refused(all);
       Awaited batch = open.get(all.batch());
       if (batch != null) {
         deliver(
@@ -82,6 +84,19 @@ public final class BatchReplies implements Extension {
    */
   public static BatchReplies get(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  /**
+   * Names who learns of requests that were refused for their generation.
+   *
+   * @param listener must be quick
+   */
+  public void tellRefusalsTo(Consumer<WrongGeneration> listener) {
+    refusals = listener;
+  }
+
+  void refused(WrongGeneration answer) {
+    refusals.accept(answer);
   }
 
   /** Address for answers. */

@@ -143,8 +143,12 @@ final class PendingRead extends Addressed {
   }
 
   @SuppressWarnings("unchecked") // the result was asked for as bytes
-  private static ReadResult<byte[]> outcome(Object reply) {
-    return reply instanceof WrongGeneration ? UNAVAILABLE : (ReadResult<byte[]>) reply;
+  private ReadResult<byte[]> outcome(Object reply) {
+    if (reply instanceof WrongGeneration wrong) {
+      environment.replies().refused(wrong);
+      return UNAVAILABLE;
+    }
+    return (ReadResult<byte[]>) reply;
   }
 
   /** A replica of a release without such reads answers whatever the token says. */

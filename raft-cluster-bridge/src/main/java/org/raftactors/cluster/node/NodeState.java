@@ -64,6 +64,14 @@ public final class NodeState {
   private static final int MOST_NAMED = 32;
 
   private volatile Known known;
+
+  /** The newest map as it was given, without the places that {@link Whereabouts} put into it. */
+  private volatile ClusterMap decided;
+
+  /** Version of the newest map that came from another node, while the own replica lacks it. */
+  private volatile long borrowed;
+
+  private final MapLag lag = new MapLag();
   private final MapListeners listeners;
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
@@ -99,6 +107,7 @@ public final class NodeState {
     NodeRecord configured = new NodeRecord("", settings.partitions(), stores, "");
     ClusterMap map = ClusterMap.initial(configured, settings.roster());
     this.known = Known.of(map.withVersion(UNDECIDED));
+    this.decided = known.map();
     this.listeners = new MapListeners(known.map());
     this.eagerPartitions = settings.eagerPartitions();
     this.sleepers = new Sleepers(settings.self(), settings.sleep(), this::map);
@@ -189,13 +198,41 @@ public final class NodeState {
    * meanwhile the nodes and the system partition are where they were known to be last.
    */
   synchronized void follow(ClusterMap map) {
+    if (map.version() >= borrowed) {
+      borrowed = 0;
+    }
     if (map.version() > known.map().version()) {
+      decided = map;
       ClusterMap next = whereabouts.map(map::with).orElse(map);
       presence.expect(next.nodes().stream().map(MappedNode::id));
       presence.mapChanged(known.map(), next);
       known = Known.of(next);
       listeners.changed(next);
     }
+  }
+
+  /** Goes by a map that another node has sent. Returns false if it is no newer one. */
+  synchronized boolean borrow(ClusterMap map) {
+    boolean isNewer = map.version() > known.map().version();
+    if (isNewer) {
+      follow(map);
+      borrowed = map.version();
+    }
+    return isNewer;
+  }
+
+  /** Tells whether the node goes by a map that its replica of the system partition lacks. */
+  boolean isBorrowed() {
+    return borrowed > 0;
+  }
+
+  ClusterMap decided() {
+    return decided;
+  }
+
+  /** The signs that the cluster has a newer map than this node. */
+  public MapLag lag() {
+    return lag;
   }
 
   /** Goes by these from now on where the map is older, unless it knows newer ones. */

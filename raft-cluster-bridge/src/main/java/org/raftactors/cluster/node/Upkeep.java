@@ -49,6 +49,7 @@ final class Upkeep {
   private final NodeSetup setup;
   private final NodeId self;
   private final Waker waker;
+  private final ActorRef<MapCourier.Command> courier;
   private final Set<Long> damaged = new TreeSet<>();
   private CompletableFuture<?> reporting = CompletableFuture.completedFuture(Done.getInstance());
   private CompletableFuture<?> draining = CompletableFuture.completedFuture(Done.getInstance());
@@ -74,6 +75,8 @@ final class Upkeep {
     this.setup = setup;
     this.waker = new Waker(context, setup);
     this.self = setup.settings().self();
+    this.courier =
+        context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
     setup.state().releases().gate().connect(setup.state()::map, setup.changes());
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
@@ -89,6 +92,7 @@ final class Upkeep {
     if (sender != null && sender.store().equals(hello.greeting().store())) {
       setup.state().releases().heard(sender.id(), hello);
       reportDowngrade(sender.id());
+      setup.state().lag().heard(sender.id(), hello.map().orElse(0L));
     }
     long version = hello.map().orElse(0L);
     if (version > 0 && version >= newest) {
@@ -129,7 +133,21 @@ final class Upkeep {
   Optional<ActorRef<NodeCommand>> tick() {
     look();
     waker.tick();
+    if (setup.state().started().isDone()) {
+      setup
+          .state()
+          .lag()
+          .tick(setup.state().map(), this::sendsMaps)
+          .map(MapCourier.Fetch::new)
+          .ifPresent(courier::tell);
+    }
     return informant();
+  }
+
+  private boolean sendsMaps(MappedNode node) {
+    return !node.id().equals(self)
+        && setup.state().presence().isPresent(node.id())
+        && setup.state().releases().level(node) >= ClusterMap.RESHAPE_LEVEL;
   }
 
   private void look() {
@@ -214,7 +232,7 @@ final class Upkeep {
   private void keep(ClusterMap map) {
     ActorRef<RaftPartition.Command> system = setup.state().replica(ClusterMap.SYSTEM).orElse(null);
     long version = map.version();
-    if (version == steady && version > kept && system != null) {
+    if (version == steady && version > kept && system != null && !setup.state().isBorrowed()) {
       var unused =
           AskPattern.<RaftPartition.Command, SnapshotResult>ask(
                   system, TakeSnapshot::asItIs, PATIENCE, context.getSystem().scheduler())

@@ -1,0 +1,66 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.ManualControl.granted;
+import static org.raftactors.cluster.ManualControl.soon;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+
+/** A node whose replica of the system partition gives it no map any more. */
+class LaggingMapTest {
+
+  /** A map of so many partitions takes several messages. */
+  private static final String SETTINGS =
+      "raft-actors.node { partitions = 100, eager-partitions = 1, background-starts-per-second = 1"
+          + " }";
+
+  @Test
+  void client_followsASplit_byTheMapOfAnotherNode(@TempDir Path directory) {
+    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
+      Stream.of("a", "b", "c")
+          .forEach(id -> cluster.up(id, new GatedRegisters().application(), SETTINGS));
+      cluster.awaitReady();
+      cluster.awaitIntroduced();
+      ClusterPartitions atA = cluster.get("a").node().cluster().partitions();
+      ClusterPartitions atC = cluster.get("c").node().cluster().partitions();
+      cluster.put("c", "key", "before");
+      // The first plan raises the level, from which on requests name a generation.
+      done(atC.whenDone(granted(() -> atC.splitAt("other"))));
+      PartitionId parent = atC.ownerOf("key").id();
+      stopSystemReplica(cluster.get("c"));
+
+      PartitionChange split = done(atA.whenDone(granted(() -> atA.splitAt("key"))));
+
+      assertThat(split).isInstanceOf(PartitionChange.Done.class);
+      assertThat(done(cluster.get("c").client().read("key", "key", ReadLevel.LINEARIZABLE, LONG)))
+          .isInstanceOfSatisfying(
+              ReadResult.Answered.class, read -> assertThat(read.result()).isEqualTo("before"));
+      try (RaftSession<String, String> session = cluster.get("c").client().session()) {
+        assertThat(done(session.propose("key", "key=after", LONG)))
+            .isInstanceOf(ProposalResult.Committed.class);
+      }
+      PartitionId child = atC.ownerOf("key").id();
+      assertThat(child).isEqualTo(((PartitionChange.Done) split).partition()).isNotEqualTo(parent);
+      soon("c runs its replica of the child")
+          .until(() -> cluster.get("c").node().partition(child).isPresent());
+    }
+  }
+
+  private static void stopSystemReplica(TestCluster.Running node) {
+    var replica =
+        done(
+            node.system().classicSystem().actorSelection("/system/raft-node/p-0").resolveOne(LONG));
+    done(Patterns.gracefulStop(replica, LONG, PoisonPill.getInstance()));
+  }
+}
