@@ -90,6 +90,27 @@
 
   <build>
     <plugins>
+      <!-- Jars that an earlier build has copied would stay on the class path of the scripts. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>jars-of-earlier-builds</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The scripts in bin take their class path from target/lib. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

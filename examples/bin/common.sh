@@ -18,8 +18,8 @@ find_java() {
   command -v "$java" >/dev/null || fail "there is no Java at '$java': install JDK 17 or set JAVA_HOME"
   local properties version
   properties="$("$java" -XshowSettings:properties -version 2>&1)" || true
-  version="$(sed -n 's/^ *java\.specification\.version = //p' <<<"$properties")"
-  java_build="$(sed -n 's/^ *java\.vm\.version = //p' <<<"$properties")"
+  version="$(echo "$properties" | sed -n 's/^ *java\.specification\.version = //p')"
+  java_build="$(echo "$properties" | sed -n 's/^ *java\.vm\.version = //p')"
   [ "${version%%.*}" -ge 17 ] 2>/dev/null || fail "'$java' is Java ${version:-of an unknown version}, but 17 or later is needed"
   java_found=yes
 }

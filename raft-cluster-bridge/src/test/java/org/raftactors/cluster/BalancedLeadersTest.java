@@ -81,7 +81,7 @@ class BalancedLeadersTest {
         """
         raft-actors.node.partitions = 6
         raft-actors.partition { election-timeout-min = 10m, election-timeout-max = 20m }
-        raft-actors.partition.write-stall-timeout = 20m
+        raft-actors.partition { write-stall-timeout = 20m, lease-reads = on }
         raft-actors.leader-balancing.enabled = off
         """;
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {

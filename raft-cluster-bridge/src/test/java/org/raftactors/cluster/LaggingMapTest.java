@@ -2,7 +2,6 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.ManualControl.granted;
-import static org.raftactors.cluster.ManualControl.soon;
 import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.cluster.TestCluster.done;
 
@@ -46,14 +45,16 @@ class LaggingMapTest {
       assertThat(done(cluster.get("c").client().read("key", "key", ReadLevel.LINEARIZABLE, LONG)))
           .isInstanceOfSatisfying(
               ReadResult.Answered.class, read -> assertThat(read.result()).isEqualTo("before"));
+      cluster.put("c", "key", "meanwhile");
       try (RaftSession<String, String> session = cluster.get("c").client().session()) {
         assertThat(done(session.propose("key", "key=after", LONG)))
             .isInstanceOf(ProposalResult.Committed.class);
       }
-      PartitionId child = atC.ownerOf("key").id();
-      assertThat(child).isEqualTo(((PartitionChange.Done) split).partition()).isNotEqualTo(parent);
-      soon("c runs its replica of the child")
-          .until(() -> cluster.get("c").node().partition(child).isPresent());
+      assertThat(cluster.read("a", "key", ReadLevel.LINEARIZABLE)).isEqualTo("after");
+      // A recovery from c relies on this: c stores nothing that its own map does not have.
+      assertThat(atC.ownerOf("key").id()).isEqualTo(parent);
+      assertThat(cluster.get("c").node().partition(((PartitionChange.Done) split).partition()))
+          .isEmpty();
     }
   }
 

@@ -42,6 +42,10 @@ public final class ClassArchive {
     Path script = Path.of(arguments[0]);
     Path archive = of(script);
     Path work = archive.resolveSibling("class-archive");
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
     try {
       Files.deleteIfExists(archive);
       Folders.delete(work);

@@ -100,7 +100,7 @@ final class Admissions {
     JoinRequest request = decided.request();
     underWay.remove(request.node());
     if (decided.answer() instanceof SystemAnswer.Refused refused) {
-      answer(request, null, refusal(request, refused.reason()), refused.text());
+      answer(request, null, refusal(request, refused.reason()), textOf(refused));
     } else if (!reply(request, decided.cluster())) {
       Throwable failure = decided.failure();
       answer(
@@ -111,6 +111,19 @@ final class Admissions {
               ? "its system partition is taking the node in"
               : String.valueOf(Restoration.reason(failure)));
     }
+  }
+
+  /** The map of a new cluster has level 0 for each node, until that has written its own into it. */
+  private String textOf(SystemAnswer.Refused refused) {
+    ClusterMap map = setup.state().map();
+    Releases releases = setup.state().releases();
+    boolean allKnowMembers =
+        map.nodes().stream()
+            .filter(node -> node.standing() != NodeStanding.GONE)
+            .allMatch(node -> releases.level(node) >= ClusterMap.MEMBERS_LEVEL);
+    return refused.reason() == Reason.LEVEL_TOO_LOW && map.level() == 0 && allKnowMembers
+        ? "its nodes have yet to write their releases into the cluster's map"
+        : refused.text();
   }
 
   /** The reason of a refusal for good; null for one that may pass by itself. */

@@ -2,7 +2,6 @@ package org.raftactors.cluster.node;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -18,9 +17,9 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemMachine;
 
 /**
- * Fetches the map from another node while this node's replica of the system partition lags, and
- * hands it to others. Only committed maps travel, so going by one is as safe as applying it.
- * Nothing is durable: after a crash the node goes by older maps first, as after any start.
+ * Fetches the map for this node's clients while its replica of the system partition lags, and hands
+ * the node's own map to others. Only committed maps travel, and only requests are routed by them.
+ * Nothing is durable.
  */
 final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
@@ -30,18 +29,28 @@ final class MapCourier extends AbstractBehavior<MapCourier.Command> {
   /** Fits the smallest frame of remoting. */
   static final int PART_BYTES = 16 * 1024;
 
+  /** Repetitions of one request, after which another node is asked. */
+  private static final int MOST_REPETITIONS = 6;
+
   /** Messages that the courier understands. */
   interface Command {}
 
-  /** Begins a transfer, unless one has advanced since the last such order. */
+  /** Asks a node for its map, or repeats the last request of a transfer that is under way. */
   record Fetch(MappedNode from) implements Command {}
 
-  private record Transfer(long number, MappedNode from, ByteArrayOutputStream received) {}
+  private record Transfer(ActorRef<Request> lender, long version, ByteArrayOutputStream received) {
+
+    boolean goesOnWith(Part part) {
+      return part.lender().equals(lender)
+          && part.version() == version
+          && part.offset() == received.size();
+    }
+  }
 
   private final NodeState state;
   private final Addresses addresses;
   private @Nullable Transfer transfer;
-  private boolean advanced;
+  private int repetitions;
 
   /** The map that was asked for last, encoded. */
   private byte[] offered = new byte[0];
@@ -70,71 +79,75 @@ final class MapCourier extends AbstractBehavior<MapCourier.Command> {
   }
 
   private Behavior<Command> onFetch(Fetch order) {
-    if (!advanced) {
-      long number = ThreadLocalRandom.current().nextLong();
-      transfer = new Transfer(number, order.from(), new ByteArrayOutputStream());
-      ask(transfer, state.map().version());
+    Transfer open = transfer;
+    if (open != null && ++repetitions <= MOST_REPETITIONS) {
+      askForMore(open);
+    } else {
+      transfer = null;
+      ActorRef<Request> courier = addresses.service(order.from(), Addresses.NODE + "/" + NAME);
+      ask(courier, state.routingMap().version(), 0);
     }
-    advanced = false;
     return this;
   }
 
-  private void ask(Transfer open, long version) {
-    ActorRef<Request> courier = addresses.service(open.from(), Addresses.NODE + "/" + NAME);
-    ActorRef<Part> self = getContext().getSelf().narrow();
-    courier.tell(
-        new Request(state.clusterId(), open.number(), version, open.received().size(), self));
+  private void askForMore(Transfer open) {
+    ask(open.lender(), open.version(), open.received().size());
   }
 
+  private void ask(ActorRef<Request> lender, long version, int offset) {
+    lender.tell(new Request(state.clusterId(), version, offset, getContext().getSelf().narrow()));
+  }
+
+  /** Keeps the offered map while it is of use to the sender: others may be fetching it. */
   private Behavior<Command> onRequest(Request request) {
     if (!request.cluster().equals(state.clusterId())) {
       return this;
     }
     ClusterMap newest = state.decided();
+    long known = Math.max(0, request.version());
     int from = request.offset();
-    if (from == 0 && newest.version() > Math.max(0, Math.max(request.version(), offeredVersion))) {
+    if (from == 0 && offeredVersion <= known && newest.version() > known) {
       offered = SystemMachine.STATE.encode(newest);
       offeredVersion = newest.version();
     }
-    boolean isWanted =
-        from == 0 ? offeredVersion > request.version() : offeredVersion == request.version();
+    boolean isWanted = from == 0 ? offeredVersion > known : offeredVersion == known;
     if (isWanted && from >= 0 && from < offered.length) {
       byte[] bytes = Arrays.copyOfRange(offered, from, Math.min(offered.length, from + PART_BYTES));
-      request
-          .replyTo()
-          .tell(new Part(request.transfer(), offeredVersion, from, offered.length, bytes));
+      ActorRef<Request> self = getContext().getSelf().narrow();
+      request.replyTo().tell(new Part(offeredVersion, from, offered.length, bytes, self));
     }
     return this;
   }
 
   private Behavior<Command> onPart(Part part) {
+    if (transfer == null && part.offset() == 0 && part.version() > state.routingMap().version()) {
+      transfer = new Transfer(part.lender(), part.version(), new ByteArrayOutputStream());
+    }
     Transfer open = transfer;
-    if (open == null
-        || part.transfer() != open.number()
-        || part.offset() != open.received().size()) {
+    if (open == null || !open.goesOnWith(part)) {
       return this;
     }
+    repetitions = 0;
     open.received().writeBytes(part.bytes());
-    advanced = open.received().size() < part.size();
-    if (advanced) {
-      ask(open, part.version());
+    if (open.received().size() < part.size()) {
+      askForMore(open);
     } else {
       transfer = null;
-      byte[] whole = open.received().toByteArray();
-      adopt(SystemMachine.STATE.decode(whole, 0, whole.length), open.from());
+      adopt(open);
     }
     return this;
   }
 
-  private void adopt(ClusterMap map, MappedNode from) {
-    if (state.borrow(map)) {
+  private void adopt(Transfer done) {
+    byte[] whole = done.received().toByteArray();
+    if (state.borrow(SystemMachine.STATE.decode(whole, 0, whole.length))) {
       getContext()
           .getLog()
           .info(
-              "this node's replica of the system partition lags: version {} of the map came from"
-                  + " node {}",
-              map.version(),
-              from.id());
+              "this node's replica of the system partition lags: its clients go by version {} of"
+                  + " the map, from {}",
+              done.version(),
+              done.lender().path().address());
     }
   }
 }

@@ -1,8 +1,11 @@
 package org.raftactors.cluster.node;
 
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +26,12 @@ public final class MapLag {
   static final int PATIENCE = 16;
 
   private final AtomicReference<@Nullable WrongGeneration> refusal = new AtomicReference<>();
-  private long heardVersion;
-  private @Nullable NodeId heardFrom;
-  private long ownVersion;
-  private int stalled;
+  private final Map<NodeId, Long> heard = new HashMap<>();
+
+  /** A version that another node had, and the intervals for which this one has lacked it. */
+  private long awaited;
+
+  private int waited;
   private int turn;
 
   MapLag() {}
@@ -40,25 +45,27 @@ public final class MapLag {
 
   /** Notes the version in a hello. */
   void heard(NodeId node, long version) {
-    if (version >= heardVersion) {
-      heardVersion = version;
-      heardFrom = node;
-    }
+    heard.put(node, version);
   }
 
   /**
    * Ends an interval.
    *
-   * @param map the one that this node goes by
+   * @param map the one that this node's clients go by
    * @param answers true of the other nodes that can be asked
    * @return the node to fetch the map from, if it is time to
    */
   Optional<MappedNode> tick(ClusterMap map, Predicate<MappedNode> answers) {
-    stalled = heardVersion > map.version() && ownVersion == map.version() ? stalled + 1 : 0;
-    ownVersion = map.version();
-    List<NodeId> informed = new ArrayList<>(holdersAhead(map, refusal.getAndSet(null)));
-    if (heardFrom != null && stalled >= PATIENCE) {
-      informed.add(heardFrom);
+    heard.values().removeIf(version -> version <= map.version());
+    if (awaited <= map.version()) {
+      awaited = heard.values().stream().max(Long::compare).orElse(0L);
+      waited = 0;
+    }
+    Set<NodeId> informed = new HashSet<>(holdersAhead(map, refusal.getAndSet(null)));
+    if (waited < PATIENCE) {
+      waited++;
+    } else {
+      informed.addAll(heard.keySet());
     }
     List<MappedNode> candidates =
         map.nodes().stream().filter(node -> informed.contains(node.id())).filter(answers).toList();

@@ -19,7 +19,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
-/** Replicas by the map that a node goes by. */
+/** Replicas by the newest map that a node knows. */
 public final class NodeRoutes implements Routes {
 
   private static final ThrottledLog LOG =
@@ -33,34 +33,37 @@ public final class NodeRoutes implements Routes {
   public NodeRoutes(NodeId self, NodeState state, ReplicaRefs others) {
     this.self = self;
     this.state = state;
-    this.others = others;
+    this.others = others.goingBy(state::routingMap);
   }
 
   /** Runs an action after each change of the partitions in a node's map. */
   @SuppressWarnings("ReferenceEquality") // each such change makes a new table
   public static void watch(NodeState state, Executor executor, Runnable action) {
-    state.listen(
-        executor,
-        (old, map) -> {
-          if (old.partitions() != map.partitions()) {
-            action.run();
-          }
-        });
+    state
+        .routingListeners()
+        .add(
+            executor,
+            (old, map) -> {
+              if (old.partitions() != map.partitions()) {
+                action.run();
+              }
+            });
   }
 
   @Override
   public ClusterMap map() {
-    return state.map();
+    return state.routingMap();
   }
 
   @Override
   public ReplicaId nearest(MappedPartition partition) {
     MappedReplica mine = partition.replicaOn(self);
-    if (mine != null) {
+    if (mine != null && isHere(partition)) {
       return mine.id();
     }
     Presence presence = state.presence();
     return partition.replicas().stream()
+        .filter(each -> !each.node().equals(self))
         .filter(each -> each.role() != ReplicaRole.LEAVING && presence.isPresent(each.node()))
         .min(Comparator.comparing(each -> presence.isSuspected(each.node())))
         .orElse(partition.replicas().get(0))
@@ -87,9 +90,12 @@ public final class NodeRoutes implements Routes {
     return Optional.empty();
   }
 
+  /** A replica that only the map of another node names has not been started. */
   @Override
   public boolean isHere(MappedPartition partition) {
-    return partition.replicaOn(self) != null;
+    MappedReplica mine = partition.replicaOn(self);
+    MappedPartition hosted = state.map().partition(partition.id());
+    return mine != null && hosted != null && hosted.replica(mine.id()) != null;
   }
 
   @Override

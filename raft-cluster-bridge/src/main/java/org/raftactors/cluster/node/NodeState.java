@@ -68,11 +68,12 @@ public final class NodeState {
   /** The newest map as it was given, without the places that {@link Whereabouts} put into it. */
   private volatile ClusterMap decided;
 
-  /** Version of the newest map that came from another node, while the own replica lacks it. */
-  private volatile long borrowed;
+  /** A map from another node, while it is newer than the own one. */
+  private volatile @Nullable ClusterMap borrowed;
 
   private final MapLag lag = new MapLag();
   private final MapListeners listeners;
+  private final MapListeners routingListeners;
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<String> refused = new CompletableFuture<>();
@@ -108,6 +109,7 @@ public final class NodeState {
     ClusterMap map = ClusterMap.initial(configured, settings.roster());
     this.known = Known.of(map.withVersion(UNDECIDED));
     this.decided = known.map();
+    this.routingListeners = new MapListeners(known.map());
     this.listeners = new MapListeners(known.map());
     this.eagerPartitions = settings.eagerPartitions();
     this.sleepers = new Sleepers(settings.self(), settings.sleep(), this::map);
@@ -198,32 +200,42 @@ public final class NodeState {
    * meanwhile the nodes and the system partition are where they were known to be last.
    */
   synchronized void follow(ClusterMap map) {
-    if (map.version() >= borrowed) {
-      borrowed = 0;
-    }
     if (map.version() > known.map().version()) {
-      decided = map;
       ClusterMap next = whereabouts.map(map::with).orElse(map);
       presence.expect(next.nodes().stream().map(MappedNode::id));
       presence.mapChanged(known.map(), next);
+      decided = map;
       known = Known.of(next);
+      ClusterMap lent = borrowed;
+      if (lent != null && lent.version() <= map.version()) {
+        borrowed = null;
+      }
       listeners.changed(next);
+      routingListeners.changed(routingMap());
     }
   }
 
-  /** Goes by a map that another node has sent. Returns false if it is no newer one. */
+  /**
+   * The map that clients send their requests by; it may have come from another node. Nothing
+   * durable follows that one: recovery takes this node's data to be no newer than its own map.
+   */
+  ClusterMap routingMap() {
+    ClusterMap lent = borrowed;
+    return lent != null ? lent : known.map();
+  }
+
+  /** Routes by a map that another node has sent. Returns false if it is no newer one. */
   synchronized boolean borrow(ClusterMap map) {
-    boolean isNewer = map.version() > known.map().version();
+    boolean isNewer = map.version() > routingMap().version();
     if (isNewer) {
-      follow(map);
-      borrowed = map.version();
+      borrowed = whereabouts.map(map::with).orElse(map);
+      routingListeners.changed(routingMap());
     }
     return isNewer;
   }
 
-  /** Tells whether the node goes by a map that its replica of the system partition lacks. */
-  boolean isBorrowed() {
-    return borrowed > 0;
+  MapListeners routingListeners() {
+    return routingListeners;
   }
 
   ClusterMap decided() {

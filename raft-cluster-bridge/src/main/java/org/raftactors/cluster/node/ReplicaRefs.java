@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.DeferredStart;
@@ -36,13 +37,25 @@ public final class ReplicaRefs {
   private final NodeId self;
   private final Addresses addresses;
   private final NodeState state;
+  private final Supplier<ClusterMap> maps;
   private volatile Made made = new Made(null, 0, Map.of());
 
   /** References from one node, by the map that it goes by. */
   public ReplicaRefs(NodeId self, Addresses addresses, NodeState state) {
+    this(self, addresses, state, state::map);
+  }
+
+  private ReplicaRefs(
+      NodeId self, Addresses addresses, NodeState state, Supplier<ClusterMap> maps) {
+    this.maps = maps;
     this.self = self;
     this.addresses = addresses;
     this.state = state;
+  }
+
+  /** The references by other maps than the node's own. */
+  ReplicaRefs goingBy(Supplier<ClusterMap> others) {
+    return new ReplicaRefs(self, addresses, state, others);
   }
 
   /** A replica on another node; empty if the map names none of this id. */
@@ -113,7 +126,7 @@ public final class ReplicaRefs {
 
   @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
   private Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> others(PartitionId partition) {
-    ClusterMap map = state.map();
+    ClusterMap map = maps.get();
     Made present = made;
     long runs = state.presence().runs();
     if (present.map() != map || present.runs() != runs) {

@@ -137,7 +137,7 @@ final class Upkeep {
       setup
           .state()
           .lag()
-          .tick(setup.state().map(), this::sendsMaps)
+          .tick(setup.state().routingMap(), this::sendsMaps)
           .map(MapCourier.Fetch::new)
           .ifPresent(courier::tell);
     }
@@ -232,7 +232,7 @@ final class Upkeep {
   private void keep(ClusterMap map) {
     ActorRef<RaftPartition.Command> system = setup.state().replica(ClusterMap.SYSTEM).orElse(null);
     long version = map.version();
-    if (version == steady && version > kept && system != null && !setup.state().isBorrowed()) {
+    if (version == steady && version > kept && system != null) {
       var unused =
           AskPattern.<RaftPartition.Command, SnapshotResult>ask(
                   system, TakeSnapshot::asItIs, PATIENCE, context.getSystem().scheduler())

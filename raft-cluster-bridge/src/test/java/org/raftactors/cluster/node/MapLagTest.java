@@ -49,15 +49,13 @@ class MapLagTest {
   }
 
   @Test
-  void newerMapInAHello_isFetched_onlyAfterTheOwnOneHasStoodStill() {
+  void newerMapInAHello_isFetched_ifTheOwnOneDoesNotGetThereInTime() {
     lag.heard(other.id(), maps.get(2).version());
 
-    for (ClusterMap own : maps.subList(0, 2)) {
-      for (int i = 0; i < MapLag.PATIENCE; i++) {
-        assertThat(tick(own)).isEmpty();
-      }
-      assertThat(tick(own)).contains(other);
+    for (int i = 0; i < MapLag.PATIENCE; i++) {
+      assertThat(tick(maps.get(i < 3 ? 0 : 1))).isEmpty();
     }
+    assertThat(tick(maps.get(1))).contains(other);
     assertThat(tick(maps.get(2))).isEmpty();
   }
 }
