@@ -29,7 +29,7 @@ class MapLagTest {
   }
 
   @Test
-  void refusalForALaterGeneration_asksANodeOfThatPartition_once() {
+  void refusal_asksANodeOfItsPartitionOnce_ifItNamesALaterGeneration() {
     refuse(1, 2);
 
     assertThat(tick(map)).contains(other);
