@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -111,7 +112,7 @@ public final class ClassArchive {
       if (System.nanoTime() - end > 0) {
         throw new IOException("the nodes do not serve after " + PATIENCE.toSeconds() + " s");
       }
-      Thread.sleep(POLL_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
