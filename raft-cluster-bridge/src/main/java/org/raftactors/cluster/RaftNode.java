@@ -246,7 +246,10 @@ public final class RaftNode implements Extension {
   public <C, Q, R> RaftClient<C, Q, R> client(RaftApplication<C, Q, R> application) {
     ClientEngine engine =
         new ClientEngine(
-            system, settings.client(), routes, partitionSettings.core().maxEntryBytes());
+            system,
+            settings.client(),
+            routes.forClients(),
+            partitionSettings.core().maxEntryBytes());
     lifecycle.closeWithNode(engine);
     return new RaftClient<>(
         state,

@@ -51,6 +51,9 @@ class LaggingMapTest {
             .isInstanceOf(ProposalResult.Committed.class);
       }
       assertThat(cluster.read("a", "key", ReadLevel.LINEARIZABLE)).isEqualTo("after");
+      // The parent would answer without the key, and c lists no other partition for it.
+      assertThat(done(cluster.get("c").client().read(parent, "key", ReadLevel.LINEARIZABLE, LONG)))
+          .isInstanceOf(ReadResult.Rejected.class);
       // A recovery from c relies on this: c stores nothing that its own map does not have.
       assertThat(atC.ownerOf("key").id()).isEqualTo(parent);
       assertThat(cluster.get("c").node().partition(((PartitionChange.Done) split).partition()))

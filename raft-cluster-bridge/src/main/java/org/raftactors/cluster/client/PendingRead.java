@@ -62,7 +62,7 @@ final class PendingRead extends Addressed {
   /** Begins a plan unless the present one fits the map. Returns the completion, if there is one. */
   synchronized Runnable follow() {
     ClusterMap map = environment.routes().map();
-    MappedPartition to = destination(map);
+    MappedPartition to = destination(map, environment.routes());
     if (to == null) {
       course = null;
       return () -> answer.complete(UNAVAILABLE);

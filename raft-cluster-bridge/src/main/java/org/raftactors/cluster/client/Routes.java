@@ -21,6 +21,14 @@ public interface Routes {
    */
   ReplicaId nearest(MappedPartition partition);
 
+  /**
+   * Tells whether the node lists a partition with this range already. If not, the caller has chosen
+   * its id for keys that it may no longer hold.
+   */
+  default boolean isListed(MappedPartition partition) {
+    return true;
+  }
+
   /** Tells whether this node holds a replica of a partition. */
   boolean isHere(MappedPartition partition);
 

@@ -51,7 +51,7 @@ final class Routing {
     ClusterMap map = environment.routes().map();
     Runnable completions = null;
     if (map.partitions() == settled) {
-      MappedPartition partition = proposal.destination(map);
+      MappedPartition partition = proposal.destination(map, environment.routes());
       PartitionClient client = partition == null ? null : clients.get(partition.id());
       if (client != null && map.partitions() == settled) { // else it may be that of a later map
         completions = client.propose(proposal);
@@ -105,7 +105,7 @@ final class Routing {
   private void place(List<PendingProposal> proposals, ClusterMap map, List<Runnable> completions) {
     Map<PartitionClient, List<PendingProposal>> batches = new LinkedHashMap<>();
     for (PendingProposal proposal : proposals) {
-      MappedPartition partition = closed ? null : proposal.destination(map);
+      MappedPartition partition = closed ? null : proposal.destination(map, environment.routes());
       if (partition == null) {
         completions.add(() -> proposal.answer.complete(Retries.UNAVAILABLE));
       } else {

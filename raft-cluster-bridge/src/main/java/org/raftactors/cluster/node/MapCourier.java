@@ -80,7 +80,9 @@ final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
   private Behavior<Command> onFetch(Fetch order) {
     Transfer open = transfer;
-    if (open != null && ++repetitions <= MOST_REPETITIONS) {
+    if (open != null
+        && open.version() > state.routingMap().version()
+        && ++repetitions <= MOST_REPETITIONS) {
       askForMore(open);
     } else {
       transfer = null;

@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -19,7 +20,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
-/** Replicas by the newest map that a node knows. */
+/** Replicas by the map that a node goes by. */
 public final class NodeRoutes implements Routes {
 
   private static final ThrottledLog LOG =
@@ -28,31 +29,49 @@ public final class NodeRoutes implements Routes {
   private final NodeId self;
   private final NodeState state;
   private final ReplicaRefs others;
+  private final Supplier<ClusterMap> maps;
 
   /** Routes from one node. */
   public NodeRoutes(NodeId self, NodeState state, ReplicaRefs others) {
-    this.self = self;
-    this.state = state;
-    this.others = others.goingBy(state::routingMap);
+    this(self, state, others, state::map);
   }
 
-  /** Runs an action after each change of the partitions in a node's map. */
+  private NodeRoutes(NodeId self, NodeState state, ReplicaRefs others, Supplier<ClusterMap> maps) {
+    this.self = self;
+    this.state = state;
+    this.others = others;
+    this.maps = maps;
+  }
+
+  /** The routes for the application's requests, which also go by a map from another node. */
+  public NodeRoutes forClients() {
+    return new NodeRoutes(self, state, others.goingBy(state::routingMap), state::routingMap);
+  }
+
+  /**
+   * Runs an action after each change of the partitions in a node's map, and for each fetched one.
+   */
   @SuppressWarnings("ReferenceEquality") // each such change makes a new table
   public static void watch(NodeState state, Executor executor, Runnable action) {
-    state
-        .routingListeners()
-        .add(
-            executor,
-            (old, map) -> {
-              if (old.partitions() != map.partitions()) {
-                action.run();
-              }
-            });
+    state.borrowings().add(executor, (old, map) -> action.run());
+    state.listen(
+        executor,
+        (old, map) -> {
+          if (old.partitions() != map.partitions()) {
+            action.run();
+          }
+        });
   }
 
   @Override
   public ClusterMap map() {
-    return state.routingMap();
+    return maps.get();
+  }
+
+  @Override
+  public boolean isListed(MappedPartition partition) {
+    MappedPartition listed = state.map().partition(partition.id());
+    return listed == null || listed.generation() >= partition.generation();
   }
 
   @Override

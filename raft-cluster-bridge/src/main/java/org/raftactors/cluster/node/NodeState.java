@@ -73,7 +73,7 @@ public final class NodeState {
 
   private final MapLag lag = new MapLag();
   private final MapListeners listeners;
-  private final MapListeners routingListeners;
+  private final MapListeners borrowings;
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<String> refused = new CompletableFuture<>();
@@ -109,7 +109,7 @@ public final class NodeState {
     ClusterMap map = ClusterMap.initial(configured, settings.roster());
     this.known = Known.of(map.withVersion(UNDECIDED));
     this.decided = known.map();
-    this.routingListeners = new MapListeners(known.map());
+    this.borrowings = new MapListeners(known.map());
     this.listeners = new MapListeners(known.map());
     this.eagerPartitions = settings.eagerPartitions();
     this.sleepers = new Sleepers(settings.self(), settings.sleep(), this::map);
@@ -211,7 +211,6 @@ public final class NodeState {
         borrowed = null;
       }
       listeners.changed(next);
-      routingListeners.changed(routingMap());
     }
   }
 
@@ -229,13 +228,14 @@ public final class NodeState {
     boolean isNewer = map.version() > routingMap().version();
     if (isNewer) {
       borrowed = whereabouts.map(map::with).orElse(map);
-      routingListeners.changed(routingMap());
+      borrowings.changed(routingMap());
     }
     return isNewer;
   }
 
-  MapListeners routingListeners() {
-    return routingListeners;
+  /** Listeners for the maps that come from other nodes. */
+  MapListeners borrowings() {
+    return borrowings;
   }
 
   ClusterMap decided() {
@@ -253,6 +253,8 @@ public final class NodeState {
       return;
     }
     whereabouts = Optional.of(newest);
+    ClusterMap lent = borrowed;
+    borrowed = lent == null ? null : lent.with(newest);
     if (known.map().version() > UNDECIDED) {
       known = Known.of(known.map().with(newest));
     }
