@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Connect;
@@ -73,7 +74,9 @@ class ReleasedMessagesTest {
         Samples.requests(ref()),
         Samples.refusals(),
         Samples.results(),
-        rare());
+        rare(),
+        Samples.hosted(ref()),
+        Samples.fenced(ref()));
   }
 
   private static List<Object> rare() {
@@ -129,8 +132,8 @@ class ReleasedMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"906509b", "with-members"})
-  void releasedMessages_areReadAsBefore(String release) throws Exception {
+  @CsvSource({"0.1.0, 7", "with-members, 7", "0.2.0, 9"})
+  void releasedMessages_areReadAsBefore(String release, int groups) throws Exception {
     List<List<Object>> samples = samples();
     int group = 0;
     int number = 0;
@@ -153,16 +156,17 @@ class ReleasedMessagesTest {
           .withEqualsForType(Object::equals, ActorRef.class)
           .isEqualTo(expected);
     }
-    assertThat(group).isEqualTo(samples.size() - 1);
+    assertThat(group + 1).isEqualTo(groups);
   }
 
   /**
    * Nodes of the last release read what this one writes. Of what goes as CBOR only the name is
    * compared: its records may grow.
    */
-  @Test
-  void releasedMessages_areWrittenAsBefore() throws Exception {
-    assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines("906509b")));
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void releasedMessages_areWrittenAsBefore(String release) throws Exception {
+    assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines(release)));
   }
 
   private static List<String> whatReadersNeed(List<String> lines) {

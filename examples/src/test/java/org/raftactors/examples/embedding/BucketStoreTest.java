@@ -25,7 +25,7 @@ import org.raftactors.cluster.Standby;
 /** An archive and a standby with nothing between them but a mock of an object store. */
 class BucketStoreTest {
 
-  private static final Path BACKUP = Path.of("src/test/resources/released/backup-906509b");
+  private static final Path BACKUP = Path.of("src/test/resources/released/backup-0.1.0");
 
   @TempDir Path directory;
   private final ConcurrentSkipListMap<String, byte[]> objects = new ConcurrentSkipListMap<>();

@@ -36,7 +36,7 @@ class RecoveredReleaseTest {
 
   @Test
   void releasedData_isRecoveredStepByStep() throws Exception {
-    try (InputStream zip = getClass().getResourceAsStream("/released/data-906509b.zip")) {
+    try (InputStream zip = getClass().getResourceAsStream("/released/data-0.1.0.zip")) {
       Zip.unpack(Objects.requireNonNull(zip), directory);
     }
     Path data = TicketNode.store(directory);

@@ -25,7 +25,7 @@ public final class Released {
    * @return the arguments of each
    */
   public static List<String[]> commandLines(String program) throws IOException {
-    return lines("command-lines-906509b.txt").stream()
+    return lines("command-lines-0.1.0.txt").stream()
         .filter(line -> line.startsWith(program + " "))
         .map(line -> line.substring(program.length() + 1).split(" ", -1))
         .toList();

@@ -17,6 +17,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.RaftPartition;
 import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.metrics.RaftMetrics;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /** The types that programs may use, as a list of their signatures. */
@@ -25,11 +26,16 @@ final class ReleasedApi {
   /** Packages whose public types are for users, and single types of other packages. */
   private static final Pattern API =
       Pattern.compile(
-          "org\\.raftactors\\.([A-Z][\\w$]*|admin\\.(cli|http)\\.[A-Z][\\w$]*"
-              + "|(backup|cluster|testkit|testkit\\.(fuzz|linearizability|simulation))\\.[A-Z][\\w$]*"
+          "org\\.raftactors\\.([A-Z][\\w$]*|admin\\.(auth|cli|http)\\.[A-Z][\\w$]*"
+              + "|(backup|cluster|cluster\\.recovery|inspect|metrics|testkit"
+              + "|testkit\\.(fuzz|linearizability|simulation))\\.[A-Z][\\w$]*"
               + "|persistence\\.rocksdb\\.((journal|snapshot|query(\\.\\w+)?)\\.)?[A-Z][\\w$]*"
               + "|core\\.(CoreSettings|Role|SavedSnapshot|TransferOutcome)(\\$.*)?"
               + "|core\\.log\\.(LogPosition|Payload)(\\$.*)?|core\\.membership\\.ReplicaId"
+              + "|core\\.hosted\\.(HostedEntry|Outcome)(\\$.*)?"
+              + "|monitoring\\.(Counter|Distribution|Histogram|Monitor|NodeEvent|ReplicaSample"
+              + "|StateSize)(\\$.*)?"
+              + "|security\\.(RefusalReason|Security|SecurityStatus)(\\$.*)?"
               + "|snapshot\\.(SnapshotStore|SnapshotStoreFactory|SnapshotHeader"
               + "|LocalSnapshotStore)(\\$.*)?)");
 
@@ -52,7 +58,12 @@ final class ReleasedApi {
   static List<String> describe() throws IOException, URISyntaxException {
     List<String> lines = new ArrayList<>();
     for (Class<?> module :
-        List.of(RaftPartition.class, RocksDbStore.class, RaftNode.class, AdminRoutes.class)) {
+        List.of(
+            RaftPartition.class,
+            RocksDbStore.class,
+            RaftNode.class,
+            AdminRoutes.class,
+            RaftMetrics.class)) {
       for (String name : names(module)) {
         Class<?> type = type(name);
         if (contains(type)) {

@@ -6,13 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were compiled against a release compile, and run, against today's classes. */
 class ReleasedApiTest {
 
-  @Test
-  void releasedApi_isStillThere() throws Exception {
-    assertThat(ReleasedApi.breaks(Released.lines("api-906509b.txt")))
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void releasedApi_isStillThere(String release) throws Exception {
+    assertThat(ReleasedApi.breaks(Released.lines("api-" + release + ".txt")))
         .as("breaks of released programs; keep the old signature beside the new one")
         .isEmpty();
   }

@@ -44,7 +44,7 @@ class ReleasedDataCommandsTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    try (InputStream data = Files.newInputStream(RELEASED.resolve("data-906509b.zip"))) {
+    try (InputStream data = Files.newInputStream(RELEASED.resolve("data-0.1.0.zip"))) {
       Zip.unpack(data, directory);
     }
   }
@@ -145,7 +145,7 @@ class ReleasedDataCommandsTest {
         "/raft/backup",
         exchange -> {
           try (exchange) {
-            byte[] backup = Files.readAllBytes(RELEASED.resolve("backup-906509b"));
+            byte[] backup = Files.readAllBytes(RELEASED.resolve("backup-0.1.0"));
             exchange.sendResponseHeaders(200, 0);
             exchange
                 .getResponseBody()

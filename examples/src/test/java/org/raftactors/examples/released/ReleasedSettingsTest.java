@@ -7,33 +7,36 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.examples.embedding.TicketOffice;
 import org.raftactors.examples.process.FreePorts;
 
 /** Configuration files that were written for a release go on working, and mean the same. */
 class ReleasedSettingsTest {
 
-  private static final String FILE = "settings-906509b.conf";
-
   @TempDir private Path directory = Path.of("");
 
-  @Test
-  void releasedKeys_areStillThere() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void releasedKeys_areStillThere(String release) throws Exception {
     assertThat(keys(ReleasedSettings.describe()))
         .as("a key with a better name keeps the released one as an alias")
-        .containsAll(keys(Released.lines(FILE)));
+        .containsAll(keys(Released.lines(file(release))));
   }
 
-  @Test
-  void processes_endWithTheReleasedExitCodes() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void processes_endWithTheReleasedExitCodes(String release) throws Exception {
     assertThat(ReleasedSettings.describe())
-        .containsAll(Released.lines(FILE).stream().filter(line -> line.contains("exit-")).toList());
+        .containsAll(
+            Released.lines(file(release)).stream().filter(line -> line.contains("exit-")).toList());
   }
 
-  @Test
-  void node_works_withEveryReleasedDefaultWrittenOut() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void node_works_withEveryReleasedDefaultWrittenOut(String release) throws Exception {
     int port = FreePorts.find(1).get(0);
     Config own =
         ConfigFactory.parseString(
@@ -46,12 +49,16 @@ class ReleasedSettingsTest {
                 .formatted(port, port, directory));
     TicketOffice office =
         new TicketOffice(
-            own.withFallback(ConfigFactory.parseString(Released.text(FILE)))
+            own.withFallback(ConfigFactory.parseString(Released.text(file(release))))
                 .withFallback(ConfigFactory.load())
                 .resolve());
     assertThat(office.take("meat").toCompletableFuture().get(60, TimeUnit.SECONDS))
         .isEqualTo("your number is 1");
     office.stop().toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  private static String file(String release) {
+    return "settings-" + release + ".conf";
   }
 
   private static List<String> keys(List<String> lines) {

@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.GenericDeclaration;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.util.Arrays;
@@ -17,6 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Distribution;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /**
@@ -31,6 +34,9 @@ final class Signatures {
       Set.of("equals(Object)", "hashCode()", "toString()");
 
   private static final Pattern OWN_TYPE = Pattern.compile("org\\.raftactors(\\.[\\w$]+)+");
+
+  /** Enums whose constants are only passed to the library, so each release may add some. */
+  private static final Set<Class<?>> CATALOGUES = Set.of(Counter.class, Distribution.class);
 
   private Signatures() {}
 
@@ -56,8 +62,17 @@ final class Signatures {
   /** Lines of the type itself, sorted: its members, permitted subtypes and supertypes. */
   static Set<String> declared(Class<?> type) {
     Set<String> lines = new TreeSet<>();
-    if (type.isEnum()) {
+    if (CATALOGUES.contains(type)) {
+      Arrays.stream(type.getEnumConstants()).forEach(each -> lines.add("constant " + each));
+    } else if (type.isEnum()) {
       lines.add("constants " + Arrays.toString(type.getEnumConstants()));
+    }
+    if (type.isRecord()) {
+      // A record pattern names every component, so a released record cannot grow.
+      lines.add(
+          Arrays.stream(type.getRecordComponents())
+              .map(RecordComponent::getName)
+              .collect(Collectors.joining(", ", "components ", "")));
     }
     if (type.isSealed()) {
       lines.add(

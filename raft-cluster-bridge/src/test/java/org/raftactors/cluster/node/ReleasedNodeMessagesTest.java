@@ -73,7 +73,7 @@ class ReleasedNodeMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "906509b")
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
   void releasedMessages_areReadAsBefore(String release) throws Exception {
     List<String> lines = lines(release);
     for (int i = 0; i < lines.size(); i++) {
@@ -90,7 +90,7 @@ class ReleasedNodeMessagesTest {
   @Test
   void releasedMessages_keepTheirNames() throws Exception {
     assertThat(write().stream().map(ReleasedNodeMessagesTest::name))
-        .containsAll(lines("906509b").stream().map(ReleasedNodeMessagesTest::name).toList());
+        .containsAll(lines("0.2.0").stream().map(ReleasedNodeMessagesTest::name).toList());
   }
 
   private static String name(String line) {

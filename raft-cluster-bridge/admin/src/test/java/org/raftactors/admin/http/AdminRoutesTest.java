@@ -93,7 +93,7 @@ class AdminRoutesTest {
   }
 
   private static List<String> released() throws IOException {
-    String file = "/released/answers-906509b.txt";
+    String file = "/released/answers-0.1.0.txt";
     try (InputStream stream =
         Objects.requireNonNull(AdminRoutesTest.class.getResourceAsStream(file), file)) {
       return new String(stream.readAllBytes(), StandardCharsets.UTF_8)
