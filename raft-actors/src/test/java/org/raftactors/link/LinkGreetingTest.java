@@ -8,7 +8,7 @@ import org.raftactors.codec.LinkAddress;
 
 class LinkGreetingTest {
 
-  /** As release 906509b writes it, whose nodes close a link that begins in any other way. */
+  /** As release 0.1.0 writes it, whose nodes close a link that begins in any other way. */
   @Test
   void releasedGreeting_isUnchanged() {
     LinkAddress address = new LinkAddress("host", 1, 0x0102030405060708L, -2);

@@ -113,7 +113,7 @@ class UpgradeIT {
       return;
     }
     for (NodeProcess node : cluster.nodes()) {
-      String row = "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 3 : 0);
+      String row = "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 4 : 0);
       awaiting("the level of " + node)
           .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
     }

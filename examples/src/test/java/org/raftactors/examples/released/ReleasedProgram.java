@@ -45,9 +45,9 @@ import org.raftactors.testkit.StateMachineSimulation;
 import org.raftactors.testkit.linearizability.SequentialModel;
 
 /**
- * A program as users of release 906509b have written it: each interface that they implement, and
- * the records that they make. It is compiled and never changed; if it does not compile, a release
- * would break its users.
+ * A program as users of release 0.1.0 have written it: each interface that they implement, and the
+ * records that they make. It is compiled and never changed; if it does not compile, a release would
+ * break its users.
  */
 final class ReleasedProgram {
 

@@ -13,7 +13,7 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.testkit.Fault;
 
 /**
- * Switches of users of release 906509b over each enum, without a default: one more constant, and
+ * Switches of users of release 0.1.0 over each enum, without a default: one more constant, and
  * their programs do not compile. Like {@link ReleasedProgram} never changed.
  */
 final class ReleasedSwitches {

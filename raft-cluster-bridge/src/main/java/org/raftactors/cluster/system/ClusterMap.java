@@ -55,8 +55,11 @@ public record ClusterMap(
   /** The level from which on requests are fenced, and partitions may be split and merged. */
   public static final int RESHAPE_LEVEL = 3;
 
+  /** The level of all stored formats and rules of applying that release 0.3.0 has added. */
+  public static final int THIRD_RELEASE_LEVEL = 4;
+
   /** The newest level that this release knows. */
-  public static final int NEWEST_LEVEL = RESHAPE_LEVEL;
+  public static final int NEWEST_LEVEL = THIRD_RELEASE_LEVEL;
 
   /** The setting that says how many voters a partition has unless it says otherwise. */
   public static final String REPLICATION_FACTOR = SettingRules.REPLICATION_FACTOR;
