@@ -72,7 +72,8 @@ final class Signatures {
       lines.add(
           Arrays.stream(type.getRecordComponents())
               .map(RecordComponent::getName)
-              .collect(Collectors.joining(", ", "components ", "")));
+              .collect(Collectors.joining(", ", "components ", ""))
+              .strip());
     }
     if (type.isSealed()) {
       lines.add(
