@@ -22,7 +22,8 @@ public sealed interface ProposalResult<R> {
   record Committed<R>(R result, Token token) implements ProposalResult<R> {}
 
   /**
-   * The command was not appended and never will be applied.
+   * This call has not applied the command and never will. {@link #cause()} and {@link #detail()}
+   * say why. For a request with an id or a ticket, an earlier call may have applied it.
    *
    * @param reason reason for the rejection
    * @param leader the replica that leads instead, as far as this one knows
@@ -30,7 +31,39 @@ public sealed interface ProposalResult<R> {
    * @param <R> results of the state machine
    */
   record Rejected<R>(RejectReason reason, Optional<ReplicaId> leader, Duration retryAfter)
-      implements ProposalResult<R> {}
+      implements ProposalResult<R>, Rejection {
+
+    /**
+     * {@return a rejection that names no leader, with the cause's description as its detail}
+     *
+     * @param cause the precise cause, which decides the reason
+     * @param retryAfter pause before the next attempt; zero if none is needed
+     * @param <R> results of the state machine
+     */
+    public static <R> Rejected<R> of(RejectCause cause, Duration retryAfter) {
+      return of(cause, cause.description(), Optional.empty(), retryAfter);
+    }
+
+    /**
+     * {@return a rejection with a precise cause and a detail of its own}
+     *
+     * @param cause the precise cause, which decides the reason
+     * @param detail a sentence for people, without data of the application
+     * @param leader the replica that leads instead, if it is known
+     * @param retryAfter pause before the next attempt; zero if none is needed
+     * @param <R> results of the state machine
+     */
+    public static <R> Rejected<R> of(
+        RejectCause cause, String detail, Optional<ReplicaId> leader, Duration retryAfter) {
+      return Explanations.attach(
+          new Rejected<R>(cause.reason(), leader, retryAfter), cause, detail);
+    }
+
+    @Override
+    public String toString() {
+      return Explanations.toString(this);
+    }
+  }
 
   /**
    * The command may have been applied, may still be, or may never be. A caller that tries again may

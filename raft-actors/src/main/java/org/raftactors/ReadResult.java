@@ -22,7 +22,7 @@ public sealed interface ReadResult<R> {
   record Answered<R>(R result, Token token) implements ReadResult<R> {}
 
   /**
-   * The read was not served.
+   * The read was not served. {@link #cause()} and {@link #detail()} say why.
    *
    * @param reason reason for the rejection
    * @param leader the replica that leads instead, as far as this one knows
@@ -30,5 +30,37 @@ public sealed interface ReadResult<R> {
    * @param <R> answers of the state machine
    */
   record Rejected<R>(RejectReason reason, Optional<ReplicaId> leader, Duration retryAfter)
-      implements ReadResult<R> {}
+      implements ReadResult<R>, Rejection {
+
+    /**
+     * {@return a rejection that names no leader, with the cause's description as its detail}
+     *
+     * @param cause the precise cause, which decides the reason
+     * @param retryAfter pause before the next attempt; zero if none is needed
+     * @param <R> results of the state machine
+     */
+    public static <R> Rejected<R> of(RejectCause cause, Duration retryAfter) {
+      return of(cause, cause.description(), Optional.empty(), retryAfter);
+    }
+
+    /**
+     * {@return a rejection with a precise cause and a detail of its own}
+     *
+     * @param cause the precise cause, which decides the reason
+     * @param detail a sentence for people, without data of the application
+     * @param leader the replica that leads instead, if it is known
+     * @param retryAfter pause before the next attempt; zero if none is needed
+     * @param <R> results of the state machine
+     */
+    public static <R> Rejected<R> of(
+        RejectCause cause, String detail, Optional<ReplicaId> leader, Duration retryAfter) {
+      return Explanations.attach(
+          new Rejected<R>(cause.reason(), leader, retryAfter), cause, detail);
+    }
+
+    @Override
+    public String toString() {
+      return Explanations.toString(this);
+    }
+  }
 }

@@ -20,6 +20,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
@@ -35,6 +36,12 @@ import org.raftactors.stream.FollowLog;
 
 /** Turns what the core says about a request into the answer that its sender gets. */
 final class Answers {
+
+  /**
+   * The pause of an {@code UNAVAILABLE} that no retry can end. It exceeds every deadline of a
+   * client, so programs and older nodes that know only the reason do not retry either.
+   */
+  static final Duration NEVER_AGAIN = Duration.ofDays(1);
 
   private final Duration soon;
   private final Duration afterElection;
@@ -53,19 +60,19 @@ final class Answers {
    * Answers for a replica that does not run. What peers say is dropped: they will say it again.
    *
    * @param message any message
-   * @param reason reason for the refusal
+   * @param cause cause of the refusal
    * @param retryAfter when to try again
    * @param status the answer to a question for it
    */
   static void whileWithout(
       RaftPartition.Command message,
-      RejectReason reason,
+      RejectCause cause,
       Duration retryAfter,
       Supplier<PartitionStatus> status) {
     if (message instanceof Describe describe) {
       describe.replyTo().tell(status.get());
     } else {
-      refuse(message, reason, retryAfter, () -> status.get().detail());
+      refuse(message, cause, retryAfter, () -> status.get().detail());
     }
   }
 
@@ -73,23 +80,23 @@ final class Answers {
    * Refuses a request, if it is one that can be refused.
    *
    * @param message any message
-   * @param reason reason for the refusal
+   * @param cause cause of the refusal
    * @param retryAfter when to try again
    * @param detail the same in words
    */
   static void refuse(
       RaftPartition.Command message,
-      RejectReason reason,
+      RejectCause cause,
       Duration retryAfter,
       Supplier<String> detail) {
     if (message instanceof Propose propose) {
-      tell(propose.replyTo(), rejected(reason, null, retryAfter));
+      tell(propose.replyTo(), rejected(cause, null, retryAfter));
     } else if (message instanceof ProposeBatch batch) {
-      rejectAll(batch, rejected(reason, null, retryAfter));
+      rejectAll(batch, rejected(cause, null, retryAfter));
     } else if (message instanceof ProposeHosted hosted) {
-      rejectAll(hosted, rejected(reason, null, retryAfter));
+      rejectAll(hosted, rejected(cause, null, retryAfter));
     } else if (message instanceof Read read) {
-      reject(read, reason, null, retryAfter);
+      reject(read, cause, null, retryAfter);
     } else if (message instanceof TransferLeadership transfer) {
       transferEnded(transfer, TransferOutcome.NOT_LEADER);
     } else if (message instanceof ChangeMembers change) {
@@ -98,7 +105,7 @@ final class Answers {
       reshape.replyTo().tell(new ReshapeResult.NotLeader(Optional.empty()));
     } else if (message instanceof TakeSnapshot request) {
       SnapshotResult.Reason why =
-          reason == RejectReason.RESTORING
+          cause.reason() == RejectReason.RESTORING
               ? SnapshotResult.Reason.RESTORING
               : SnapshotResult.Reason.UNAVAILABLE;
       notTaken(request, why, detail.get());
@@ -113,26 +120,34 @@ final class Answers {
 
   /** The disk of this leader is full: nothing has happened, and later it may. */
   ProposalResult<byte[]> noSpace() {
-    return rejected(RejectReason.NO_SPACE, null, afterElection);
+    return rejected(RejectCause.NO_SPACE, null, afterElection);
   }
 
-  /** It must not enter the log, now or later. Whoever gets this reason does not try again. */
-  static ProposalResult<byte[]> unreadable() {
-    return rejected(RejectReason.TOO_LARGE, null, Duration.ZERO);
+  /** Rejects a proposal that must not enter the log, now or later. */
+  static ProposalResult<byte[]> forGood(RejectCause cause) {
+    return rejected(cause, null, Duration.ZERO);
   }
 
   /** A proposal that the core has refused; {@code untilRoom} is its estimate in nanoseconds. */
   ProposalResult<byte[]> rejected(Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
-    return rejected(reasonOf(refusal), leader, waitAfter(refusal, leader, untilRoom));
+    return rejected(causeOf(refusal), leader, waitAfter(refusal, leader, untilRoom));
+  }
+
+  /** The answer of a leader that gives its leadership up because its state machine cannot serve. */
+  ProposalResult.Rejected<byte[]> withoutMachine(@Nullable ReplicaId leader) {
+    return rejected(RejectCause.STATE_MACHINE_UNAVAILABLE, leader, soon);
   }
 
   void reject(Read read, Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
-    reject(read, reasonOf(refusal), leader, waitAfter(refusal, leader, untilRoom));
+    // The core does not look at the size of a read, only at whether its token is too far ahead.
+    RejectCause cause = refusal == Refusal.TOO_LARGE ? RejectCause.FOREIGN_TOKEN : causeOf(refusal);
+    reject(read, cause, leader, waitAfter(refusal, leader, untilRoom));
   }
 
-  private static ProposalResult<byte[]> rejected(
-      RejectReason reason, @Nullable ReplicaId leader, Duration retryAfter) {
-    return new ProposalResult.Rejected<>(reason, Optional.ofNullable(leader), retryAfter);
+  static ProposalResult.Rejected<byte[]> rejected(
+      RejectCause cause, @Nullable ReplicaId leader, Duration retryAfter) {
+    return ProposalResult.Rejected.of(
+        cause, cause.description(), Optional.ofNullable(leader), retryAfter);
   }
 
   /** All commands of a batch have the same outcome. */
@@ -152,14 +167,16 @@ final class Answers {
     answers.flush();
   }
 
-  static <T> ReadResult<T> refused(RejectReason reason, Duration retryAfter) {
-    return new ReadResult.Rejected<>(reason, Optional.empty(), retryAfter);
+  static <T> ReadResult<T> refused(RejectCause cause, Duration retryAfter) {
+    return ReadResult.Rejected.of(cause, retryAfter);
   }
 
   static void reject(
-      Read read, RejectReason reason, @Nullable ReplicaId leader, Duration retryAfter) {
+      Read read, RejectCause cause, @Nullable ReplicaId leader, Duration retryAfter) {
     tell(
-        read.replyTo(), new ReadResult.Rejected<>(reason, Optional.ofNullable(leader), retryAfter));
+        read.replyTo(),
+        ReadResult.Rejected.of(
+            cause, cause.description(), Optional.ofNullable(leader), retryAfter));
   }
 
   static void reject(TakeSnapshot request, Refusal refusal) {
@@ -212,11 +229,18 @@ final class Answers {
   }
 
   static RejectReason reasonOf(Refusal refusal) {
+    return causeOf(refusal).reason();
+  }
+
+  private static RejectCause causeOf(Refusal refusal) {
     return switch (refusal) {
-      case NOT_LEADER -> RejectReason.NOT_LEADER;
-      case OVERLOADED -> RejectReason.OVERLOADED;
-      case TOO_LARGE -> RejectReason.TOO_LARGE;
-      case TRANSFERRING, STORAGE_STALLED, FENCED, STOPPED -> RejectReason.UNAVAILABLE;
+      case NOT_LEADER -> RejectCause.NOT_LEADER;
+      case OVERLOADED -> RejectCause.OVERLOADED;
+      case TOO_LARGE -> RejectCause.COMMAND_TOO_LARGE;
+      case TRANSFERRING -> RejectCause.LEADER_TRANSFER;
+      case STORAGE_STALLED -> RejectCause.STORAGE_STALLED;
+      case FENCED -> RejectCause.RESHAPING;
+      case STOPPED -> RejectCause.REPLICA_STOPPED;
     };
   }
 

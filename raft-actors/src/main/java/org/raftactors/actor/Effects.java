@@ -10,6 +10,7 @@ import org.raftactors.Read;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.Effect;
+import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
@@ -150,7 +151,10 @@ final class Effects {
     if (effect instanceof Effect.RejectProposal no) {
       monitor.rejected(Answers.reasonOf(no.refusal()), 1);
       proposalAnswers.tell(
-          no.waiter(), answers.rejected(no.refusal(), no.leader(), core.retryAfter()));
+          no.waiter(),
+          lacksMachine(no.refusal())
+              ? answers.withoutMachine(no.leader())
+              : answers.rejected(no.refusal(), no.leader(), core.retryAfter()));
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
       proposalAnswers.tell(unknown.waiter(), Answers.unknown(unknown.uncertainty()));
     } else if (effect instanceof Effect.RejectRead no) {
@@ -178,11 +182,20 @@ final class Effects {
       Answers.reject(request, refusal);
     } else if (waiter instanceof ReplicaLog.Confirmation confirmation) {
       confirmation.done().accept(false);
+    } else if (lacksMachine(refusal)) {
+      monitor.rejected(Answers.reasonOf(refusal), 1);
+      Answers.tell(((Read) waiter).replyTo(), answers.withoutMachine(leader).asReadResult());
     } else {
       monitor.rejected(Answers.reasonOf(refusal), 1);
       long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
       answers.reject((Read) waiter, refusal, leader, untilRoom);
     }
+  }
+
+  /** The core refuses alike for a transfer and for a leader whose state machine cannot serve. */
+  private boolean lacksMachine(Refusal refusal) {
+    return refusal == Refusal.TRANSFERRING
+        && core.machineCondition(now) != MachineCondition.SERVING;
   }
 
   /** Has a read answered from what is applied, behind everything that was handed over so far. */

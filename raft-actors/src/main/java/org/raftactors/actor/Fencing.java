@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.Read;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.WrongGeneration;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
@@ -37,7 +37,7 @@ final class Fencing {
   /** The answer to a read that the applied fence does not admit. */
   static Object refusal(Read read, PartitionId partition, Fence applied) {
     return read.generation() == Fence.UNFENCED
-        ? Answers.refused(RejectReason.UNAVAILABLE, RETRY_AFTER)
+        ? Answers.refused(RejectCause.RESHAPING, RETRY_AFTER)
         : wrong(partition, 0, read.generation(), applied);
   }
 

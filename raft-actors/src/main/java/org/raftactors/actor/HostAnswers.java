@@ -9,7 +9,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.StateMachine;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
@@ -36,9 +36,6 @@ import org.slf4j.LoggerFactory;
 final class HostAnswers<Q, R> {
 
   private static final Logger logger = LoggerFactory.getLogger(HostAnswers.class);
-
-  /** No attempt within the longest deadline of a client gives another answer. */
-  private static final Duration NEVER_AGAIN = Duration.ofDays(1);
 
   private final ThrottledLog repeated = new ThrottledLog(logger);
   private final PartitionId partition;
@@ -156,18 +153,21 @@ final class HostAnswers<Q, R> {
     if (reads.lacksRoom(read)) {
       return ReadAnswers.NO_ROOM;
     }
-    Duration again = Duration.ZERO; // another replica may have a release that reads the query
+    boolean decoded = false;
     try {
       Payload payload = read.query();
       Q query = queries.decode(payload.bytes(), payload.offset(), payload.length());
-      again = NEVER_AGAIN; // the others have the same state
+      decoded = true;
       return new ReadResult.Answered<>(query(machine, query, read), tokenOf(position));
     } catch (ResultWriter.TooLarge e) {
       repeated.warn("{} cannot answer a query at {}: {}", label, position, e.getMessage());
-      return Answers.refused(RejectReason.TOO_LARGE, Duration.ZERO);
+      return Answers.refused(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);
     } catch (RuntimeException | StackOverflowError e) {
       repeated.warn("{} cannot answer a query at {}", label, position, LogText.redact(e));
-      return Answers.refused(RejectReason.UNAVAILABLE, again);
+      // Another replica may have a release that reads the query, but it has the same state.
+      return decoded
+          ? Answers.refused(RejectCause.QUERY_FAILED, Answers.NEVER_AGAIN)
+          : Answers.refused(RejectCause.QUERY_UNREADABLE, Duration.ZERO);
     } catch (AssertionError | LinkageError e) {
       throw StateMachineFailure.redacted(label + " cannot answer a query at " + position, e);
     }

@@ -1,9 +1,11 @@
 package org.raftactors.actor;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposeHosted;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
@@ -65,7 +67,8 @@ final class HostedIntake {
                   + " on",
               blueprint.label());
       monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
-      Answers.rejectAll(batch, answers.rejected(Refusal.STOPPED, null, 0));
+      Answers.rejectAll(
+          batch, Answers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
     } else if (!plain.refusesForSpace(core, batch, now)) {
       new Sorting(batch, now).run();
     }
@@ -142,8 +145,13 @@ final class HostedIntake {
 
     private void lookAt(int place, Payload request) {
       HostedEntry entry = check.readHosted(request, batch.replyTo());
-      if (entry == null || refusesBatch(entry)) {
-        refuse(place, Refusal.TOO_LARGE);
+      if (entry == null) {
+        refuse(
+            place,
+            request.isIntact() ? RejectCause.REQUEST_MALFORMED : RejectCause.COMMAND_DAMAGED,
+            Duration.ZERO);
+      } else if (refusesBatch(entry)) {
+        refuse(place, RejectCause.BATCH_UNSUPPORTED, Duration.ZERO);
       } else if (entry instanceof HostedEntry.Decide decision && decision.commit()) {
         if (!commits.begin(new HostedRequest(batch, place, null), decision)) {
           refuse(place, Refusal.OVERLOADED);
@@ -163,7 +171,7 @@ final class HostedIntake {
     private boolean addIfReadable(int place, HostedEntry entry) {
       List<Object> commands = check.decode(entry.body(), batch.replyTo());
       if (commands == null) {
-        refuse(place, Refusal.TOO_LARGE);
+        refuse(place, RejectCause.COMMAND_UNREADABLE, Duration.ZERO);
       } else {
         add(place, commands);
       }
@@ -179,6 +187,13 @@ final class HostedIntake {
               EntryKind.HOSTED,
               batch.generation()));
       bytes += request.length();
+    }
+
+    private void refuse(int place, RejectCause cause, Duration retryAfter) {
+      monitor.rejected(cause.reason(), 1);
+      refusals.tell(
+          new HostedRequest(batch, place, null),
+          Answers.rejected(cause, core.leader(), retryAfter));
     }
 
     private void refuse(int place, Refusal refusal) {

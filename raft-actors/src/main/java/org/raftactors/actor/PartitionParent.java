@@ -19,7 +19,7 @@ import org.raftactors.Connect;
 import org.raftactors.DeferredStart;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.StartReplica;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
@@ -333,12 +333,14 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     if (child != null) {
       child.tell(message);
     } else {
-      RejectReason reason =
-          stateWithout == PartitionStatus.State.RESTORING
-              ? RejectReason.RESTORING
-              : RejectReason.UNAVAILABLE;
-      monitor.rejected(reason, Answers.requestsIn(message));
-      Answers.whileWithout(message, reason, retryAfter(), this::statusWithout);
+      RejectCause cause =
+          switch (stateWithout) {
+            case RESTORING -> RejectCause.RESTORING;
+            case FAILED -> RejectCause.REPLICA_FAILED;
+            default -> RejectCause.REPLICA_RESTARTING;
+          };
+      monitor.rejected(cause.reason(), Answers.requestsIn(message));
+      Answers.whileWithout(message, cause, retryAfter(), this::statusWithout);
     }
   }
 

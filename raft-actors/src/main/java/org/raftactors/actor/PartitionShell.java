@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Connect;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
@@ -149,19 +149,19 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
     if (message instanceof Connect connect) {
       peers.connect(connect.replica(), connect.ref());
     } else {
-      refuse(message, RejectReason.RESTORING, PartitionStatus.State.RESTORING, Statuses.READING);
+      refuse(message, RejectCause.RESTORING, PartitionStatus.State.RESTORING, Statuses.READING);
     }
   }
 
   private void refuse(
       RaftPartition.Command message,
-      RejectReason reason,
+      RejectCause cause,
       PartitionStatus.State state,
       String detail) {
-    incarnation.monitor().rejected(reason, Answers.requestsIn(message));
+    incarnation.monitor().rejected(cause.reason(), Answers.requestsIn(message));
     Answers.whileWithout(
         message,
-        reason,
+        cause,
         answers.afterElection(),
         () -> Statuses.notRunning(blueprint.spec(), state, detail));
   }
@@ -189,7 +189,10 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
       return Behaviors.stopped();
     } else if (message instanceof RaftPartition.Command command) {
       refuse(
-          command, RejectReason.UNAVAILABLE, PartitionStatus.State.RESTARTING, "crashed: " + crash);
+          command,
+          RejectCause.REPLICA_RESTARTING,
+          PartitionStatus.State.RESTARTING,
+          "crashed: " + crash);
     }
     return Behaviors.same();
   }

@@ -6,10 +6,12 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WrongGeneration;
@@ -74,7 +76,7 @@ final class ProposalIntake {
       Object decoded = decode(core, command, propose.replyTo());
       if (decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
-        Answers.tell(propose.replyTo(), Answers.unreadable());
+        Answers.tell(propose.replyTo(), unreadable(core, command));
       } else {
         SingleCommand waiter = new SingleCommand(propose, decoded);
         core.propose(new Proposal(command, waiter, EntryKind.COMMAND, generation), now);
@@ -118,7 +120,7 @@ final class ProposalIntake {
       BatchedCommand waiter = new BatchedCommand(batch, i, decoded);
       if (looksAtIt && decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
-        refusals.tell(waiter, Answers.unreadable());
+        refusals.tell(waiter, unreadable(core, command));
       } else {
         proposals.add(new Proposal(command, waiter, EntryKind.COMMAND, batch.generation()));
         ahead += looksAtIt ? 1 : 0;
@@ -168,22 +170,34 @@ final class ProposalIntake {
 
   /** Returns null for a command that must not enter the log. The first release takes no parts. */
   private @Nullable Object decode(RaftCore core, Payload command, Object from) {
-    if (large.exceedsFrame(command.length())) {
-      for (ReplicaId member : core.members().members()) {
-        if (peers.isOfOlderRelease(member)) {
-          monitor
-              .failures()
-              .warn(
-                  "{} refuses a command of {} bytes: it exceeds a frame of remoting, and {} runs an"
-                      + " older release. Upgrade it first",
-                  blueprint.label(),
-                  command.length(),
-                  member);
-          return null;
-        }
-      }
+    ReplicaId member = unableToReceive(core, command);
+    if (member != null) {
+      monitor
+          .failures()
+          .warn(
+              "{} refuses a command of {} bytes: it exceeds a frame of remoting, and {} runs an"
+                  + " older release. Upgrade it first",
+              blueprint.label(),
+              command.length(),
+              member);
+      return null;
     }
     return commandCheck.decode(command, from);
+  }
+
+  private @Nullable ReplicaId unableToReceive(RaftCore core, Payload command) {
+    return large.exceedsFrame(command.length())
+        ? core.members().members().stream().filter(peers::isOfOlderRelease).findFirst().orElse(null)
+        : null;
+  }
+
+  /** The rejection of a command for which {@link #decode} has returned null. */
+  private ProposalResult<byte[]> unreadable(RaftCore core, Payload command) {
+    if (unableToReceive(core, command) != null) {
+      return Answers.forGood(RejectCause.TOO_LARGE_FOR_OLDER_RELEASE);
+    }
+    return Answers.forGood(
+        command.isIntact() ? RejectCause.COMMAND_UNREADABLE : RejectCause.COMMAND_DAMAGED);
   }
 
   /** To the follower that has most of the log: one without room soon has less than others. */

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.remoting.LargeMessages;
 
 /**
@@ -16,9 +16,9 @@ import org.raftactors.remoting.LargeMessages;
 final class ReadAnswers {
 
   static final ReadResult<Object> NO_ROOM =
-      Answers.refused(RejectReason.OVERLOADED, Duration.ofMillis(100));
+      Answers.refused(RejectCause.LARGE_ANSWERS_BUSY, Duration.ofMillis(100));
   private static final ReadResult<Object> TOO_LARGE =
-      Answers.refused(RejectReason.TOO_LARGE, Duration.ZERO);
+      Answers.refused(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);
   private static final int MAX_REMEMBERED = 1024;
 
   private final LargeMessages large;

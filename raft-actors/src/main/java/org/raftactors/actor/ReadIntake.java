@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.core.MachineCondition;
@@ -47,7 +48,7 @@ final class ReadIntake {
     } else if (read.level() instanceof ReadLevel.Stale
         && core.machineCondition(now) == MachineCondition.STARTING) {
       monitor.rejected(RejectReason.RESTORING, 1);
-      Answers.reject(read, RejectReason.RESTORING, core.leader(), answers.afterElection());
+      Answers.reject(read, RejectCause.RESTORING, core.leader(), answers.afterElection());
     } else if (read.level() instanceof ReadLevel.Stale stale) {
       core.wake(WakeCause.REQUEST, now);
       // The clock may have stood still with the process: nobody knows how old the state is.
@@ -61,7 +62,11 @@ final class ReadIntake {
         core.read(strict(read), now);
       } else {
         monitor.rejected(RejectReason.UNAVAILABLE, 1);
-        Answers.reject(read, RejectReason.UNAVAILABLE, core.leader(), answers.afterElection());
+        RejectCause cause =
+            answersSoon(core, now)
+                ? RejectCause.REPLICA_LAGGING
+                : RejectCause.STATE_MACHINE_UNAVAILABLE;
+        Answers.reject(read, cause, core.leader(), answers.afterElection());
       }
     } else if (read.level().equals(ReadLevel.LEASE) && blueprint.logStore().mayPromise(system)) {
       LogPosition leased =

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.StateMachine;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.log.EntryKind;
@@ -410,10 +410,11 @@ final class StateMachineHost<C, Q, R> {
   private void onQuery(Read read) {
     StateMachine<C, Q, R> machine = stateMachine;
     if (machine == null) {
-      answers.tellReader(read, Answers.refused(RejectReason.RESTORING, Duration.ofSeconds(1)));
+      answers.tellReader(read, Answers.refused(RejectCause.RESTORING, Duration.ofSeconds(1)));
     } else if (blocked && !(read.level() instanceof ReadLevel.Stale)) {
       // It may have to see what is not applied.
-      answers.tellReader(read, Answers.refused(RejectReason.UNAVAILABLE, Duration.ofSeconds(1)));
+      answers.tellReader(
+          read, Answers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
     } else {
       answers.tellReader(read, answers.query(read, machine, position));
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Read;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.DrainRate;
 import org.raftactors.core.RaftCore;
@@ -151,7 +151,7 @@ final class UnansweredRequests {
       forgetServedReads(served);
     }
     for (Read read : reads) {
-      Answers.reject(read, RejectReason.UNAVAILABLE, null, retryAfter);
+      Answers.reject(read, RejectCause.REPLICA_STOPPED, null, retryAfter);
     }
     reads.clear();
   }

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 
 /**
  * Refuses the requests that came to this actor system for a replica that has stopped for good, or
@@ -44,7 +44,7 @@ public final class UndeliveredRequests {
                     && isHere(context, letter)) {
                   Answers.refuse(
                       message,
-                      RejectReason.UNAVAILABLE,
+                      RejectCause.REPLICA_STOPPED,
                       retryAfter,
                       () -> "the replica has stopped");
                 }

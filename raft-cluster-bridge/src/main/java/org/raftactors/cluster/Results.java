@@ -22,8 +22,7 @@ final class Results<R> {
   /** Gives a rejected or unknown outcome another type of result. */
   static <V> ProposalResult<V> withoutResult(ProposalResult<byte[]> result) {
     if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
-      return new ProposalResult.Rejected<>(
-          rejected.reason(), rejected.leader(), rejected.retryAfter());
+      return rejected.asProposalResult();
     }
     return new ProposalResult.Unknown<>(((ProposalResult.Unknown<byte[]>) result).reason());
   }
@@ -32,8 +31,7 @@ final class Results<R> {
     if (result instanceof ReadResult.Answered<byte[]> answered) {
       return new ReadResult.Answered<>(decoded(answered.result()), answered.token());
     }
-    ReadResult.Rejected<byte[]> rejected = (ReadResult.Rejected<byte[]>) result;
-    return new ReadResult.Rejected<>(rejected.reason(), rejected.leader(), rejected.retryAfter());
+    return ((ReadResult.Rejected<byte[]>) result).asReadResult();
   }
 
   private R decoded(byte[] bytes) {

@@ -1,0 +1,408 @@
+package org.raftactors;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The precise cause of a {@link Rejection}. Each cause belongs to one {@link RejectReason}.
+ *
+ * <p>This class is not an enum, because later releases add causes, and a node of a later release
+ * can send a cause that this release has no constant for. Compare causes with {@link #equals}, or
+ * switch over {@link #code()} with a default branch. A code never changes its meaning.
+ */
+public final class RejectCause {
+
+  private static final Map<String, RejectCause> KNOWN = new LinkedHashMap<>();
+
+  /** The replica does not lead its partition, and no leader has served the request. */
+  public static final RejectCause NOT_LEADER =
+      passing(
+          "not-leader",
+          RejectReason.NOT_LEADER,
+          "The replica does not lead its partition, and no leader has served the request.");
+
+  /** The partition has more requests in flight than it can serve in time. */
+  public static final RejectCause OVERLOADED =
+      passing(
+          "overloaded",
+          RejectReason.OVERLOADED,
+          "The partition has more requests in flight than it can serve in time.");
+
+  /** The client has reached raft-actors.node.client.max-in-flight or max-in-flight-bytes. */
+  public static final RejectCause CLIENT_FULL =
+      passing(
+          "client-full",
+          RejectReason.OVERLOADED,
+          "The client has reached raft-actors.node.client.max-in-flight or max-in-flight-"
+              + " bytes.");
+
+  /** The requests that wait for this partition have used up its share of the client's capacity. */
+  public static final RejectCause PARTITION_BACKLOG =
+      passing(
+          "partition-backlog",
+          RejectReason.OVERLOADED,
+          "The requests that wait for this partition have used up its share of the client's"
+              + " capacity.");
+
+  /** The partition has reached its limit of request ids, tickets, timers or sessions. */
+  public static final RejectCause TABLE_FULL =
+      passing(
+          "table-full",
+          RejectReason.OVERLOADED,
+          "The partition has reached its limit of request ids, tickets, timers or sessions.");
+
+  /** The replica's node is sending too many large answers to have room for another. */
+  public static final RejectCause LARGE_ANSWERS_BUSY =
+      passing(
+          "large-answers-busy",
+          RejectReason.OVERLOADED,
+          "The replica's node is sending too many large answers to have room for another.");
+
+  /** The leader's disk is nearly full. */
+  public static final RejectCause NO_SPACE =
+      passing("no-space", RejectReason.NO_SPACE, "The leader's disk is nearly full.");
+
+  /** The replica is still reading its log or restoring its state machine. */
+  public static final RejectCause RESTORING =
+      passing(
+          "restoring",
+          RejectReason.RESTORING,
+          "The replica is still reading its log or restoring its state machine.");
+
+  /** The request is too large or unreadable. The replica named no precise cause, so see its log. */
+  public static final RejectCause TOO_LARGE =
+      lasting(
+          "too-large",
+          RejectReason.TOO_LARGE,
+          "The request is too large or unreadable. The replica named no precise cause, so"
+              + " see its log.");
+
+  /** The command exceeds raft-actors.partition.max-entry-bytes. */
+  public static final RejectCause COMMAND_TOO_LARGE =
+      lasting(
+          "command-too-large",
+          RejectReason.TOO_LARGE,
+          "The command exceeds raft-actors.partition.max-entry-bytes.");
+
+  /** The query exceeds raft-actors.partition.max-entry-bytes. */
+  public static final RejectCause QUERY_TOO_LARGE =
+      lasting(
+          "query-too-large",
+          RejectReason.TOO_LARGE,
+          "The query exceeds raft-actors.partition.max-entry-bytes.");
+
+  /** The answer to the query is too large to be sent to another node. */
+  public static final RejectCause ANSWER_TOO_LARGE =
+      lasting(
+          "answer-too-large",
+          RejectReason.TOO_LARGE,
+          "The answer to the query is too large to be sent to another node.");
+
+  /**
+   * The request exceeds a frame of remoting, and a node runs release 0.1.0, which cannot receive it
+   * in parts.
+   */
+  public static final RejectCause TOO_LARGE_FOR_OLDER_RELEASE =
+      lasting(
+          "too-large-for-older-release",
+          RejectReason.TOO_LARGE,
+          "The request exceeds a frame of remoting, and a node runs release 0.1.0, which"
+              + " cannot receive it in parts.");
+
+  /** The leader's codec cannot decode the command. */
+  public static final RejectCause COMMAND_UNREADABLE =
+      lasting(
+          "command-unreadable",
+          RejectReason.TOO_LARGE,
+          "The leader's codec cannot decode the command. The client belongs to another"
+              + " application, or to a newer version of the application.");
+
+  /** The bytes of the command changed after it was proposed. */
+  public static final RejectCause COMMAND_DAMAGED =
+      lasting(
+          "command-damaged",
+          RejectReason.TOO_LARGE,
+          "The bytes of the command changed after it was proposed.");
+
+  /** The leader cannot read the session, request id, ticket or timer that the request carries. */
+  public static final RejectCause REQUEST_MALFORMED =
+      lasting(
+          "request-malformed",
+          RejectReason.TOO_LARGE,
+          "The leader cannot read the session, request id, ticket or timer that the request"
+              + " carries.");
+
+  /** The state machine takes no atomic batches, because supportsAtomicBatches() returns false. */
+  public static final RejectCause BATCH_UNSUPPORTED =
+      lasting(
+          "batch-unsupported",
+          RejectReason.TOO_LARGE,
+          "The state machine takes no atomic batches, because supportsAtomicBatches()"
+              + " returns false.");
+
+  /** The token of the read names an entry that is not in the partition's history. */
+  public static final RejectCause FOREIGN_TOKEN =
+      lasting(
+          "foreign-token",
+          RejectReason.TOO_LARGE,
+          "The token of the read names an entry that is not in the partition's history.");
+
+  /** The replica runs release 0.1.0, which cannot wait for the token of a read. */
+  public static final RejectCause TOKEN_UNSUPPORTED =
+      lasting(
+          "token-unsupported",
+          RejectReason.TOO_LARGE,
+          "The replica runs release 0.1.0, which cannot wait for the token of a read.");
+
+  /** The request cannot be served now. The replica named no precise cause, so see its log. */
+  public static final RejectCause UNAVAILABLE =
+      passing(
+          "unavailable",
+          RejectReason.UNAVAILABLE,
+          "The request cannot be served now. The replica named no precise cause, so see its"
+              + " log.");
+
+  /** The client's node has not started. Call RaftNode.start, and wait until it completes. */
+  public static final RejectCause NODE_NOT_STARTED =
+      passing(
+          "node-not-started",
+          RejectReason.UNAVAILABLE,
+          "The client's node has not started. Call RaftNode.start, and wait until it"
+              + " completes.");
+
+  /** The client's node has stopped. Another node can serve the request. */
+  public static final RejectCause NODE_STOPPED =
+      lasting(
+          "node-stopped",
+          RejectReason.UNAVAILABLE,
+          "The client's node has stopped. Another node can serve the request.");
+
+  /** No replica of the partition was reached before the deadline. */
+  public static final RejectCause NO_ANSWER =
+      passing(
+          "no-answer",
+          RejectReason.UNAVAILABLE,
+          "No replica of the partition was reached before the deadline.");
+
+  /** The replica has stopped, or has not been started yet. */
+  public static final RejectCause REPLICA_STOPPED =
+      passing(
+          "replica-stopped",
+          RejectReason.UNAVAILABLE,
+          "The replica has stopped, or has not been started yet.");
+
+  /** The replica has crashed and is restarting. */
+  public static final RejectCause REPLICA_RESTARTING =
+      passing(
+          "replica-restarting",
+          RejectReason.UNAVAILABLE,
+          "The replica has crashed and is restarting.");
+
+  /** The replica has failed, and stays stopped until an operator acts. */
+  public static final RejectCause REPLICA_FAILED =
+      passing(
+          "replica-failed",
+          RejectReason.UNAVAILABLE,
+          "The replica has failed, and stays stopped until an operator acts. Its log names"
+              + " the failure.");
+
+  /** The replica cannot show that its state is as recent as the stale read demands. */
+  public static final RejectCause REPLICA_LAGGING =
+      passing(
+          "replica-lagging",
+          RejectReason.UNAVAILABLE,
+          "The replica cannot show that its state is as recent as the stale read demands.");
+
+  /**
+   * The replica's state machine is starting, hangs in a call, or is blocked at an entry that it
+   * cannot apply.
+   */
+  public static final RejectCause STATE_MACHINE_UNAVAILABLE =
+      passing(
+          "state-machine-unavailable",
+          RejectReason.UNAVAILABLE,
+          "The replica's state machine is starting, hangs in a call, or is blocked at an"
+              + " entry that it cannot apply.");
+
+  /** The leader is handing its leadership over. */
+  public static final RejectCause LEADER_TRANSFER =
+      passing(
+          "leader-transfer",
+          RejectReason.UNAVAILABLE,
+          "The leader is handing its leadership over.");
+
+  /** The leader's disk does not complete its writes. */
+  public static final RejectCause STORAGE_STALLED =
+      passing(
+          "storage-stalled",
+          RejectReason.UNAVAILABLE,
+          "The leader's disk does not complete its writes.");
+
+  /**
+   * The partition is being split, merged or removed, or the client's node has not yet learned the
+   * result.
+   */
+  public static final RejectCause RESHAPING =
+      passing(
+          "reshaping",
+          RejectReason.UNAVAILABLE,
+          "The partition is being split, merged or removed, or the client's node has not"
+              + " yet learned the result.");
+
+  /** The request names a partition whose keys have changed by a split or merge. */
+  public static final RejectCause RANGE_CHANGED =
+      lasting(
+          "range-changed",
+          RejectReason.UNAVAILABLE,
+          "The request names a partition whose keys have changed by a split or merge. List"
+              + " the partitions again.");
+
+  /** The request names a partition that was removed, or merged into another partition. */
+  public static final RejectCause PARTITION_REMOVED =
+      lasting(
+          "partition-removed",
+          RejectReason.UNAVAILABLE,
+          "The request names a partition that was removed, or merged into another" + " partition.");
+
+  /** The partition was split or merged, so a message to its replica must name the generation. */
+  public static final RejectCause GENERATION_REQUIRED =
+      lasting(
+          "generation-required",
+          RejectReason.UNAVAILABLE,
+          "The partition was split or merged, so a message to its replica must name the"
+              + " generation. Use RaftClient, or call fenced(generation) on the message.");
+
+  /** The request needs a format level that not every node is known to read yet. */
+  public static final RejectCause LEVEL_NOT_RAISED =
+      passing(
+          "level-not-raised",
+          RejectReason.UNAVAILABLE,
+          "The request needs a format level that not every node is known to read yet.");
+
+  /** The session that the client keeps for commands with type names has expired. */
+  public static final RejectCause SESSION_EXPIRED =
+      passing(
+          "session-expired",
+          RejectReason.UNAVAILABLE,
+          "The session that the client keeps for commands with type names has expired. The"
+              + " next command opens a new session.");
+
+  /** The state machine threw an exception at the query, or its result could not be encoded. */
+  public static final RejectCause QUERY_FAILED =
+      lasting(
+          "query-failed",
+          RejectReason.UNAVAILABLE,
+          "The state machine threw an exception at the query, or its result could not be"
+              + " encoded. The replica's log has the stack trace.");
+
+  /** The replica's codec cannot decode the query. */
+  public static final RejectCause QUERY_UNREADABLE =
+      lasting(
+          "query-unreadable",
+          RejectReason.UNAVAILABLE,
+          "The replica's codec cannot decode the query. The client belongs to another"
+              + " application, or to a newer version of the application.");
+
+  private final String code;
+  private final RejectReason reason;
+  private final boolean retryCanHelp;
+  private final String description;
+
+  private RejectCause(String code, RejectReason reason, boolean retryCanHelp, String description) {
+    this.code = Objects.requireNonNull(code, "code");
+    this.reason = Objects.requireNonNull(reason, "reason");
+    this.retryCanHelp = retryCanHelp;
+    this.description = description;
+  }
+
+  /** Declares a cause that can end while the request stays the same. */
+  private static RejectCause passing(String code, RejectReason reason, String description) {
+    return KNOWN.computeIfAbsent(code, any -> new RejectCause(code, reason, true, description));
+  }
+
+  /** Declares a cause that a retry meets again. */
+  private static RejectCause lasting(String code, RejectReason reason, String description) {
+    return KNOWN.computeIfAbsent(code, any -> new RejectCause(code, reason, false, description));
+  }
+
+  /** {@return the causes that this release knows} */
+  public static List<RejectCause> known() {
+    return List.copyOf(KNOWN.values());
+  }
+
+  /**
+   * {@return the general cause of a reason, which a rejection has if nothing more is known}
+   *
+   * @param reason any reason
+   */
+  public static RejectCause of(RejectReason reason) {
+    return switch (reason) {
+      case NOT_LEADER -> NOT_LEADER;
+      case OVERLOADED -> OVERLOADED;
+      case NO_SPACE -> NO_SPACE;
+      case RESTORING -> RESTORING;
+      case TOO_LARGE -> TOO_LARGE;
+      case UNAVAILABLE -> UNAVAILABLE;
+    };
+  }
+
+  /**
+   * Returns the cause that another process has named, which may run a later release.
+   *
+   * @param code the code of the cause
+   * @param reason the reason that it belongs to
+   * @param retryCanHelp true if the other process says that a retry can help
+   * @return the constant with these values if there is one, and otherwise a new cause
+   */
+  public static RejectCause of(String code, RejectReason reason, boolean retryCanHelp) {
+    RejectCause known = KNOWN.get(code);
+    return known != null && known.reason == reason && known.retryCanHelp == retryCanHelp
+        ? known
+        : new RejectCause(code, reason, retryCanHelp, "A later release has named this cause.");
+  }
+
+  /** {@return the stable name of this cause, such as {@code node-not-started}} */
+  public String code() {
+    return code;
+  }
+
+  /** {@return the reason of every rejection that has this cause} */
+  public RejectReason reason() {
+    return reason;
+  }
+
+  /**
+   * Tells whether the same request, sent through the same client, can succeed later. That may take
+   * an operator, as a full disk does.
+   *
+   * @return false if the request, the program or the node that it uses must change first
+   */
+  public boolean retryCanHelp() {
+    return retryCanHelp;
+  }
+
+  /** {@return the meaning of this cause, for people; the wording can change between releases} */
+  public String description() {
+    return description;
+  }
+
+  /** Two causes are equal if their codes are equal. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof RejectCause cause && code.equals(cause.code);
+  }
+
+  @Override
+  public int hashCode() {
+    return code.hashCode();
+  }
+
+  /** {@return the code} */
+  @Override
+  public String toString() {
+    return code;
+  }
+}
