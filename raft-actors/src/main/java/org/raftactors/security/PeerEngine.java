@@ -1,6 +1,5 @@
 package org.raftactors.security;
 
-import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -15,17 +14,11 @@ import org.raftactors.core.membership.ReplicaId;
  * no more data once the other side's certificate has ceased to be good: so it ends connections that
  * Pekko's remoting owns, too.
  */
-public final class PeerEngine extends ForwardingEngine {
-
-  private static final byte ALERT_RECORD = 21;
-  private static final byte HANDSHAKE_RECORD = 22;
+public final class PeerEngine extends GuardedEngine {
 
   private final NodeTls tls;
   private final X509Certificate own;
   private final PeerCheck check;
-
-  /** Of the thread that unwraps. */
-  private boolean heard;
 
   /** Of the other side; empty until the handshake is done. */
   private volatile List<X509Certificate> chain = List.of();
@@ -34,7 +27,7 @@ public final class PeerEngine extends ForwardingEngine {
   private volatile @Nullable RefusedCertificateException refused;
 
   PeerEngine(NodeTls tls, Identity identity, PeerCheck check, boolean connects) {
-    super(identity.context(check).createSSLEngine());
+    super(identity.context(check).createSSLEngine(), TLS_13_RECORD_BYTES);
     this.tls = tls;
     this.own = identity.certificate();
     this.check = check;
@@ -83,41 +76,18 @@ public final class PeerEngine extends ForwardingEngine {
   }
 
   @Override
-  public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer target)
-      throws SSLException {
-    requireAccepted();
-    try {
-      return checked(engine.wrap(sources, offset, length, target));
-    } catch (SSLException e) {
-      throw reported(e);
-    }
-  }
-
-  @Override
-  public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length)
-      throws SSLException {
-    requireAccepted();
-    if (!heard && source.hasRemaining()) {
-      byte first = source.get(source.position());
-      if (first != HANDSHAKE_RECORD && first != ALERT_RECORD) {
-        String detail =
-            "the other side does not speak TLS; all nodes need raft-actors.security.tls";
-        check.report(RefusalReason.PLAIN_TEXT, detail);
-        throw new SSLException(detail);
-      }
-      heard = true;
-    }
-    try {
-      return checked(engine.unwrap(source, targets, offset, length));
-    } catch (SSLException e) {
-      throw reported(e);
-    }
+  SSLException refuse(RefusalReason reason, String detail) {
+    String advice =
+        reason == RefusalReason.PLAIN_TEXT ? "; all nodes need raft-actors.security.tls" : "";
+    check.report(reason, detail + advice);
+    return super.refuse(reason, detail + advice);
   }
 
   /**
    * Checks at the end of each handshake, since one that resumes a session asks no trust manager.
    */
-  private SSLEngineResult checked(SSLEngineResult result) throws SSLException {
+  @Override
+  SSLEngineResult checked(SSLEngineResult result) throws SSLException {
     if (result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.FINISHED
         && chain.isEmpty()) {
       chain =
@@ -133,16 +103,18 @@ public final class PeerEngine extends ForwardingEngine {
     return result;
   }
 
-  private void requireAccepted() throws SSLException {
+  @Override
+  void requireAccepted() throws SSLException {
+    super.requireAccepted();
     RefusedCertificateException cause = refused;
     if (cause != null) {
-      check.report(cause.reason(), cause.detail());
-      throw new SSLException(cause.detail(), cause);
+      throw refuse(cause.reason(), cause.detail());
     }
   }
 
   /** The JDK tells these failures apart by their messages only. */
-  private SSLException reported(SSLException failure) {
+  @Override
+  void failed(SSLException failure) {
     String message = String.valueOf(failure.getMessage());
     if (message.contains("Received fatal alert") && message.contains("certificate")) {
       check.report(
@@ -153,6 +125,5 @@ public final class PeerEngine extends ForwardingEngine {
     } else if (chain.isEmpty()) {
       check.report(RefusalReason.HANDSHAKE, message);
     }
-    return failure;
   }
 }

@@ -206,7 +206,7 @@ public final class Security implements Extension {
                     !suite.contains("_WITH_")
                         || (suite.contains("_ECDHE_") && !suite.contains("_CBC_")))
             .toArray(String[]::new));
-    return engine;
+    return new GuardedEngine(engine, GuardedEngine.TLS_12_RECORD_BYTES);
   }
 
   /**
