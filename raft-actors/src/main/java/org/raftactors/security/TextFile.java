@@ -2,15 +2,15 @@ package org.raftactors.security;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
- * The content of a small file that a setting names.
+ * The content of a small text file that a person has saved, and that a setting names.
  *
  * @param setting its name, for messages
  * @param path of the file
@@ -21,7 +21,8 @@ public record TextFile(String setting, String path, String text) {
   private static final int MAX_BYTES = 16 << 20;
 
   /**
-   * Reads a file in UTF-8, or in UTF-16 with a byte order mark.
+   * Reads a file in UTF-8 or UTF-16, with or without a byte order mark. Parts that were appended in
+   * another of these encodings are read, too.
    *
    * @param setting its name, for messages
    * @param path of the file
@@ -43,9 +44,25 @@ public record TextFile(String setting, String path, String text) {
     if (bytes.length > MAX_BYTES) {
       throw unread.bad("it may have at most 16 MiB");
     }
-    boolean wide = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xfe;
-    String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return new TextFile(setting, path, text.replace("\uFEFF", ""));
+    return new TextFile(setting, path, SavedText.decode(bytes));
+  }
+
+  /**
+   * Describes the first character that is not ASCII text, for an error about text that looks right
+   * in an editor.
+   *
+   * @param part of a text, in which only ASCII is expected
+   * @return a phrase such as "the character U+00A0 (NO-BREAK SPACE)"; empty if all is ASCII text
+   */
+  public static Optional<String> oddCharacter(String part) {
+    return part.codePoints()
+        .filter(c -> c > '~' || (c < ' ' && c != '\t' && c != '\n' && c != '\r'))
+        .mapToObj(
+            c ->
+                c == 0 || c == 0xfffd
+                    ? "bytes that are not text in the encoding UTF-8 or UTF-16"
+                    : "the character U+%04X (%s)".formatted(c, Character.getName(c)))
+        .findFirst();
   }
 
   /**
