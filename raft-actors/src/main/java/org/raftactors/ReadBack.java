@@ -1,5 +1,6 @@
 package org.raftactors;
 
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,8 @@ public final class ReadBack {
               command.getClass().getName());
         }
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       comparable.yes = false;
       LOG.debug(
           "Commands of {} cannot be compared", command.getClass().getName(), LogText.redact(e));
@@ -107,7 +109,8 @@ public final class ReadBack {
   private static <C> C decode(Codec<C> codec, C command, byte[] bytes) {
     try {
       return codec.decode(bytes, 0, bytes.length);
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw new IllegalArgumentException(
           "%s is not proposed: its codec has written %d bytes that it cannot read back, so no replica could apply it: %s"
               .formatted(command.getClass().getName(), bytes.length, e.getMessage()),

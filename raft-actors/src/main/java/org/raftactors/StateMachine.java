@@ -11,8 +11,9 @@ import java.io.IOException;
  *
  * <p>All methods are called by one thread at a time, with a happens-before edge between the calls:
  * a slow query holds up the commands behind it. A method that throws, other than {@link #query},
- * stops the replica: it answers nothing more, keeps its files, and is not started again by itself.
- * So a command that cannot be obeyed is answered with a result that says so, on every replica.
+ * {@link #snapshot} and {@link #close}, stops the replica: it answers nothing more, keeps its
+ * files, and is not started again by itself. So a command that cannot be obeyed is answered with a
+ * result that says so, on every replica.
  *
  * <p>Nothing interrupts a call that hangs. The replica then goes no further, and if it is started
  * again, its next instance is made only when the call has returned.
@@ -39,9 +40,8 @@ public interface StateMachine<C, Q, R> {
   R apply(ApplyContext context, C command);
 
   /**
-   * Answers a query from the applied state, which it must not change. If this throws a {@link
-   * RuntimeException}, the read is rejected as {@link RejectReason#UNAVAILABLE}, and the replica
-   * goes on.
+   * Answers a query from the applied state, which it must not change. If this throws, the read is
+   * rejected as {@link RejectReason#UNAVAILABLE}, and the replica goes on.
    *
    * @param query the decoded query
    * @return the answer; null only if the result codec knows null
@@ -70,9 +70,8 @@ public interface StateMachine<C, Q, R> {
    *
    * <p>A state machine that is never to have snapshots throws {@link
    * UnsupportedOperationException}: its log then grows for ever, is applied from its beginning
-   * after each restart, and no replica can be added once that is too long. If this throws another
-   * {@link RuntimeException}, the attempt is reported as failed and made again later; the replica
-   * goes on.
+   * after each restart, and no replica can be added once that is too long. If this throws anything
+   * else, the attempt is reported as failed and made again later; the replica goes on.
    *
    * @return the view; no other is taken before it is closed
    */

@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import org.raftactors.ApplyContext;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.monitoring.ApplicationFailures;
 
 /**
  * Calls the application's codec and state machine for a committed command, and says what their
@@ -23,7 +24,8 @@ final class CommandCalls<C, R> {
   C decode(LogEntry entry, byte[] bytes, int offset, int length) throws Undecodable {
     try {
       return blueprint.codecs().command().decode(bytes, offset, length);
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw new Undecodable(blueprint, entry, e);
     }
   }
@@ -33,8 +35,8 @@ final class CommandCalls<C, R> {
       R result = machine.apply(context, command);
       progress.returned();
       return result;
-    } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-      // The last two would end the process, for an entry that is in the log of every replica.
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(
           blueprint.label()
               + " cannot apply entry "

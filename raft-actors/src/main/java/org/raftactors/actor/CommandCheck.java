@@ -2,12 +2,14 @@ package org.raftactors.actor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 
@@ -60,6 +62,31 @@ final class CommandCheck {
     return commands;
   }
 
+  /**
+   * Tells whether the codec reads the commands of a timer or ticket. They were checked when they
+   * were stored, but perhaps by an earlier release of the application.
+   *
+   * @param consequence the replica's reaction to an unreadable command, for the log
+   */
+  boolean readsDeferred(Body body, String consequence) {
+    try {
+      for (Command command : body.commands()) {
+        Objects.requireNonNull(codec.decode(command.bytes(), command.offset(), command.length()));
+      }
+      return true;
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      log.error(
+          "{} {}, because its codec cannot read the command. Timers and tickets keep their"
+              + " commands across upgrades: deploy a codec that reads the old form, or cancel the"
+              + " timer or roll the ticket back",
+          label,
+          consequence,
+          LogText.redact(e));
+      return false;
+    }
+  }
+
   /** Reads a hosted request; null if it must not enter the log. */
   @Nullable HostedEntry readHosted(Payload request, Object from) {
     if (!isIntact(request, from)) {
@@ -105,7 +132,8 @@ final class CommandCheck {
         return decoded;
       }
       log.error("{} refuses a command from {}: it decodes to null", label, from);
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       log.error(
           "{} refuses a command of {} bytes from {}, which its codec cannot read. A newer release"
               + " may have written it: upgrade this node",

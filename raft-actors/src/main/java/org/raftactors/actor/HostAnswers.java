@@ -19,6 +19,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.remoting.LargeMessages;
@@ -103,7 +104,8 @@ final class HostAnswers<Q, R> {
       try {
         ActorRef<?> replyTo = ((WaitingCommand) waiter).replyTo();
         value = results.encode((R) result, ResultWriter.Kind.COMMAND, replyTo);
-      } catch (RuntimeException | StackOverflowError e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         // The entry is applied, here as everywhere: nothing is wrong with this replica.
         repeated.error(
             "{} cannot encode the result of entry {}", label, entry.position(), LogText.redact(e));
@@ -117,7 +119,8 @@ final class HostAnswers<Q, R> {
   byte @Nullable [] encodeToKeep(R result, long bytesBefore, LogEntry entry) {
     try {
       return results.encodeToKeep(result, bytesBefore);
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       repeated.error(
           "{} cannot encode the result of entry {}", label, entry.position(), LogText.redact(e));
       return null;
@@ -144,7 +147,6 @@ final class HostAnswers<Q, R> {
    * @param machine answers it
    * @param position of the last entry that the state machine has applied
    * @return a {@link ReadResult}, or a {@link org.raftactors.WrongGeneration}
-   * @throws StateMachineFailure if the state machine is broken
    */
   Object query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
     if (!fence.admits(read.generation())) {
@@ -162,14 +164,13 @@ final class HostAnswers<Q, R> {
     } catch (ResultWriter.TooLarge e) {
       repeated.warn("{} cannot answer a query at {}: {}", label, position, e.getMessage());
       return Answers.refused(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       repeated.warn("{} cannot answer a query at {}", label, position, LogText.redact(e));
       // Another replica may have a release that reads the query, but it has the same state.
       return decoded
           ? Answers.refused(RejectCause.QUERY_FAILED, Answers.NEVER_AGAIN)
           : Answers.refused(RejectCause.QUERY_UNREADABLE, Duration.ZERO);
-    } catch (AssertionError | LinkageError e) {
-      throw StateMachineFailure.redacted(label + " cannot answer a query at " + position, e);
     }
   }
 

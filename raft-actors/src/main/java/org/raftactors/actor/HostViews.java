@@ -4,6 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.OfferedView;
 import org.raftactors.snapshot.SnapshotPostponed;
@@ -17,15 +18,12 @@ final class HostViews {
       new SnapshotTaker.NotTaken(
           new SnapshotPostponed("a partition that it has split off is not settled yet"));
 
-  private final String label;
   private final Tenancy tenancy;
   private final SnapshotSource source;
   private final UnansweredRequests.Progress progress;
   private @Nullable OfferedView offered;
 
-  HostViews(
-      String label, Tenancy tenancy, SnapshotSource source, UnansweredRequests.Progress progress) {
-    this.label = label;
+  HostViews(Tenancy tenancy, SnapshotSource source, UnansweredRequests.Progress progress) {
     this.tenancy = tenancy;
     this.source = source;
     this.progress = progress;
@@ -52,10 +50,9 @@ final class HostViews {
       OfferedView view = new OfferedView(hosted.addTo(tenancy.view(machine)));
       offered = view;
       return new SnapshotTaker.Taken(source.label(position), view);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       return new SnapshotTaker.NotTaken(e); // the state is as good as before
-    } catch (AssertionError | LinkageError | StackOverflowError e) {
-      throw StateMachineFailure.redacted(label + " cannot make a view at " + position, e);
     } finally {
       progress.otherCall(false);
     }

@@ -30,7 +30,7 @@ final class HostedWork {
     this.core = core;
     this.answers = answers;
     this.host = unanswered.progress();
-    this.commits = new TicketCommits(core, incarnation.host());
+    this.commits = new TicketCommits(incarnation, core, answers);
     this.intake = new HostedIntake(incarnation, core, answers, plain, commits);
     this.timers = new TimerFiring(context, incarnation, core);
   }

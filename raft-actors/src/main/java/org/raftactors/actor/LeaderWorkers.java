@@ -147,18 +147,13 @@ public final class LeaderWorkers {
     Leadership leadership = worker.leadership;
     ActorRef<Object> actor =
         context.spawn(
-            Behaviors.setup(own -> untyped(work.create(leadership))),
+            WorkerGuard.around(work, leadership),
             leadership.partition() + "-term-" + leadership.term());
     context.watch(actor);
     byActor.put(actor, worker);
     worker.actor = actor;
     worker.due = false;
     worker.startedAt = System.nanoTime();
-  }
-
-  @SuppressWarnings("unchecked") // the parent sends it nothing
-  private static Behavior<Object> untyped(Behavior<?> behavior) {
-    return (Behavior<Object>) behavior;
   }
 
   private Behavior<Object> onTerminated(Terminated signal) {

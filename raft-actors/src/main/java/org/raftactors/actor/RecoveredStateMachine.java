@@ -14,6 +14,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.HostedState;
@@ -314,7 +315,8 @@ record RecoveredStateMachine<C, Q, R>(
   private static <T> T ask(ReplicaBlueprint<?, ?, ?> blueprint, Supplier<T> application) {
     try {
       return application.get();
-    } catch (RuntimeException | AssertionError | LinkageError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw new StateMachineFailure(blueprint.label() + " cannot make its state machine: " + e, e);
     }
   }
@@ -329,7 +331,8 @@ record RecoveredStateMachine<C, Q, R>(
     tenancy.clear();
     try {
       blueprint.factory().discard(blueprint.spec().partition());
-    } catch (RuntimeException | AssertionError | LinkageError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw new StateMachineFailure(
           blueprint.label() + " cannot delete what a state machine has left: " + e, e);
     }

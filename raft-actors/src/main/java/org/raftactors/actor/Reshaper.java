@@ -14,6 +14,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.SourceStaged;
@@ -190,7 +191,8 @@ final class Reshaper<C, Q, R> {
   private <T> T call(String method, LogEntry entry, Supplier<T> application) {
     try {
       return application.get();
-    } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(
           "%s cannot %s at entry %s: deploy a state machine that can, and start again. It threw"
               .formatted(blueprint.label(), method, entry.position()),

@@ -149,7 +149,8 @@ final class Seeding {
             .findAny()
             .orElse(null);
       }
-      return store.write(header, part.hosted().addTo(part.machine().snapshot()), tenancy::isLeft);
+      TrackedView view = new TrackedView(parent.label(), part.machine().snapshot(), () -> {});
+      return store.write(header, part.hosted().addTo(view), tenancy::isLeft);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

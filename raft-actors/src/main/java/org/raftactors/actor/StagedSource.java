@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.ForeignSnapshot;
@@ -46,7 +47,8 @@ record StagedSource<C, Q, R>(
           StateMachine<C, Q, R> machine;
           try {
             machine = temporary(survivor.factory(), source.partition(), ownStorage);
-          } catch (RuntimeException | AssertionError | LinkageError e) {
+          } catch (Throwable e) {
+            ApplicationFailures.rethrowIfFatal(e);
             return refused(survivor, source, "no state machine can be made for it: " + e);
           }
           tenancy.admit(machine);

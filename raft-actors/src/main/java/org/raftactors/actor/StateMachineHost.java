@@ -25,6 +25,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.reshape.MergeSource;
@@ -115,7 +116,7 @@ final class StateMachineHost<C, Q, R> {
     this.calls = new CommandCalls<>(blueprint, progress);
     this.hosted =
         new HostedApplier<>(start, calls, answers, progress, ResultBudget.get(actor.getSystem()));
-    this.views = new HostViews(label, tenancy, source, progress);
+    this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.replica = replica;
@@ -398,7 +399,8 @@ final class StateMachineHost<C, Q, R> {
     position = batch.entries().get(count - 1).position();
     try {
       machine.endBatch(position.index());
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
     }
     progress.returned();

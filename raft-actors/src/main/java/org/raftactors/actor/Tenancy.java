@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,7 +206,8 @@ final class Tenancy {
     if (instance != null) {
       try {
         instance.close();
-      } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         logger.error(
             "{}: closing its state machine failed; it goes on without it",
             label,
@@ -225,7 +227,7 @@ final class Tenancy {
         throw new IllegalStateException("the view before is still being written");
       }
     }
-    TrackedView taken = new TrackedView(of.snapshot(), this::viewClosed);
+    TrackedView taken = new TrackedView(label, of.snapshot(), this::viewClosed);
     synchronized (this) {
       uses.merge(Use.VIEW, 1, Integer::sum); // the caller's own use is not over
       view = taken;

@@ -4,11 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectReason;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
+import org.raftactors.core.Refusal;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
+import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
  * Commits of tickets on their way into a leader's log. The host puts the ticket's command into
@@ -20,12 +23,18 @@ final class TicketCommits {
 
   private final RaftCore core;
   private final ActorRef<HostMessage> host;
+  private final ReplicaMonitor monitor;
+  private final Answers answers;
+  private final CommandCheck check;
   private final Map<Long, HostedRequest> waiting = new LinkedHashMap<>();
   private long lastNumber;
 
-  TicketCommits(RaftCore core, ActorRef<HostMessage> host) {
+  TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core, Answers answers) {
     this.core = core;
-    this.host = host;
+    this.host = incarnation.host();
+    this.monitor = incarnation.monitor();
+    this.answers = answers;
+    this.check = new CommandCheck(incarnation.blueprint(), monitor.failures());
   }
 
   /** Asks the host for the command; false if too many wait for it. */
@@ -40,10 +49,18 @@ final class TicketCommits {
 
   void completed(ShellMessage.Completed completed, long now) {
     HostedRequest request = waiting.remove(completed.number());
-    if (request != null) {
+    if (request == null) {
+      return;
+    }
+    if (check.readsDeferred(completed.decision().body(), "refuses the commit of a ticket")) {
       Payload entry = Payload.of(completed.decision().encode());
       long generation = request.batch().generation(); // the ticket may have moved meanwhile
       core.propose(new Proposal(entry, request, EntryKind.HOSTED, generation), now);
+    } else {
+      monitor.rejected(RejectReason.TOO_LARGE, 1);
+      ProposalAnswers refusal = new ProposalAnswers();
+      refusal.tell(request, answers.rejected(Refusal.TOO_LARGE, core.leader(), 0));
+      refusal.flush();
     }
   }
 
@@ -53,9 +70,9 @@ final class TicketCommits {
 
   /** Refuses all that wait: none of them is in the log. */
   void refuse(ProposalResult<byte[]> rejection) {
-    ProposalAnswers answers = new ProposalAnswers();
-    waiting.values().forEach(request -> answers.tell(request, rejection));
+    ProposalAnswers refusals = new ProposalAnswers();
+    waiting.values().forEach(request -> refusals.tell(request, rejection));
     waiting.clear();
-    answers.flush();
+    refusals.flush();
   }
 }

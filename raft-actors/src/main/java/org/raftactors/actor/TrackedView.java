@@ -3,24 +3,36 @@ package org.raftactors.actor;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.snapshot.SnapshotPostponed;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A view of the application's state that can be revoked, and tells when it is closed. */
+/**
+ * A view of the application's state that can be revoked, and tells when it is closed. A failure to
+ * close it is logged and harms nothing.
+ */
 final class TrackedView implements SnapshotView {
 
+  private static final Logger logger = LoggerFactory.getLogger(TrackedView.class);
+
+  private final String label;
   private final SnapshotView view;
   private final Runnable whenClosed;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private volatile boolean revoked;
 
-  TrackedView(SnapshotView view, Runnable whenClosed) {
-    this.view = view;
+  TrackedView(String label, SnapshotView view, Runnable whenClosed) {
+    this.label = label;
+    this.view = Objects.requireNonNull(view, "StateMachine.snapshot() returned null");
     this.whenClosed = whenClosed;
   }
 
@@ -68,6 +80,9 @@ final class TrackedView implements SnapshotView {
     if (closing.compareAndSet(false, true)) {
       try {
         view.close();
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
+        logger.error("{}: closing the view of a snapshot failed", label, LogText.redact(e));
       } finally {
         whenClosed.run();
         closed.complete(null);

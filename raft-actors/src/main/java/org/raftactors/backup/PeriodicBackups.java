@@ -1,11 +1,12 @@
 package org.raftactors.backup;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,6 +114,16 @@ public final class PeriodicBackups implements AutoCloseable {
     }
   }
 
+  /** A listener that throws must not end the backups. */
+  private static void tell(Runnable call) {
+    try {
+      call.run();
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      logger.error("The listener of the periodic backups has failed", e);
+    }
+  }
+
   /** Makes a backup if one is due, and returns the time until the next look. */
   Duration step(Instant now) {
     try {
@@ -122,12 +133,15 @@ public final class PeriodicBackups implements AutoCloseable {
       if (!age.isNegative() && age.compareTo(every) < 0) {
         return every.minus(age);
       }
-      listener.added(archive.add(source));
+      BackupName added = archive.add(source);
+      tell(() -> listener.added(added));
       retry = FIRST_RETRY;
       return every;
-    } catch (IOException | RuntimeException e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       if (closed.getCount() > 0) {
-        listener.failed(e);
+        Exception cause = e instanceof Exception known ? known : new ExecutionException(e);
+        tell(() -> listener.failed(cause));
       }
       Duration pause = retry.compareTo(every) < 0 ? retry : every;
       retry = pause.multipliedBy(2);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.ApplicationFailures;
 
 /**
  * The state of a partition as of an index. Answers queries, on one thread at a time, and takes no
@@ -77,7 +78,8 @@ public final class PastState<Q, R> implements Closeable {
       closed = true;
       try {
         machine.close();
-      } catch (Exception e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         throw new IOException("the state machine cannot be closed: " + e, e);
       }
     }

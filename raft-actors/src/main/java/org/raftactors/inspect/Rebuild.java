@@ -19,6 +19,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.ReadOnlySnapshots;
@@ -65,10 +66,11 @@ final class Rebuild<C, Q, R> {
           Instant.ofEpochMilli(timestampMillis),
           index <= replica.commitIndex(),
           hosted.range().map(KeyRange::of));
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       try {
         machine.close();
-      } catch (Exception closing) {
+      } catch (Throwable closing) {
+        ApplicationFailures.rethrowIfFatal(closing);
         e.addSuppressed(closing);
       }
       throw e;
@@ -123,7 +125,13 @@ final class Rebuild<C, Q, R> {
     batchBytes += entry.sizeBytes();
     if (isLast || batchBytes >= BATCH_BYTES) {
       batchBytes = 0;
-      machine.endBatch(entry.index());
+      call(
+          "the state machine cannot end the batch with",
+          entry,
+          () -> {
+            machine.endBatch(entry.index());
+            return entry;
+          });
     }
   }
 
@@ -147,7 +155,8 @@ final class Rebuild<C, Q, R> {
       hosted.split(split, Birth.SEED.index());
       try {
         machine.split(KeyRange.of(split.moved())).close();
-      } catch (Exception e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         throw new UncheckedIOException(
             failure(
                 "the state machine cannot split at index %d (%s)".formatted(entry.index(), e), e));
@@ -165,7 +174,8 @@ final class Rebuild<C, Q, R> {
   private <T> T call(String problem, LogEntry entry, Supplier<T> application) {
     try {
       return application.get();
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       throw new UncheckedIOException(
           failure(
               "%s the command at index %d (%s). A replica stops there, too; index %d can be opened"

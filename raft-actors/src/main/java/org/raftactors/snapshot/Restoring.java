@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.ApplicationFailures;
 
 /**
  * Feeds a state machine with the newest snapshot that is good. Blocks; the state passes through one
@@ -80,11 +81,8 @@ public final class Restoring {
     Throwable thrown = null;
     try {
       machine.restore(input);
-    } catch (IOException
-        | RuntimeException
-        | AssertionError
-        | LinkageError
-        | StackOverflowError e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       thrown = e;
     }
     throwFailure(input.failure()); // whatever the state machine made of it

@@ -81,7 +81,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
    * @param failure exception of the state machine; an {@link UnsupportedOperationException} ends
    *     all attempts
    */
-  public record NotTaken(RuntimeException failure) implements Command {}
+  public record NotTaken(Throwable failure) implements Command {}
 
   /**
    * Delete what is beyond the number to be kept; to be told when the log's base is durable.

@@ -254,7 +254,7 @@ public final class Snapshots implements Closeable {
         draft.publish(name);
         foundDamaged.remove(name);
         return new SnapshotInfo(name, header, out.sizeBytes(), hash, hosted != null);
-      } catch (IOException | RuntimeException | Error e) {
+      } catch (Throwable e) {
         discard(draft, e);
         throw e;
       }

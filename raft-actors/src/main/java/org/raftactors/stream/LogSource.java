@@ -24,6 +24,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RangeChange;
 import org.raftactors.RangeChangedException;
 import org.raftactors.Token;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.runtime.BoxedUnit;
@@ -146,7 +147,8 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     private void step() {
       try {
         advance();
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         failStage(e);
       }
     }

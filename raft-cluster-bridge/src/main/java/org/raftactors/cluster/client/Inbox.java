@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,8 @@ final class Inbox {
   private static Runnable handled(Task task) {
     try {
       return task.run();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       LOG.error("the answer of a request could not be handled", e);
       return () -> {};
     }
@@ -61,7 +63,8 @@ final class Inbox {
     for (Runnable each : after) {
       try {
         each.run();
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         LOG.error("a callback on the answer of a request failed", LogText.redact(e));
       }
     }

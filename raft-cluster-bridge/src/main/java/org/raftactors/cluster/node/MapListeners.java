@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,7 +107,8 @@ public final class MapListeners {
     private void tell(ClusterMap old, ClusterMap map) {
       try {
         action.accept(old, map);
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
         logger.error("a listener has failed at version {} of the cluster's map", map.version(), e);
       }
     }

@@ -14,6 +14,7 @@ import org.raftactors.cluster.PartitionEvent;
 import org.raftactors.cluster.node.MapListeners;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +67,8 @@ public final class PartitionFeed implements ClusterPartitions.Subscription {
   private void execute(Runnable call) {
     try {
       executor.execute(call);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
       close();
       logger.warn("A subscription to the partitions ends, since its executor refuses it", e);
     }

@@ -1,0 +1,27 @@
+package org.raftactors.monitoring;
+
+/**
+ * Decides which throwables of the application's code the library handles. Every call of a state
+ * machine, factory, codec, snapshot view, leader's work or listener catches {@link Throwable} and
+ * asks here first, so that all calls treat the same set alike. Applications have no use for it.
+ *
+ * <p>A list of types in a catch clause is never complete. Kotlin and Scala throw checked exceptions
+ * without declaring them, their placeholders for missing code throw errors of their own, and Pekko
+ * ends the process for a {@link LinkageError} or {@link StackOverflowError} that reaches it.
+ */
+public final class ApplicationFailures {
+
+  private ApplicationFailures() {}
+
+  /**
+   * Passes on a failure of the virtual machine, such as an {@link OutOfMemoryError}, because it may
+   * have hit any thread of the process. A stack overflow concerns only the call that caused it.
+   *
+   * @param thrown the failure of a call into the application
+   */
+  public static void rethrowIfFatal(Throwable thrown) {
+    if (thrown instanceof VirtualMachineError fatal && !(thrown instanceof StackOverflowError)) {
+      throw fatal;
+    }
+  }
+}
