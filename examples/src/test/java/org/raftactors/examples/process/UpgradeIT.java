@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.admin.cli.AdminTool;
 
 /**
- * A cluster of the first release is upgraded under load, as the manual says, and a node is taken
+ * A cluster of each earlier release is upgraded under load, as the manual says, and a node is taken
  * back. With {@code -Dupgrade.orders=all}, each node is upgraded and taken back beside every
  * combination of releases on the other two.
  */
@@ -35,21 +35,40 @@ class UpgradeIT {
   @RegisterExtension final TestCluster cluster = new TestCluster(TestCluster.BALANCED);
 
   private final Set<NodeProcess> upgraded = new HashSet<>();
+  private int adds;
 
   @Test
   @DisplayName("L-10: nodes of the first release work beside new ones")
   void cluster_losesNoWrite_whileItsNodesChangeTheirRelease() throws Exception {
-    Path old = FirstRelease.script();
+    upgradeFrom(EarlierRelease.FIRST);
+  }
+
+  @Test
+  void clusterOfTheSecondRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded() throws Exception {
+    upgradeFrom(EarlierRelease.SECOND);
+  }
+
+  private void upgradeFrom(EarlierRelease release) throws Exception {
+    Path old = release.script();
     cluster.nodes().forEach(node -> node.install(old));
     cluster.startAll();
     List<Attempt> attempts;
     try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
       load.awaitProgress(cluster.nodes(), 10);
       for (int number : steps()) {
-        exchange(number, old, load);
-        assertLevels();
+        // A request id raises the level once all nodes are upgraded, which ends the way back.
+        if (release == EarlierRelease.SECOND && upgraded.size() < 3) {
+          assertAddsApplyOnce();
+        }
+        exchange(number, release, load);
+        assertLevels(release);
       }
-      assertDrain();
+      if (release == EarlierRelease.SECOND) {
+        assertAddsApplyOnce();
+        assertAddsApplyOnce();
+      } else {
+        assertDrain();
+      }
       load.awaitProgress(cluster.nodes(), 10);
       attempts = load.stop();
     }
@@ -83,7 +102,7 @@ class UpgradeIT {
     }
   }
 
-  private void exchange(int number, Path old, Workload load) throws Exception {
+  private void exchange(int number, EarlierRelease release, Workload load) throws Exception {
     NodeProcess node = cluster.node(number);
     List<NodeProcess> others = cluster.others(node);
     awaiting(node + " takes a snapshot for the other release to read")
@@ -98,28 +117,49 @@ class UpgradeIT {
     } else {
       assertThat(admin(1, "ready", "--without", others.get(0).id())).isNotEmpty();
       upgraded.remove(node);
-      Path data = cluster.dataDir(number);
-      Files.move(data.resolve("snapshots"), Path.of(data + "-snapshots"));
-      node.install(old);
+      if (release == EarlierRelease.FIRST) {
+        Path data = cluster.dataDir(number);
+        Files.move(data.resolve("snapshots"), Path.of(data + "-snapshots"));
+      }
+      node.install(release.script());
     }
     node.start();
     cluster.awaitReady(node);
     load.awaitProgress(cluster.nodes(), 5);
   }
 
-  /** The table names each node's release, and a drain is refused as long as one is old. */
-  private void assertLevels() throws InterruptedException {
+  /** Sends one new addition, and retries all additions so far through each node. */
+  private void assertAddsApplyOnce() {
+    adds++;
+    for (NodeProcess node : cluster.nodes()) {
+      for (int i = 1; i <= adds; i++) {
+        Map<String, String> id = Map.of("Idempotency-Key", "add-" + i);
+        assertThat(
+                awaiting("an answer to " + id)
+                    .until(
+                        () -> cluster.client.post(node, "/kv/total/add", "{\"by\":1}", id),
+                        reply -> reply.status() == 200)
+                    .body())
+            .as("%s through %s", id, node)
+            .contains("\"value\":" + i + ",");
+      }
+    }
+  }
+
+  /** The table names each node's release, and a drain is refused as long as a node runs 0.1.0. */
+  private void assertLevels(EarlierRelease release) throws InterruptedException {
     if (upgraded.isEmpty()) {
       return;
     }
     for (NodeProcess node : cluster.nodes()) {
-      String row = "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 4 : 0);
+      String row =
+          "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 4 : release.level());
       awaiting("the level of " + node)
           .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
     }
     List<NodeProcess> old =
         cluster.nodes().stream().filter(node -> !upgraded.contains(node)).toList();
-    if (!old.isEmpty()) {
+    if (!old.isEmpty() && release == EarlierRelease.FIRST) {
       awaiting("a refusal that names " + old)
           .untilAsserted(
               () -> assertThat(admin(1, "drain", "n2")).contains("Nodes to upgrade: " + old));

@@ -3,6 +3,7 @@ package org.raftactors.examples.released;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -25,10 +26,24 @@ public final class Released {
    * @return the arguments of each
    */
   public static List<String[]> commandLines(String program) throws IOException {
-    return lines("command-lines-0.1.0.txt").stream()
+    return ofAllReleases("command-lines").stream()
         .filter(line -> line.startsWith(program + " "))
         .map(line -> line.substring(program.length() + 1).split(" ", -1))
         .toList();
+  }
+
+  /**
+   * Reads a list to which each release has added a file.
+   *
+   * @param list the beginning of the names of the files
+   * @return the lines of all files, oldest first
+   */
+  public static List<String> ofAllReleases(String list) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (String release : List.of("0.1.0", "0.2.0")) {
+      all.addAll(lines(list + "-" + release + ".txt"));
+    }
+    return all;
   }
 
   /**

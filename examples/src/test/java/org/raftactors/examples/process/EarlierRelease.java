@@ -16,57 +16,85 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The key-value node of the first release, with its own scripts, built from the history of this
+ * The key-value node of an earlier release, with its own scripts, built from the history of this
  * repository against today's libraries. The jars are kept in {@code target}.
  */
-final class FirstRelease {
+enum EarlierRelease {
+  /** Release 0.1.0. */
+  FIRST("906509b", 0),
+  /** Release 0.2.0. */
+  SECOND("c94e696", 3);
 
-  private static final String COMMIT = "906509b";
-  private static final Path ROOT = Path.of("target", "release-" + COMMIT).toAbsolutePath();
-  private static final Path LIB = ROOT.resolve("examples/target/lib");
   private static final List<String> MODULES =
-      List.of("raft-actors", "raft-persistence-rocksdb", "raft-cluster-bridge");
+      List.of(
+          "raft-actors",
+          "raft-persistence-rocksdb",
+          "raft-cluster-bridge",
+          "raft-cluster-bridge/admin",
+          "raft-cluster-bridge/metrics");
   private static final Pattern NOT_OF_A_NODE =
-      Pattern.compile("/(testkit|benchmark|chaos|simulation|embedding|process)/");
+      Pattern.compile(
+          "/(testkit|benchmark|chaos|simulation|embedding|process|demo|examples/metrics)/|/ThrowAwayCa");
 
-  private FirstRelease() {}
+  private final String commit;
+  private final int level;
+
+  EarlierRelease(String commit, int level) {
+    this.commit = commit;
+    this.level = level;
+  }
+
+  /** The newest format level that its nodes read. */
+  int level() {
+    return level;
+  }
+
+  private Path root() {
+    return Path.of("target", "release-" + commit).toAbsolutePath();
+  }
+
+  private Path lib() {
+    return root().resolve("examples/target/lib");
+  }
 
   /** Returns its {@code kv-node}; skips the test if the history lacks the release. */
-  static Path script() throws IOException, InterruptedException {
-    Path built = ROOT.resolve("built-against");
+  Path script() throws IOException, InterruptedException {
+    Path built = root().resolve("built-against");
     List<Path> libraries = libraries();
     if (!Files.exists(built) || !Files.readString(built).equals(libraries.toString())) {
       unpack();
       for (Path library : libraries) {
-        Files.createSymbolicLink(LIB.resolve(library.getFileName()), library);
+        Files.createSymbolicLink(lib().resolve(library.getFileName()), library);
       }
       for (String module : MODULES) {
-        build(module, LIB.resolve(module + "-" + COMMIT + ".jar"));
+        if (Files.exists(root().resolve(module))) {
+          build(module, lib().resolve(module.replace('/', '-') + "-" + commit + ".jar"));
+        }
       }
-      build("examples", LIB.resolveSibling("raft-actors-examples-" + COMMIT + ".jar"));
+      build("examples", lib().resolveSibling("raft-actors-examples-" + commit + ".jar"));
       Files.writeString(built, libraries.toString());
     }
-    return ROOT.resolve("examples/bin/kv-node");
+    return root().resolve("examples/bin/kv-node");
   }
 
-  private static List<Path> libraries() throws IOException {
-    return files(ROOT.resolveSibling("lib"), ".jar").stream()
+  private List<Path> libraries() throws IOException {
+    return files(root().resolveSibling("lib"), ".jar").stream()
         .filter(jar -> !jar.getFileName().toString().startsWith("raft-"))
         .toList();
   }
 
-  private static void unpack() throws IOException, InterruptedException {
+  private void unpack() throws IOException, InterruptedException {
     Programs.require("git");
     Programs.require("tar");
-    Programs.Result found = Programs.run("git", "cat-file", "-e", COMMIT + "^{commit}");
+    Programs.Result found = Programs.run("git", "cat-file", "-e", commit + "^{commit}");
     assumeTrue(
         found.status() == 0,
-        "the history of this copy lacks commit " + COMMIT + ": " + found.output());
-    TestCluster.delete(ROOT);
-    Files.createDirectories(LIB);
-    String archive = ROOT.resolve("sources.tar").toString();
-    succeed("git", "-C", "..", "archive", "-o", archive, COMMIT);
-    succeed("tar", "-xf", archive, "-C", ROOT.toString());
+        "the history of this copy lacks commit " + commit + ": " + found.output());
+    TestCluster.delete(root());
+    Files.createDirectories(lib());
+    String archive = root().resolve("sources.tar").toString();
+    succeed("git", "-C", "..", "archive", "-o", archive, commit);
+    succeed("tar", "-xf", archive, "-C", root().toString());
   }
 
   private static void succeed(String... command) throws IOException, InterruptedException {
@@ -74,11 +102,11 @@ final class FirstRelease {
     assertThat(result.status()).as(result.output()).isZero();
   }
 
-  private static void build(String module, Path jar) throws IOException {
-    Path main = ROOT.resolve(module).resolve("src/main");
-    String classes = ROOT.resolve(module).resolve("classes").toString();
+  private void build(String module, Path jar) throws IOException {
+    Path main = root().resolve(module).resolve("src/main");
+    String classes = root().resolve(module).resolve("classes").toString();
     String path =
-        files(LIB, ".jar").stream()
+        files(lib(), ".jar").stream()
             .map(Path::toString)
             .collect(Collectors.joining(File.pathSeparator));
     Stream<String> options =
@@ -97,7 +125,10 @@ final class FirstRelease {
             .filter(file -> !NOT_OF_A_NODE.matcher(main.relativize(file).toString()).find())
             .map(Path::toString);
     tool("javac", Stream.concat(options, sources).toArray(String[]::new));
-    tool("jar", "c0f", jar.toString(), "-C", classes, ".", "-C", main + "/resources", ".");
+    tool("jar", "c0f", jar.toString(), "-C", classes, ".");
+    if (Files.exists(main.resolve("resources"))) {
+      tool("jar", "u0f", jar.toString(), "-C", main + "/resources", ".");
+    }
   }
 
   private static void tool(String name, String... arguments) {

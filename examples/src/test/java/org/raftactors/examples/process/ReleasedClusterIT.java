@@ -1,0 +1,131 @@
+package org.raftactors.examples.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.TestCluster.awaiting;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.cluster.Restore;
+
+/**
+ * Opens the data and the backup of a cluster of release 0.2.0. That cluster has been through two
+ * splits, a merge, and the join and leave of a fourth node. It has a named partition and 48 request
+ * ids.
+ */
+class ReleasedClusterIT {
+
+  private static final Path RELEASED = Path.of("src/test/resources/released");
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @RegisterExtension final TestCluster cluster = new TestCluster();
+
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  @Test
+  void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease() throws Exception {
+    Programs.require("tar");
+    Path data = Files.createDirectories(cluster.file("data"));
+    String archive = RELEASED.resolve("kv-cluster-0.2.0.tar.gz").toString();
+    assertThat(Programs.run("tar", "-xzf", archive, "-C", data.toString()).status()).isZero();
+    assertContents(start(data, 3));
+  }
+
+  @Test
+  void newCluster_hasAllKeysAndRequestIds_withTheBackupOfARelease() throws Exception {
+    Path data = cluster.file("data");
+    Restore.restore(RELEASED.resolve("kv-backup-0.2.0"), data.resolve("n1"));
+    assertContents(start(data, 1));
+  }
+
+  private List<NodeProcess> start(Path data, int count) throws IOException {
+    String host = cluster.node(1).host();
+    String seeds =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(i -> "n%d@%s:%d".formatted(i, host, cluster.port(i)))
+            .collect(Collectors.joining(","));
+    List<NodeProcess> nodes = new ArrayList<>();
+    for (int i = 1; i <= count; i++) {
+      String id = "n" + i;
+      int httpPort = cluster.node(i).httpPort();
+      List<String> arguments =
+          List.of(
+              "--node-id",
+              id,
+              "--host",
+              host,
+              "--port",
+              "" + cluster.port(i),
+              "--http-port",
+              "" + httpPort,
+              "--seeds",
+              seeds,
+              "--data-dir",
+              data.resolve(id).toString());
+      nodes.add(cluster.process(id, host, httpPort, arguments, "released-" + id));
+      nodes.get(i - 1).start();
+    }
+    nodes.forEach(cluster::awaitReady);
+    return nodes;
+  }
+
+  private void assertContents(List<NodeProcess> nodes) throws IOException {
+    JsonNode expected = JSON.readTree(RELEASED.resolve("kv-contents-0.2.0.json").toFile());
+    int turn = 0;
+    for (Map.Entry<String, JsonNode> add : expected.get("adds").properties()) {
+      NodeProcess node = nodes.get(turn++ % nodes.size());
+      String path = "/kv/" + add.getValue().get(0).asText() + "/add";
+      String answer =
+          awaiting("an answer to " + add.getKey())
+              .until(
+                  () ->
+                      cluster.client.post(
+                          node, path, "{\"by\":3}", Map.of("Idempotency-Key", add.getKey())),
+                  reply -> reply.status() == 200)
+              .body();
+      assertThat(JSON.readTree(answer).get("value"))
+          .as(add.getKey())
+          .isEqualTo(add.getValue().get(1));
+    }
+    for (Map.Entry<String, JsonNode> value : expected.get("values").properties()) {
+      assertThat(read(nodes.get(turn++ % nodes.size()), value.getKey()))
+          .as(value.getKey())
+          .isEqualTo(value.getValue().asText());
+    }
+    JsonNode listed = JSON.readTree(cluster.client.get(nodes.get(0), "/cluster/partitions").body());
+    assertThat(listed.get("partitions"))
+        .map(partition -> partition.get("id"))
+        .containsExactlyElementsOf(
+            expected.get("partitions").valueStream().map(each -> each.get(0)).toList());
+  }
+
+  private String read(NodeProcess node, String key) {
+    String encoded = URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
+    URI address = URI.create("http://%s:%d/kv/%s".formatted(node.host(), node.httpPort(), encoded));
+    HttpResponse<byte[]> answer =
+        awaiting("an answer for " + key)
+            .until(
+                () ->
+                    http.send(
+                        HttpRequest.newBuilder(address).build(),
+                        HttpResponse.BodyHandlers.ofByteArray()),
+                each -> each.statusCode() < 500);
+    return answer.statusCode() == 200 ? HexFormat.of().formatHex(answer.body()) : "absent";
+  }
+}
