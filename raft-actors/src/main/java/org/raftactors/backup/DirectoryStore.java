@@ -42,7 +42,7 @@ record DirectoryStore(Path directory) implements BackupStore {
 
   @Override
   public List<String> list() throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (Files.notExists(directory) || Files.isRegularFile(directory)) {
       throw new FileSystemException(
           directory.toString(), null, "there is no such directory: mount it, or create it");
     }

@@ -11,6 +11,8 @@ import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a new cluster begin with a backup. To be done for every initial node of it, on its machine,
@@ -30,10 +32,13 @@ import org.raftactors.cluster.storage.RestoreArea;
  */
 public final class Restore {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
+
   private Restore() {}
 
   /**
-   * Restores a backup for one node. Blocks. May be called again if it was interrupted.
+   * Restores a backup for one node. Blocks. May be called again if it was interrupted. If root
+   * calls this, the backup is given to the owner of the directory.
    *
    * @param backup the file
    * @param storeDirectory value of {@code raft-actors.persistence.rocksdb.store.directory} for the
@@ -53,6 +58,7 @@ public final class Restore {
     for (RestoreArea area : List.of(node.restored(), node.earlierRestored())) {
       if (area.isFilled()) {
         if (BackupFile.look(area.file()).id().equals(contents.label().id())) {
+          handOver(area, node);
           return contents; // that was all, and it was done before
         }
         throw new RestoreRefusedException(
@@ -70,7 +76,21 @@ public final class Restore {
       Files.delete(area.file());
       throw new IOException("backup " + backup + " was changed while it was being restored");
     }
+    handOver(area, node);
     return written;
+  }
+
+  private static void handOver(RestoreArea area, NodeDirectory node) {
+    try {
+      area.giveToOwnerOf(node.store());
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot be given to the owner of {} ({}). The node starts only if its user owns the"
+              + " backup",
+          area.directory(),
+          node.store(),
+          NodeDirectory.describe(e));
+    }
   }
 
   private static void refuseData(Path directory, List<String> found) throws IOException {

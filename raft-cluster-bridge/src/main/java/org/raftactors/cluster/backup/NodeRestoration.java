@@ -2,6 +2,7 @@ package org.raftactors.cluster.backup;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,11 +113,12 @@ public final class NodeRestoration implements Restoration {
       Path store,
       BooleanSupplier stopping) {
     NodeDirectory directory = new NodeDirectory(store);
-    RestoreArea area = area(directory);
+    RestoreArea area = directory.restored();
     OptionalInt partitions = OptionalInt.empty();
     String origin = "";
     String problem = "";
     try {
+      area = area(directory);
       if (area.isFilled()) {
         BackupLabel label = BackupFile.look(area.file());
         partitions =
@@ -136,7 +138,10 @@ public final class NodeRestoration implements Restoration {
           "the restored backup in "
               + area.directory()
               + " cannot be read: "
-              + NodeDirectory.describe(e);
+              + NodeDirectory.describe(e)
+              + (e instanceof AccessDeniedException
+                  ? ". Give that directory and its file to the user of the node"
+                  : "");
       if (!hasData(directory)) {
         throw new NodeStartException(problem, e);
       }
@@ -154,7 +159,7 @@ public final class NodeRestoration implements Restoration {
   }
 
   /** The place that has something; of two backups, nobody can tell which one is meant. */
-  private static RestoreArea area(NodeDirectory directory) {
+  private static RestoreArea area(NodeDirectory directory) throws IOException {
     RestoreArea area = directory.restored();
     RestoreArea earlier = directory.earlierRestored();
     if (area.isFilled() && earlier.isFilled()) {

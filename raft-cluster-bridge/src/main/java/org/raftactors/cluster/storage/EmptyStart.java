@@ -1,11 +1,9 @@
 package org.raftactors.cluster.storage;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.settings.ExpectedCluster;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -27,9 +25,19 @@ public final class EmptyStart {
    * @throws NodeStartException with the likely causes and what to do
    */
   public static void check(NodeSettings settings, Path store) {
-    if (Files.exists(store.resolve("CURRENT"))) {
-      return;
+    try {
+      if (!FileLookup.exists(store.resolve("CURRENT"))) {
+        checkWithoutStore(settings, store);
+      }
+    } catch (IOException e) {
+      throw new NodeStartException(
+          "node %s cannot tell whether %s holds data: %s. Give the directory and all files in it to the user of the node"
+              .formatted(settings.self(), store.toAbsolutePath(), NodeDirectory.describe(e)),
+          e);
     }
+  }
+
+  private static void checkWithoutStore(NodeSettings settings, Path store) throws IOException {
     String self = settings.self().value();
     NodeDirectory node = new NodeDirectory(store);
     if (!settings.expected().allowsEmpty() && !settings.join().wanted()) {
@@ -41,7 +49,7 @@ public final class EmptyStart {
   }
 
   private static String refusal(
-      ExpectedCluster expected, String self, Path store, NodeDirectory node) {
+      ExpectedCluster expected, String self, Path store, NodeDirectory node) throws IOException {
     String place = store.toAbsolutePath().toString();
     for (RestoreArea area : List.of(node.restored(), node.earlierRestored())) {
       if (area.isFilled()) {
@@ -51,7 +59,7 @@ public final class EmptyStart {
     return expected.refusalOfEmpty(self, place);
   }
 
-  private static void refuseSnapshots(String self, Path store, Path snapshots) {
+  private static void refuseSnapshots(String self, Path store, Path snapshots) throws IOException {
     List<String> clusters = clusters(snapshots);
     if (!clusters.isEmpty()) {
       throw new NodeStartException(
@@ -61,19 +69,9 @@ public final class EmptyStart {
   }
 
   /** The directories of clusters among snapshots. */
-  private static List<String> clusters(Path snapshots) {
-    if (!Files.isDirectory(snapshots)) {
-      return List.of();
-    }
-    try (Stream<Path> entries = Files.list(snapshots)) {
-      return entries
-          .filter(Files::isDirectory)
-          .map(entry -> String.valueOf(entry.getFileName()))
-          .filter(name -> name.startsWith("c-"))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(snapshots + " cannot be listed: " + e.getMessage(), e);
-    }
+  private static List<String> clusters(Path snapshots) throws IOException {
+    return NodeDirectory.entries(snapshots).stream()
+        .filter(name -> name.startsWith("c-") && !Files.isRegularFile(snapshots.resolve(name)))
+        .toList();
   }
 }

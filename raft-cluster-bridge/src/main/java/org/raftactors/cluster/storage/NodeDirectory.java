@@ -99,7 +99,7 @@ public record NodeDirectory(Path store) {
    * file system of its own.
    */
   public static List<String> entries(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!FileLookup.isDirectory(directory)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(directory)) {

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
 import org.raftactors.backup.BackupFile;
 
 /**
@@ -27,13 +30,27 @@ public record RestoreArea(Path directory) {
   }
 
   /** Tells whether a backup was restored here. */
-  public boolean isFilled() {
-    return Files.exists(file(), LinkOption.NOFOLLOW_LINKS);
+  public boolean isFilled() throws IOException {
+    return FileLookup.exists(file());
   }
 
   /** Tells whether the restoring of a backup was interrupted here. */
-  public boolean isUnfinished() {
-    return !isFilled() && Files.exists(unfinished(), LinkOption.NOFOLLOW_LINKS);
+  public boolean isUnfinished() throws IOException {
+    return !isFilled() && FileLookup.exists(unfinished());
+  }
+
+  /**
+   * Gives the backup to the owner of the node's directory, since only the owner of a backup may
+   * read it. This matters when root restores a backup for the user of a service.
+   */
+  public void giveToOwnerOf(Path store) throws IOException {
+    UserPrincipal owner = Files.getOwner(store);
+    for (Path each : List.of(file(), directory)) {
+      if (!Files.getOwner(each, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+        Files.getFileAttributeView(each, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setOwner(owner);
+      }
+    }
   }
 
   /** Removes the backup. Does nothing if there is none. */

@@ -60,7 +60,7 @@ final class SnapshotPlace {
     Path inside = directory.snapshots();
     Path earlier = directory.earlierSnapshots();
     try {
-      if (Files.isDirectory(earlier)) {
+      if (FileLookup.isDirectory(earlier)) {
         String obstacle = obstacle(earlier);
         if (obstacle.isEmpty()) {
           obstacle = move(earlier, inside);
@@ -232,7 +232,7 @@ final class SnapshotPlace {
       }
       for (String partition : NodeDirectory.entries(place.resolve(cluster))) {
         Path mine = place.resolve(cluster).resolve(partition).resolve(replica);
-        if (Files.isDirectory(mine)) {
+        if (FileLookup.isDirectory(mine)) {
           found.add(mine);
         }
       }

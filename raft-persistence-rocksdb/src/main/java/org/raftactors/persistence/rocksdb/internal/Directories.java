@@ -40,6 +40,16 @@ final class Directories {
     sync(parent);
   }
 
+  /**
+   * Returns true if this user cannot tell whether a file exists. {@link Files#exists} is false
+   * then, too, although the file may be there.
+   */
+  static boolean isHidden(Path file) {
+    return !Files.exists(file)
+        && !Files.notExists(file)
+        && !Files.isRegularFile(file.resolveSibling(""));
+  }
+
   /** Character set in which Java spells the names of files for the system. */
   static Charset nameCharset() {
     String name = System.getProperty("sun.jnu.encoding");

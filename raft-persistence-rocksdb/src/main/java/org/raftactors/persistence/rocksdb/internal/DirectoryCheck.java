@@ -39,8 +39,19 @@ final class DirectoryCheck {
     } catch (IOException e) {
       throw failure(settings, "cannot be created", e);
     }
-    if (!Files.isReadable(directory) || !Files.isWritable(directory)) {
+    if (!Files.isReadable(directory)
+        || !Files.isWritable(directory)
+        || !Files.isExecutable(directory)) {
       throw failure(settings, "cannot be read and written by this user", null);
+    }
+    Path mark = settings.markDirectory().resolve(HighWaterMark.FILE);
+    if (Directories.isHidden(mark)) {
+      throw StoreErrors.error(
+          Reason.DIRECTORY,
+          directory,
+          "This user cannot tell whether the high-water mark %s exists. Give the user access to that directory, or correct %s.mark-directory."
+              .formatted(mark, settings.configPath()),
+          null);
     }
   }
 

@@ -84,6 +84,12 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
   }
 
   private static void requireStore(Path directory, Path markDirectory) throws IOException {
+    for (Path file :
+        List.of(directory.resolve("CURRENT"), markDirectory.resolve(HighWaterMark.FILE))) {
+      if (Directories.isHidden(file)) {
+        throw new AccessDeniedException(String.valueOf(file.getParent()));
+      }
+    }
     if (!Files.isDirectory(directory)) {
       throw StoreErrors.error(
           Reason.DIRECTORY, directory, "There is no directory " + directory + ".", null);
