@@ -10,6 +10,11 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.xml.XMLConstants;
@@ -28,8 +33,10 @@ import org.xml.sax.SAXException;
 public final class BucketStore implements BackupStore {
 
   private static final int SILENCE_MILLIS = 60_000;
+  private static final int PART_BYTES = 64 << 10;
 
   private final URI bucket;
+  private final int silenceMillis;
   private final Consumer<HttpURLConnection> authorize;
 
   /**
@@ -39,6 +46,11 @@ public final class BucketStore implements BackupStore {
    * @param authorize adds the credentials to a request
    */
   public BucketStore(URI bucket, Consumer<HttpURLConnection> authorize) {
+    this(bucket, authorize, SILENCE_MILLIS);
+  }
+
+  BucketStore(URI bucket, Consumer<HttpURLConnection> authorize, int silenceMillis) {
+    this.silenceMillis = silenceMillis;
     this.bucket = bucket;
     this.authorize = authorize;
   }
@@ -48,10 +60,52 @@ public final class BucketStore implements BackupStore {
     HttpURLConnection request = request("PUT", "/" + name);
     request.setDoOutput(true);
     request.setFixedLengthStreamingMode(size);
-    try (OutputStream body = request.getOutputStream()) {
-      content.transferTo(body);
+    OutputStream body = request.getOutputStream();
+    ExecutorService writers = Executors.newCachedThreadPool(BucketStore::daemon);
+    try {
+      byte[] part = new byte[PART_BYTES];
+      for (int length; (length = content.read(part)) >= 0; ) {
+        int filled = length;
+        write(writers, () -> body.write(part, 0, filled));
+      }
+      write(writers, body::close);
+    } catch (IOException | RuntimeException e) {
+      writers.execute(request::disconnect); // With TLS, this waits for the write that is stuck.
+      throw e;
+    } finally {
+      writers.shutdown();
     }
     answer(request).close();
+  }
+
+  private interface Write {
+    void run() throws IOException;
+  }
+
+  /** The JDK's timeout covers only reads, so another thread writes while this thread waits. */
+  private void write(ExecutorService writers, Write write) throws IOException {
+    try {
+      writers
+          .submit(
+              () -> {
+                write.run();
+                return null;
+              })
+          .get(silenceMillis, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException("%s has taken no data for %d ms".formatted(bucket, silenceMillis), e);
+    } catch (ExecutionException e) {
+      throw new IOException("the upload to " + bucket + " has failed: " + e.getCause(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the upload to " + bucket + " was interrupted", e);
+    }
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "bucket-upload");
+    thread.setDaemon(true);
+    return thread;
   }
 
   @Override
@@ -88,8 +142,8 @@ public final class BucketStore implements BackupStore {
         (HttpURLConnection) URI.create(bucket + rest).toURL().openConnection();
     request.setRequestMethod(method);
     request.setInstanceFollowRedirects(false);
-    request.setConnectTimeout(SILENCE_MILLIS);
-    request.setReadTimeout(SILENCE_MILLIS);
+    request.setConnectTimeout(silenceMillis);
+    request.setReadTimeout(silenceMillis);
     authorize.accept(request);
     return request;
   }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +92,20 @@ class BucketStoreTest {
       assertThat(standby.promote(directory.resolve("n1"))).isEqualTo(BackupFile.verify(BACKUP));
     } finally {
       server.stop(0);
+    }
+  }
+
+  @Test
+  void upload_fails_whenTheStoreStopsReading() throws IOException {
+    try (ServerSocket deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      BackupStore store =
+          new BucketStore(
+              URI.create("http://127.0.0.1:" + deaf.getLocalPort() + "/bucket"),
+              request -> {},
+              1000);
+      byte[] backup = new byte[64 << 20];
+      assertThatThrownBy(() -> store.put("a", new ByteArrayInputStream(backup), backup.length))
+          .hasMessageContaining("has taken no data");
     }
   }
 }
