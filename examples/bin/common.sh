@@ -78,9 +78,31 @@ use_utf8() {
   esac
 }
 
+# Logback takes a level that it does not know for DEBUG, so the usual spellings are translated here.
+translate_log_level() {
+  local level
+  level="$(printf '%s' "${KV_LOG_LEVEL:-}" | tr -d "[:space:]\"'" | tr '[:lower:]' '[:upper:]')"
+  case "$level" in
+    '') level=INFO ;;
+    OFF | ERROR | WARN | INFO | DEBUG | TRACE | ALL) ;;
+    NONE) level=OFF ;;
+    ERR | SEVERE | FATAL | CRITICAL) level=ERROR ;;
+    WARNING) level=WARN ;;
+    INFORMATION | NOTICE) level=INFO ;;
+    FINE) level=DEBUG ;;
+    FINER | FINEST) level=TRACE ;;
+    *)
+      echo "$(basename "$0"): KV_LOG_LEVEL is '$KV_LOG_LEVEL', but must be OFF, ERROR, WARN, INFO, DEBUG or TRACE. INFO is used." >&2
+      level=INFO
+      ;;
+  esac
+  export KV_LOG_LEVEL="$level"
+}
+
 # Replaces this process by a program of the examples. With $with_ca, that can make certificates.
 run_program() {
   use_utf8
+  [ -z "${KV_LOG_LEVEL+set}" ] || translate_log_level
   find_java
   need_built
   # shellcheck disable=SC2086 # JAVA_OPTS is a list of words

@@ -219,7 +219,11 @@ final class PartitionSettingsReader {
     try {
       value = config.getDuration(path(key));
     } catch (ConfigException e) {
-      throw invalid(key, "must be a duration such as 100ms", e);
+      throw invalid(
+          key,
+          "must be a duration such as 100ms, written as one number and one of the units ms, s, m, h"
+              + " or d",
+          e);
     }
     check(
         value.compareTo(Duration.ZERO) > 0 && value.compareTo(Duration.ofDays(365)) <= 0,
@@ -237,7 +241,11 @@ final class PartitionSettingsReader {
     try {
       value = config.getBytes(path(key));
     } catch (ConfigException e) {
-      throw invalid(key, "must be a size such as 64 KiB", e);
+      throw invalid(
+          key,
+          "must be a size such as 64 KiB, written as a number and a unit such as B, KiB, MiB, GiB,"
+              + " MB or GB",
+          e);
     }
     check(value >= min && value <= max, key, "must be from " + min + " to " + max + " bytes");
     return value;

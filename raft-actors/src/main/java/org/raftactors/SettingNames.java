@@ -40,23 +40,34 @@ final class SettingNames {
 
   /** Warns of all that is found: an application may keep settings of its own here. */
   static void check(Config config) {
-    for (String problem : problems(config)) {
+    Config reference = reference();
+    if (config.isResolved()) {
+      SettingValues.doubts(config, reference).forEach(LOG::warn);
+    }
+    for (String problem : problems(config, reference)) {
       LOG.warn("{}; it has no effect, unless the application reads it", problem);
     }
   }
 
   /** Names what is no setting, and the settings of that section. */
   static List<String> problems(Config config) {
-    Config reference =
-        ConfigFactory.defaultReferenceUnresolved(SettingNames.class.getClassLoader())
-            .withFallback(ConfigFactory.defaultReferenceUnresolved())
-            .resolve();
+    return problems(config, reference());
+  }
+
+  private static List<String> problems(Config config, Config reference) {
     if (!config.isResolved() || !config.hasPath(ROOT) || !reference.hasPath(ROOT)) {
       return List.of();
     }
     SettingNames names = new SettingNames(config);
     names.compare(ROOT, config.getObject(ROOT), reference.getObject(ROOT));
     return List.copyOf(names.problems);
+  }
+
+  /** The defaults of every module that is there. */
+  static Config reference() {
+    return ConfigFactory.defaultReferenceUnresolved(SettingNames.class.getClassLoader())
+        .withFallback(ConfigFactory.defaultReferenceUnresolved())
+        .resolve();
   }
 
   private void compare(String path, ConfigObject found, ConfigObject known) {

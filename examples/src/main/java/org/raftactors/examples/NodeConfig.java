@@ -1,6 +1,7 @@
 package org.raftactors.examples;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -61,9 +62,7 @@ public record NodeConfig(
     settings.put("raft-actors.persistence.rocksdb.store.directory", dataDir.toString());
     // Settings given to the JVM with -D win over all of these. Nothing is resolved before all are
     // there: a section that is defined by another one follows it.
-    Config own =
-        ConfigFactory.parseMap(settings, "the command line")
-            .withFallback(ConfigFactory.defaultApplication());
+    Config own = ConfigFactory.parseMap(settings, "the command line").withFallback(application());
     Config loaded = ConfigFactory.load(own);
     if (!Security.hasTls(loaded)) {
       return loaded;
@@ -71,5 +70,21 @@ public record NodeConfig(
     // As if application.conf included the file for TLS.
     Config tls = ConfigFactory.parseResources("raft-node-tls.conf");
     return ConfigFactory.load(own.withoutPath("pekko.remote.artery.transport").withFallback(tls));
+  }
+
+  /** Reads the configuration file, and names its encoding if the parser cannot cope with it. */
+  private static Config application() {
+    try {
+      return ConfigFactory.defaultApplication();
+    } catch (ConfigException e) {
+      String message = String.valueOf(e.getMessage());
+      if (e.origin() != null && (message.contains("\0") || message.contains("\\u0000"))) {
+        throw new ConfigException.Parse(
+            e.origin(),
+            "the text is in UTF-16, but a configuration file must be saved as UTF-8",
+            e);
+      }
+      throw e;
+    }
   }
 }

@@ -6,8 +6,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
@@ -55,6 +58,13 @@ final class BackupWalk implements Closeable {
 
   /** Opens a file and reads the header. */
   static BackupWalk open(Path file) throws IOException {
+    if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+      throw new FileSystemException(
+          file.toString(),
+          null,
+          "it is a pipe or a device, but a backup is read more than once: save it to a regular file"
+              + " first");
+    }
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
     try {
       return over(file, channel);

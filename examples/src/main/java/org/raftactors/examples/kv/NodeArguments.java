@@ -1,6 +1,7 @@
 package org.raftactors.examples.kv;
 
 import com.typesafe.config.Config;
+import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,7 +145,7 @@ record NodeArguments(
       if (i + 1 == arguments.length) {
         throw new BadArgumentException(name + " needs a value");
       }
-      if (given.put(name, arguments[i + 1]) != null) {
+      if (given.put(name, withoutLineEnd(arguments[i + 1])) != null) {
         throw new BadArgumentException(name + " is given twice");
       }
     }
@@ -185,6 +186,16 @@ record NodeArguments(
           "--join is '" + given.get("--join") + "', but must name another node than this one");
     }
     return parsed;
+  }
+
+  /**
+   * Removes the carriage return that a script with Windows line ends leaves in an argument. A node
+   * that already keeps its data under such a name must still find it.
+   */
+  private static String withoutLineEnd(String value) {
+    return value.endsWith("\r") && !new File(value).exists()
+        ? value.substring(0, value.length() - 1)
+        : value;
   }
 
   private static Map<String, Object> settings(Map<String, String> given, int port, int httpPort)
@@ -293,7 +304,7 @@ record NodeArguments(
   }
 
   private static int number(String name, String value, int max) throws BadArgumentException {
-    if (!value.matches("[0-9]{1,5}")
+    if (!value.matches("[0-9]{1,9}")
         || Integer.parseInt(value) < 1
         || Integer.parseInt(value) > max) {
       throw new BadArgumentException(
@@ -318,7 +329,7 @@ record NodeArguments(
     List<Seed> seeds = new ArrayList<>();
     Set<String> ids = new HashSet<>();
     Set<String> addresses = new HashSet<>();
-    String[] texts = value.split(",", -1);
+    String[] texts = value.strip().split("\\s*,\\s*", -1);
     for (String text : texts) {
       int at = text.indexOf('@');
       int colon = text.lastIndexOf(':');

@@ -175,4 +175,15 @@ class NodeArgumentsTest {
       assertThat(NodeArguments.parse(arguments)).isNotNull();
     }
   }
+
+  @Test
+  void ordinarySpellings_giveTheSameArguments() throws Exception {
+    String common = "--node-id|n1|--host|h|--port|1|--http-port|2|--partitions|100000|";
+    assertThat(
+            NodeArguments.parse(
+                (common + "--seeds|n1@h:1, n2@h:3 |--data-dir|data\r").split("\\|", -1)))
+        .isEqualTo(
+            NodeArguments.parse(
+                (common + "--seeds|n1@h:1,n2@h:3|--data-dir|data").split("\\|", -1)));
+  }
 }

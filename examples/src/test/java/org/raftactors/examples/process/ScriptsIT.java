@@ -71,6 +71,14 @@ class ScriptsIT {
   }
 
   @Test
+  void unknownLogLevel_isNamed() throws Exception {
+    assertThat(run(Map.of("KV_LOG_LEVEL", "loud"), "kv", "--help").output())
+        .contains("KV_LOG_LEVEL is 'loud'");
+    assertThat(run(Map.of("KV_LOG_LEVEL", "Warning\r"), "kv", "--help").output())
+        .startsWith("Usage");
+  }
+
+  @Test
   void kvNode_loadsItsClassesFromTheArchiveOfTheBuild_unlessItIsToWriteOne() throws Exception {
     assertThat(run(Map.of("JAVA_OPTS", "-Xlog:class+load"), "kv-node", "--help").output())
         .contains("kv.KvNode source: shared objects file");

@@ -174,4 +174,20 @@ class ReleasedDataCommandsTest {
     assertThat(run(0, "standby follow ~/s --from ~/archive --every 1d"))
         .contains("follows no more");
   }
+
+  @Test
+  void restore_ignoresTheCarriageReturn_fromAWindowsScript() throws Exception {
+    run(0, "restore --from " + RELEASED.resolve("backup-0.2.0") + " --data-dir ~/m1\r");
+    assertThat(directory.resolve("m1/restored/backup")).exists();
+  }
+
+  @Test
+  void unusableFiles_areRefused_withTheirCause() throws Exception {
+    run(2, "backup --out - --nodes http://127.0.0.1:1");
+    assertThat(err.toString(UTF_8)).contains("standard input and output cannot be used");
+    run(1, "restore --from /dev/null --data-dir ~/m1");
+    assertThat(err.toString(UTF_8)).contains("a pipe or a device");
+    run(1, "verify ~/missing/backup");
+    assertThat(err.toString(UTF_8)).contains("there is no directory");
+  }
 }

@@ -45,8 +45,10 @@ final class RecoveryFiles {
   }
 
   static <T> T read(Path file, String kind, Class<T> type) throws IOException {
-    if (!Files.isRegularFile(file)) {
+    if (Files.notExists(file)) {
       throw new RecoveryRefusedException(file + " is no " + kind + ": there is no such file");
+    } else if (Files.isDirectory(file)) {
+      throw new RecoveryRefusedException(file + " is no " + kind + ": it is a directory");
     }
     try (InputStream in = Files.newInputStream(file)) {
       if (!(JSON.readTree(in) instanceof ObjectNode fields)

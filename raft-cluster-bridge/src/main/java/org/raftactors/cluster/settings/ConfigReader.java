@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 /** Reads one section; whatever is wrong in it fails with the key, the value and the rule. */
 final class ConfigReader {
 
+  private static final String TIME_UNITS =
+      ", written as one number and one of the units ms, s, m, h or d; a number without a unit means"
+          + " milliseconds";
+  private static final String SIZE_UNITS =
+      ", written as a number and a unit such as B, KiB, MiB, GiB, MB or GB";
+
   private final String path;
   private final Config section;
 
@@ -65,7 +71,7 @@ final class ConfigReader {
   }
 
   long size(String name, long min) {
-    String rule = "a size of at least " + min + " bytes";
+    String rule = "a size of at least " + min + " bytes" + SIZE_UNITS;
     long value = read(name, rule, () -> section.getBytes(name));
     return within(name, value, value >= min, rule);
   }
@@ -77,7 +83,7 @@ final class ConfigReader {
   }
 
   long sizeOrAuto(String name, long auto) {
-    String rule = "auto, or a size of at least 1 byte";
+    String rule = "auto, or a size of at least 1 byte" + SIZE_UNITS;
     long value =
         read(
             name,
@@ -87,7 +93,8 @@ final class ConfigReader {
   }
 
   Duration duration(String name, Duration min, Duration max) {
-    String rule = "a duration from " + min.toMillis() + " ms to " + max.toMillis() + " ms";
+    String rule =
+        "a duration from " + min.toMillis() + " ms to " + max.toMillis() + " ms" + TIME_UNITS;
     Duration value = read(name, rule, () -> section.getDuration(name));
     return within(name, value, value.compareTo(min) >= 0 && value.compareTo(max) <= 0, rule);
   }

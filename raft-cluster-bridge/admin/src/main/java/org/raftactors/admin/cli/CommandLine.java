@@ -1,5 +1,6 @@
 package org.raftactors.admin.cli;
 
+import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +59,8 @@ final class CommandLine {
       String needed,
       int most) {
     for (Iterator<String> left = arguments.iterator(); left.hasNext(); ) {
-      String argument = left.next();
+      String typed = left.next();
+      String argument = typed.startsWith("-") ? typed.stripTrailing() : typed;
       if (argument.equals("--") && operands.size() < most && left.hasNext()) {
         operands.add(left.next());
       } else if (switches.contains(argument)) {
@@ -66,7 +68,7 @@ final class CommandLine {
       } else if (names.contains(argument)) {
         if (!left.hasNext()) {
           throw new BadArgumentException(argument + " needs a value");
-        } else if (given.put(argument, left.next()) != null) {
+        } else if (given.put(argument, withoutLineEnd(left.next())) != null) {
           throw new BadArgumentException(argument + " is given twice");
         }
       } else if (needed.isEmpty() || argument.startsWith("-")) {
@@ -81,6 +83,16 @@ final class CommandLine {
     }
   }
 
+  /**
+   * Removes the carriage return that a script with Windows line ends leaves in an argument. A file
+   * that already has such a name is still found.
+   */
+  private static String withoutLineEnd(String value) {
+    return value.endsWith("\r") && !new File(value).exists()
+        ? value.substring(0, value.length() - 1)
+        : value;
+  }
+
   /** The argument without a name. */
   String operand() {
     return operands.isEmpty() ? "" : operands.get(0);
@@ -92,7 +104,7 @@ final class CommandLine {
 
   /** Reads a partition, such as 3 or p3. */
   static long partition(String value) {
-    return number("the partition", value.replaceFirst("^p(?=[0-9]+$)", ""));
+    return number("the partition", value.strip().replaceFirst("^p(?=[0-9]+$)", ""));
   }
 
   boolean has(String name) {
@@ -112,10 +124,10 @@ final class CommandLine {
   }
 
   static long number(String name, String value) {
-    if (!value.matches("[0-9]{1,18}")) {
+    if (!value.strip().matches("[0-9]{1,18}")) {
       throw new BadArgumentException(name + " is '" + value + "', but must be a number");
     }
-    return Long.parseLong(value);
+    return Long.parseLong(value.strip());
   }
 
   Duration duration(String name) {
@@ -128,14 +140,25 @@ final class CommandLine {
     return Duration.parse((value.endsWith("d") ? "P" : "PT") + parts.group(1) + parts.group(2));
   }
 
+  /** Reads a time in which a number without a unit means seconds. */
+  Duration secondsOrDuration(String name) {
+    return text(name).matches("[0-9]+") ? Duration.ofSeconds(number(name)) : duration(name);
+  }
+
   Path path(String name) {
+    if (text(name).equals("-")) {
+      throw new BadArgumentException(
+          name
+              + " is '-', but must name a file or directory: standard input and output cannot be"
+              + " used. Write ./- for a file of that name");
+    }
     return path(name, text(name));
   }
 
   static Path path(String name, String value) {
     try {
       if (!value.isBlank()) {
-        return Path.of(value).toAbsolutePath().normalize();
+        return Path.of(withoutLineEnd(value)).toAbsolutePath().normalize();
       }
     } catch (InvalidPathException e) {
       throw new BadArgumentException(name + " is '" + value + "': " + e.getReason());

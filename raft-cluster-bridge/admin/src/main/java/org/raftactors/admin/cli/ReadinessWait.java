@@ -37,7 +37,8 @@ final class ReadinessWait {
     this.output = output;
     this.nodes = nodes;
     this.json = line.has("--json");
-    this.limitNanos = line.has("--wait") ? TimeUnit.SECONDS.toNanos(line.number("--wait")) : 0;
+    this.limitNanos =
+        line.has("--wait") ? TimeUnit.NANOSECONDS.convert(line.secondsOrDuration("--wait")) : 0;
   }
 
   /** Waits until every partition has a majority without some nodes. */

@@ -9,7 +9,9 @@ import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.raftactors.PartitionId;
@@ -99,8 +101,13 @@ final class TextOutput {
     if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
       return "cannot be reached";
     }
-    if (e instanceof NoSuchFileException) {
-      return e.getMessage() + ": there is no such file";
+    if (e instanceof NoSuchFileException missing) {
+      Path directory = missing.getFile() == null ? null : Path.of(missing.getFile()).getParent();
+      return e.getMessage()
+          + ": there is no such file"
+          + (directory != null && Files.notExists(directory)
+              ? ", since there is no directory " + directory
+              : "");
     }
     if (e instanceof AccessDeniedException) {
       return e.getMessage() + ": this user may not read or write it";

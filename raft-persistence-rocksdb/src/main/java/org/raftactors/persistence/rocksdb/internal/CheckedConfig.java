@@ -13,9 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads settings; a wrong one fails with its key, its value and the rule it breaks. */
 final class CheckedConfig {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CheckedConfig.class);
+
+  private static final String TIME_UNITS =
+      ", written as one number and one of the units ms, s, m, h or d; a number without a unit means"
+          + " milliseconds";
+  private static final String SIZE_UNITS =
+      ", written as a number and a unit such as B, KiB, MiB, GiB, MB or GB";
 
   private final String path;
   private final Config config;
@@ -69,6 +79,11 @@ final class CheckedConfig {
           path + "." + key + " is not set. Set it to the directory that holds the store's files.",
           null);
     }
+    warnIf(
+        key,
+        "(.*/)?(~(/.*)?|['\u2018\u201c\u201e].*)",
+        "has a quotation mark or a ~ as part of the directory's name: write the full path in"
+            + " straight double quotes");
     try {
       return Path.of(value).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
@@ -93,18 +108,27 @@ final class CheckedConfig {
   long number(String key, long min, long max) {
     String rule = "a number from " + min + " to " + max;
     long value = read(key, rule, () -> config.getLong(key));
+    warnIf(
+        key,
+        "[0-9]+\\.([0-9]*[1-9][0-9]*|000)",
+        "must be a whole number, so everything after the point is ignored");
     return within(key, value, value >= min && value <= max, rule);
   }
 
   long bytes(String key, long min, long max) {
-    String rule = "a size from " + min + " to " + max + " bytes";
+    String rule = "a size from " + min + " to " + max + " bytes" + SIZE_UNITS;
     long value = read(key, rule, () -> config.getBytes(key));
     return within(key, value, value >= min && value <= max, rule);
   }
 
   Duration duration(String key, Duration min, Duration max) {
-    String rule = "a duration from " + min.toMillis() + " ms to " + max.toMillis() + " ms";
+    String rule =
+        "a duration from " + min.toMillis() + " ms to " + max.toMillis() + " ms" + TIME_UNITS;
     Duration value = read(key, rule, () -> config.getDuration(key));
+    warnIf(
+        key,
+        "[0-9.]*[1-9][0-9.]*",
+        "has no unit, so it means milliseconds: add one of the units ms, s, m, h or d");
     return within(key, value, value.compareTo(min) >= 0 && value.compareTo(max) <= 0, rule);
   }
 
@@ -112,6 +136,14 @@ final class CheckedConfig {
     String rule = "one of " + String.join(", ", choices);
     String value = read(key, rule, () -> config.getString(key));
     return within(key, value, List.of(choices).contains(value), rule);
+  }
+
+  /** Warns of a value that is valid, but probably does not mean what its author intended. */
+  private void warnIf(String key, String pattern, String doubt) {
+    String value = config.getString(key).strip();
+    if (value.matches(pattern)) {
+      LOG.warn("{}.{} = {} {}", path, key, value, doubt);
+    }
   }
 
   private <T> T within(String key, T value, boolean inRange, String rule) {

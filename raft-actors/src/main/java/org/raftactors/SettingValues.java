@@ -1,0 +1,91 @@
+package org.raftactors;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Finds values in the section {@code raft-actors} that are valid but probably do not mean what
+ * their author intended. They are accepted with a warning, since released programs may rely on
+ * them. The default of a setting shows which kind of value it takes.
+ */
+final class SettingValues {
+
+  /** The store can be used without this module, so it checks its own settings. */
+  private static final String OF_THE_STORE = "raft-actors.persistence.";
+
+  private static final Pattern DURATION =
+      Pattern.compile("[0-9.]+ ?(ns|us|ms|s|m|h|d)|[0-9.]+ [a-z]*(second|minute|hour|day)s?");
+  private static final Pattern WITHOUT_UNIT = Pattern.compile("[0-9.]*[1-9][0-9.]*");
+  private static final Pattern WHOLE = Pattern.compile("[0-9]+");
+
+  /** Matches 4.5, and 1.000, in which the point may be meant to group digits; but not 4.0. */
+  private static final Pattern FRACTION = Pattern.compile("[0-9]+\\.([0-9]*[1-9][0-9]*|000)");
+
+  private static final Pattern UNEXPANDED = Pattern.compile("(?s)[~'\u2018\u201c\u201e].*");
+
+  private SettingValues() {}
+
+  /**
+   * Describes each doubtful value.
+   *
+   * @param reference the defaults of all settings
+   */
+  static List<String> doubts(Config config, Config reference) {
+    List<String> doubts = new ArrayList<>();
+    Map<String, ConfigValue> defaults = new TreeMap<>();
+    reference
+        .withOnlyPath("raft-actors")
+        .entrySet()
+        .forEach(each -> defaults.put(each.getKey(), each.getValue()));
+    defaults.forEach(
+        (path, value) -> {
+          if (!path.startsWith(OF_THE_STORE)
+              && isText(value)
+              && config.hasPath(path)
+              && isText(config.getValue(path))) {
+            String given = config.getString(path).strip();
+            String doubt = doubt(path, given, reference.getString(path));
+            if (!doubt.isEmpty()) {
+              doubts.add(path + " = " + given + " " + doubt);
+            }
+          }
+        });
+    wideNames(config.root()).stream().distinct().forEach(doubts::add);
+    return doubts;
+  }
+
+  private static String doubt(String path, String given, String byDefault) {
+    if (DURATION.matcher(byDefault).matches() && WITHOUT_UNIT.matcher(given).matches()) {
+      return "has no unit, so it means milliseconds: add one of the units ms, s, m, h or d";
+    } else if (WHOLE.matcher(byDefault).matches() && FRACTION.matcher(given).matches()) {
+      return "must be a whole number, so everything after the point is ignored";
+    } else if (path.endsWith("directory") && UNEXPANDED.matcher(given).matches()) {
+      return "names a directory that begins with this very character, below the working directory:"
+          + " write the full path in straight double quotes";
+    }
+    return "";
+  }
+
+  /** The parser reads UTF-16 as names with a NUL character between their letters. */
+  private static List<String> wideNames(ConfigObject root) {
+    return root.entrySet().stream()
+        .filter(each -> each.getKey().indexOf('\0') >= 0)
+        .map(
+            each ->
+                "The configuration has text in UTF-16, whose settings have no effect (%s): save the file as UTF-8"
+                    .formatted(each.getValue().origin().description()))
+        .toList();
+  }
+
+  private static boolean isText(ConfigValue value) {
+    return value.valueType() == ConfigValueType.STRING
+        || value.valueType() == ConfigValueType.NUMBER;
+  }
+}
