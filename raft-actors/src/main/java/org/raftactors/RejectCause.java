@@ -36,16 +36,16 @@ public final class RejectCause {
       passing(
           "client-full",
           RejectReason.OVERLOADED,
-          "The client has reached raft-actors.node.client.max-in-flight or max-in-flight-"
-              + " bytes.");
+          "The client has reached raft-actors.node.client.max-in-flight or"
+              + " max-in-flight-bytes.");
 
   /** The requests that wait for this partition have used up its share of the client's capacity. */
   public static final RejectCause PARTITION_BACKLOG =
       passing(
           "partition-backlog",
           RejectReason.OVERLOADED,
-          "The requests that wait for this partition have used up its share of the client's"
-              + " capacity.");
+          "The client has reached raft-actors.node.client.max-in-flight or"
+              + " max-in-flight-bytes, mostly with requests that wait for this partition.");
 
   /** The partition has reached its limit of request ids, tickets, timers or sessions. */
   public static final RejectCause TABLE_FULL =
@@ -272,15 +272,18 @@ public final class RejectCause {
       lasting(
           "generation-required",
           RejectReason.UNAVAILABLE,
-          "The partition was split or merged, so a message to its replica must name the"
-              + " generation. Use RaftClient, or call fenced(generation) on the message.");
+          "The partition took part in a split or merge, so a message to its replica must"
+              + " name the generation. Use RaftClient, or send fenced(generation, replyTo) of the"
+              + " message.");
 
   /** The request needs a format level that not every node is known to read yet. */
   public static final RejectCause LEVEL_NOT_RAISED =
       passing(
           "level-not-raised",
           RejectReason.UNAVAILABLE,
-          "The request needs a format level that not every node is known to read yet.");
+          "The request needs a format level that the cluster has not reached. To raise the"
+              + " level, the system partition needs a leader, and every node must be known to read"
+              + " the level.");
 
   /** The session that the client keeps for commands with type names has expired. */
   public static final RejectCause SESSION_EXPIRED =
@@ -289,6 +292,11 @@ public final class RejectCause {
           RejectReason.UNAVAILABLE,
           "The session that the client keeps for commands with type names has expired. The"
               + " next command opens a new session.");
+
+  /** The application has closed the session. */
+  public static final RejectCause SESSION_CLOSED =
+      lasting(
+          "session-closed", RejectReason.UNAVAILABLE, "The application has closed the session.");
 
   /** The state machine threw an exception at the query, or its result could not be encoded. */
   public static final RejectCause QUERY_FAILED =

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -15,14 +14,13 @@ import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadBack;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
-import org.raftactors.cluster.client.TooLargeLog;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -44,7 +42,7 @@ final class HostedRequests<C, R> {
   private final ClientEngine engine;
   private final HostedGate gate;
   private final Codecs<C, ?, R> codecs;
-  private final TooLargeLog tooLarge;
+
   private final Function<? super C, String> typeOf;
   private final HostedScope scope;
   private final HostedSender withIds;
@@ -52,12 +50,11 @@ final class HostedRequests<C, R> {
   /** Keeps typed commands outside a session in order. They were promised no session. */
   private final AtomicReference<HostedSender> inOrder;
 
-  HostedRequests(
-      ClientEngine engine, HostedGate gate, Codecs<C, ?, R> codecs, TooLargeLog tooLarge) {
+  HostedRequests(ClientEngine engine, HostedGate gate, Codecs<C, ?, R> codecs) {
     this.engine = engine;
     this.gate = gate;
     this.codecs = codecs;
-    this.tooLarge = tooLarge;
+
     this.typeOf = command -> "";
     this.scope = HostedScope.BY_KEY;
     this.withIds = engine.sender(gate, false);
@@ -70,7 +67,7 @@ final class HostedRequests<C, R> {
     this.engine = other.engine;
     this.gate = other.gate;
     this.codecs = other.codecs;
-    this.tooLarge = other.tooLarge;
+
     this.typeOf = typeOf;
     this.withIds = other.withIds;
     this.inOrder = other.inOrder;
@@ -130,8 +127,7 @@ final class HostedRequests<C, R> {
         .thenApply(
             end ->
                 end instanceof HostedEnd.Expired
-                    ? new ProposalResult.Rejected<>(
-                        RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO)
+                    ? ProposalResult.Rejected.of(RejectCause.SESSION_EXPIRED, Duration.ZERO)
                     : outcome(end, this::result));
   }
 
@@ -246,7 +242,7 @@ final class HostedRequests<C, R> {
       sum += command.length() + command.type().length() + (body.list() ? Integer.BYTES : 0);
     }
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
-    tooLarge.check("command", bytes);
+
     return engine.submit(
         sender, scope, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
   }

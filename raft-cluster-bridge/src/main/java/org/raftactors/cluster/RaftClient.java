@@ -18,7 +18,6 @@ import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.TooLargeLog;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
 
@@ -34,7 +33,8 @@ import org.raftactors.cluster.system.MappedPartition;
  * unknown outcome. A read changes nothing: it is tried again after a rejection, and also if no
  * answer comes, but not after {@code TOO_LARGE}, nor if the state machine has thrown at it. As long
  * as nobody leads, both end as {@code NOT_LEADER} without a leader. What a codec throws is thrown
- * where it encodes, and fails the stage where it decodes.
+ * where it encodes, and fails the stage where it decodes; the command was applied then. Each
+ * rejection names its precise cause, see {@link org.raftactors.Rejection}.
  *
  * <p><b>Exactly once.</b> Requests of a {@link #session}, with a {@link RequestId}, and for tickets
  * and timers are sent again after an unknown outcome too, and take effect once. Their stages, and
@@ -57,11 +57,12 @@ import org.raftactors.cluster.system.MappedPartition;
  * up to 64 KiB. Each has its own outcome.
  *
  * <p><b>Bounds.</b> Requests beyond {@code raft-actors.node.client.max-in-flight} or {@code
- * max-in-flight-bytes} are rejected as overloaded. So is a proposal that would wait for too much of
- * its deadline while its leader is overloaded. Commands and queries beyond {@code
- * raft-actors.partition.max-entry-bytes} are rejected as too large, which the log says with their
- * size. A result from another node has at most 16 MiB: that of a command is lost otherwise ({@code
- * RESULT_LOST}), and a query is rejected as too large.
+ * max-in-flight-bytes} are rejected as overloaded, except that partitions with few requests in
+ * flight share a reserve of another quarter. A proposal is also rejected as overloaded if it would
+ * wait for too much of its deadline while its leader is overloaded. Commands and queries beyond
+ * {@code raft-actors.partition.max-entry-bytes} are rejected as too large, which the log says with
+ * their size. A result from another node has at most 16 MiB: that of a command is lost otherwise
+ * ({@code RESULT_LOST}), and a query is rejected as too large.
  *
  * <p>Callbacks on the stages run on the actor system's default dispatcher and must not block.
  *
@@ -77,7 +78,7 @@ public final class RaftClient<C, Q, R> {
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
   private final Duration deadline;
-  private final TooLargeLog tooLarge;
+
   private final HostedRequests<C, R> hosted;
   private final boolean typed;
   private final Results<R> results;
@@ -85,18 +86,12 @@ public final class RaftClient<C, Q, R> {
   /** The partition that gets all requests; null if they go by their keys. */
   private final @Nullable MappedPartition named;
 
-  RaftClient(
-      NodeState node,
-      ClientEngine engine,
-      Codecs<C, Q, R> codecs,
-      Duration deadline,
-      int maxRequestBytes) {
-    this.tooLarge = new TooLargeLog(maxRequestBytes);
+  RaftClient(NodeState node, ClientEngine engine, Codecs<C, Q, R> codecs, Duration deadline) {
     this.node = node;
     this.engine = engine;
     this.codecs = codecs;
     this.deadline = deadline;
-    this.hosted = new HostedRequests<>(engine, node.releases().gate(), codecs, tooLarge);
+    this.hosted = new HostedRequests<>(engine, node.releases().gate(), codecs);
     this.typed = false;
     this.results = new Results<>(codecs.result());
     this.named = null;
@@ -107,7 +102,7 @@ public final class RaftClient<C, Q, R> {
       HostedRequests<C, R> hosted,
       boolean typed,
       @Nullable MappedPartition named) {
-    this.tooLarge = other.tooLarge;
+
     this.node = other.node;
     this.engine = other.engine;
     this.codecs = other.codecs;
@@ -141,19 +136,19 @@ public final class RaftClient<C, Q, R> {
     if (typed) {
       return hosted.proposeTyped(key, command, within);
     }
-    Optional<ProposalResult<R>> refusal = engine.refusalWhileFull();
+    KeySpace keys = node.keys();
+    long position = named != null ? 0 : keys.position(key);
+    Optional<ProposalResult<R>> refusal =
+        engine.refusalWhileFull(named != null ? named.id() : engine.ownerOf(position));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
     }
     byte[] bytes = ReadBack.encode(codecs.command(), command);
-    tooLarge.check("command", bytes.length);
+
     if (named != null) {
       return engine.propose(named.id(), bytes, checked(within)).thenApply(results::decoded);
     }
-    KeySpace keys = node.keys();
-    return engine
-        .propose(keys, keys.position(key), bytes, checked(within))
-        .thenApply(results::decoded);
+    return engine.propose(keys, position, bytes, checked(within)).thenApply(results::decoded);
   }
 
   /**
@@ -221,7 +216,8 @@ public final class RaftClient<C, Q, R> {
    * @param commands at least one; together they count as one command for {@code max-entry-bytes}
    * @param id names the request among those for the first key
    * @param within until when there must be an outcome: more than zero; a day at most counts
-   * @return the outcome; fails with {@link KeysApartException} unless one partition has all keys
+   * @return the outcome; fails with {@link KeysApartException} if the keys are in two partitions,
+   *     and no call with this id has applied the batch
    */
   public CompletionStage<ProposalResult<List<R>>> proposeAll(
       List<String> keys, List<? extends C> commands, RequestId id, Duration within) {
@@ -424,12 +420,13 @@ public final class RaftClient<C, Q, R> {
     }
     KeySpace keys = node.keys();
     return engine
-        .read(keys, keys.position(key), encoded(query), level, checked(within))
+        .read(keys, keys.position(key), codecs.query().encode(query), level, checked(within))
         .thenApply(results::decoded);
   }
 
   /**
-   * Reads from a partition that the caller has chosen.
+   * Reads from a partition that the caller has chosen. The read is rejected with the cause {@code
+   * range-changed} if a split or merge changes the partition's keys during the call.
    *
    * @param partition one of the node's partitions
    * @param query the query, encoded on the calling thread
@@ -445,7 +442,7 @@ public final class RaftClient<C, Q, R> {
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
     return engine
-        .read(partition, encoded(query), level, checked(within))
+        .read(partition, codecs.query().encode(query), level, checked(within))
         .thenApply(results::decoded);
   }
 
@@ -455,12 +452,6 @@ public final class RaftClient<C, Q, R> {
       throw node.noSuchPartition(partition);
     }
     return found;
-  }
-
-  private byte[] encoded(Q query) {
-    byte[] bytes = codecs.query().encode(query);
-    tooLarge.check("query", bytes.length);
-    return bytes;
   }
 
   static Duration checked(Duration within) {

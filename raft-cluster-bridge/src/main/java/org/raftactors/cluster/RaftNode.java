@@ -251,12 +251,7 @@ public final class RaftNode implements Extension {
             routes.forClients(),
             partitionSettings.core().maxEntryBytes());
     lifecycle.closeWithNode(engine);
-    return new RaftClient<>(
-        state,
-        engine,
-        application.codecs(),
-        settings.client().deadline(),
-        partitionSettings.core().maxEntryBytes());
+    return new RaftClient<>(state, engine, application.codecs(), settings.client().deadline());
   }
 
   /**

@@ -24,13 +24,11 @@ abstract class Addressed {
     this.partition = partition;
   }
 
-  /** Returns the partition to send it to; null if that is gone, or unlike the listed one. */
-  final @Nullable MappedPartition destination(ClusterMap map, Routes routes) {
-    if (partition == null) {
-      return map.partitions().at(positionIn(map.initialPartitions()));
-    }
-    MappedPartition serving = Owner.serving(partition, map);
-    return serving != null && routes.isListed(serving) ? serving : null;
+  /** Returns the partition to send it to; null if that is gone. */
+  final @Nullable MappedPartition destination(ClusterMap map) {
+    return partition == null
+        ? map.partitions().at(positionIn(map.initialPartitions()))
+        : Owner.serving(partition, map);
   }
 
   final boolean belongsTo(Owner owner) {

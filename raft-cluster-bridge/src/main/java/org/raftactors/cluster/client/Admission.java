@@ -1,33 +1,67 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult.Rejected;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.core.DrainRate;
 
 /**
  * Bounds the requests that a client has under way, in number and in bytes, and measures how fast
  * they end. Thread-safe. A refusal takes no lock, so a flood does not hold up the answers.
+ *
+ * <p>Up to the configured bounds, every request is admitted. Requests for a stopped or slow
+ * partition can fill those bounds, since they wait for their whole deadline. So there is a
+ * <b>reserve</b> of another quarter, which admits a request only while its partition holds less
+ * than what is still free. Partitions that hold much cannot enter the reserve, and however many
+ * partitions stop, each leaves as much free as it takes.
  */
 final class Admission {
 
-  /** Time for which an estimate of the pause is used again. */
+  /** Time for which a refusal, with its estimate of the pause, is used again. */
   private static final long ESTIMATE_FOR = Duration.ofMillis(1).toNanos();
 
-  private record Estimate(Duration retryAfter, long until) {}
+  private static final int RESERVE_DIVISOR = 4;
+
+  private record Refusal(Rejected<byte[]> rejection, long until) {}
+
+  /** The requests of one partition that are under way. Written under the lock. */
+  private static final class Share {
+    volatile int requests;
+    volatile long bytes;
+  }
+
+  private static final Share NOTHING = new Share();
 
   private final int maxRequests;
   private final long maxBytes;
   private final LongSupplier clock;
+  private final Consumer<Rejection> log;
   private final DrainRate rate = new DrainRate();
   private final AtomicInteger requests = new AtomicInteger();
+  private final Map<PartitionId, Share> shares = new ConcurrentHashMap<>();
   private volatile long bytes;
-  private volatile Estimate estimate = new Estimate(Duration.ZERO, Long.MIN_VALUE);
+  private volatile @Nullable Refusal full;
+  private volatile @Nullable Refusal backlog;
 
-  Admission(int maxRequests, long maxBytes, LongSupplier clock) {
+  /**
+   * Makes one without requests.
+   *
+   * @param log gets each refusal when it is made, but not when it is used again
+   */
+  Admission(int maxRequests, long maxBytes, LongSupplier clock, Consumer<Rejection> log) {
     this.maxRequests = maxRequests;
     this.maxBytes = maxBytes;
     this.clock = clock;
+    this.log = log;
   }
 
   /** The number of requests under way, to be read only. */
@@ -36,44 +70,73 @@ final class Admission {
   }
 
   /** Admits a request if there is room; one alone always has. To be followed by one release. */
-  boolean admit(int size) {
-    if (!hasRoom(size)) {
+  boolean admit(PartitionId partition, int size) {
+    if (!hasRoom(partition, size)) {
       return false;
     }
     synchronized (this) {
-      if (!hasRoom(size)) {
+      if (!hasRoom(partition, size)) {
         return false;
       }
       if (requests.getAndIncrement() == 0) {
         rate.filled(clock.getAsLong());
       }
       bytes += size;
+      Share share = shares.computeIfAbsent(partition, any -> new Share());
+      share.requests++;
+      share.bytes += size;
       return true;
     }
   }
 
-  boolean hasRoom(int size) {
+  boolean hasRoom(PartitionId partition, int size) {
     int open = requests.get();
-    return open == 0 || (open < maxRequests && bytes + size <= maxBytes);
+    if (open == 0 || (open < maxRequests && bytes + size <= maxBytes)) {
+      return true;
+    }
+    Share share = shares.getOrDefault(partition, NOTHING);
+    return share.requests < maxRequests - open + reserve(maxRequests)
+        && share.bytes + size - reserve(maxBytes) <= maxBytes - bytes;
+  }
+
+  private static long reserve(long bound) {
+    return Math.max(1, bound / RESERVE_DIVISOR);
   }
 
   /** Notes that an admitted request has its outcome. */
-  synchronized void release(int size) {
+  synchronized void release(PartitionId partition, int size) {
+    Share share = Objects.requireNonNull(shares.get(partition));
+    share.bytes -= size;
+    if (--share.requests == 0) {
+      shares.remove(partition);
+    }
     bytes -= size;
     requests.decrementAndGet();
     rate.drained(1, clock.getAsLong());
   }
 
-  /** The pause that a refusal suggests. */
-  Duration retryAfter() {
+  /** The rejection of a request that found no room, with the pause that it suggests. */
+  Rejected<byte[]> refusal(PartitionId partition) {
+    Share share = shares.getOrDefault(partition, NOTHING);
+    boolean holdsMost = share.requests > maxRequests / 2 || share.bytes > maxBytes / 2;
+    Refusal last = holdsMost ? backlog : full;
     long now = clock.getAsLong();
-    if (now >= estimate.until()) {
-      synchronized (this) {
-        estimate =
-            new Estimate(
-                Duration.ofNanos(rate.retryAfter(requests.get(), now)), now + ESTIMATE_FOR);
-      }
+    if (last != null && now < last.until()) {
+      return last.rejection();
     }
-    return estimate.retryAfter();
+    Rejected<byte[]> rejection =
+        Rejected.of(
+            holdsMost ? RejectCause.PARTITION_BACKLOG : RejectCause.CLIENT_FULL, retryAfter(now));
+    if (holdsMost) {
+      backlog = new Refusal(rejection, now + ESTIMATE_FOR);
+    } else {
+      full = new Refusal(rejection, now + ESTIMATE_FOR);
+    }
+    log.accept(rejection);
+    return rejection;
+  }
+
+  private synchronized Duration retryAfter(long now) {
+    return Duration.ofNanos(rate.retryAfter(requests.get(), now));
   }
 }

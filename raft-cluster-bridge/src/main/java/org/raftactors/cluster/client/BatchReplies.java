@@ -61,7 +61,7 @@ public final class BatchReplies implements Extension {
       if (batch != null) {
         deliver(
             new BatchResults(
-                all.batch(), 0, Collections.nCopies(batch.requests(), Retries.UNAVAILABLE)));
+                all.batch(), 0, Collections.nCopies(batch.requests(), Rejections.RESHAPING)));
       }
     } else {
       return Behaviors.unhandled();
@@ -71,9 +71,20 @@ public final class BatchReplies implements Extension {
 
   private void deliver(BatchResults results) {
     Awaited batch = open.get(results.batch());
-    if (batch != null) {
-      batch.answered().accept(results);
+    if (batch == null) {
+      return;
     }
+    int count = results.results().size();
+    // A replica rejects either all requests of a message for its generation, or none.
+    batch
+        .answered()
+        .accept(
+            count > 0 && Rejections.isForOldMap(results.results().get(0))
+                ? new BatchResults(
+                    results.batch(),
+                    results.first(),
+                    Collections.nCopies(count, Rejections.RESHAPING))
+                : results);
   }
 
   /**

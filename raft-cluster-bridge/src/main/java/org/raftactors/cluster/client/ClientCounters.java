@@ -78,11 +78,11 @@ public final class ClientCounters implements Extension {
     if (end instanceof HostedEnd.Answered answer) {
       switch (answer.outcome().kind()) {
         case LOST -> of(unknown, UnknownReason.RESULT_LOST).increment();
-        case MISMATCH -> count(Retries.UNAVAILABLE);
+        case MISMATCH -> count(Rejections.NO_ANSWER);
         default -> committed.increment();
       }
     } else {
-      count(end instanceof HostedEnd.Unanswered other ? other.result() : Retries.UNAVAILABLE);
+      count(end instanceof HostedEnd.Unanswered other ? other.result() : Rejections.NO_ANSWER);
     }
   }
 

@@ -17,7 +17,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.settings.ExactlyOnceSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -40,6 +41,7 @@ public final class ClientEngine {
   private final ClientCounters counters;
   private final KeyTraffic traffic;
   private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
+  private final Rejections rejections = new Rejections();
   private final Admission admission;
   private final ExactlyOnceSettings exactlyOnce;
 
@@ -74,7 +76,8 @@ public final class ClientEngine {
     this.traffic = KeyTraffic.get(system);
     this.counters = ClientCounters.get(system);
     this.admission =
-        new Admission(settings.maxInFlight(), settings.maxInFlightBytes(), environment::now);
+        new Admission(
+            settings.maxInFlight(), settings.maxInFlightBytes(), environment::now, rejections::log);
     counters.watch(admission.underWay());
   }
 
@@ -87,11 +90,8 @@ public final class ClientEngine {
   public CompletionStage<ProposalResult<byte[]>> propose(
       KeySpace keys, long position, byte[] command, Duration deadline) {
     traffic.saw(position);
-    Optional<ProposalResult<byte[]>> rejection = rejection(command.length);
-    if (rejection.isPresent()) {
-      return CompletableFuture.completedFuture(counted(null, rejection.get()));
-    }
     return propose(
+        ownerOf(position),
         new PendingProposal(
             keys, position, Payload.of(command), environment.now() + deadline.toNanos()));
   }
@@ -99,32 +99,19 @@ public final class ClientEngine {
   /** Proposes a command to a partition, whatever its keys are. The stage never fails. */
   public CompletionStage<ProposalResult<byte[]>> propose(
       PartitionId partition, byte[] command, Duration deadline) {
-    Optional<ProposalResult<byte[]>> rejection = rejection(command.length);
-    return rejection.isPresent()
-        ? CompletableFuture.completedFuture(counted(partition, rejection.get()))
-        : propose(
-            new PendingProposal(
-                partition, Payload.of(command), environment.now() + deadline.toNanos()));
+    return propose(
+        partition,
+        new PendingProposal(
+            partition, Payload.of(command), environment.now() + deadline.toNanos()));
   }
 
-  /** Refuses a proposal if none has room, so that a flood is not encoded in vain. */
-  public <R> Optional<ProposalResult<R>> refusalWhileFull() {
-    if (closed || admission.hasRoom(0)) {
-      return Optional.empty();
+  private CompletionStage<ProposalResult<byte[]>> propose(
+      PartitionId owner, PendingProposal proposal) {
+    int bytes = proposal.command.length();
+    Rejection refusal = admit(owner, bytes, RejectCause.COMMAND_TOO_LARGE);
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult()));
     }
-    ProposalResult<R> refusal =
-        new ProposalResult.Rejected<>(
-            RejectReason.OVERLOADED, Optional.empty(), admission.retryAfter());
-    counters.count(refusal);
-    return Optional.of(refusal);
-  }
-
-  private Optional<ProposalResult<byte[]>> rejection(int bytes) {
-    return refusal(bytes)
-        .map(reason -> new ProposalResult.Rejected<>(reason, Optional.empty(), retryAfter(reason)));
-  }
-
-  private CompletionStage<ProposalResult<byte[]>> propose(PendingProposal proposal) {
     if (rounds == null) {
       routing.propose(proposal);
     } else {
@@ -135,20 +122,34 @@ public final class ClientEngine {
           if (rounds != null) {
             rounds.answered(proposal);
           }
-          admission.release(proposal.command.length());
-          return counted(proposal.partition, result);
+          release(owner, bytes, result);
+          return counted(owner, result);
         });
   }
 
-  private ProposalResult<byte[]> counted(
-      @Nullable PartitionId partition, ProposalResult<byte[]> result) {
+  /** The partition that has a key's position at present. */
+  public PartitionId ownerOf(long position) {
+    return environment.routes().map().partitions().at(position).id();
+  }
+
+  /** Refuses a proposal if none has room, so that a flood is not encoded in vain. */
+  public <R> Optional<ProposalResult<R>> refusalWhileFull(PartitionId partition) {
+    if (closed || admission.hasRoom(partition, 0)) {
+      return Optional.empty();
+    }
+    ProposalResult<R> refusal = admission.refusal(partition).asProposalResult();
+    counters.count(refusal);
+    return Optional.of(refusal);
+  }
+
+  private ProposalResult<byte[]> counted(PartitionId partition, ProposalResult<byte[]> result) {
     if (!ClusterMap.SYSTEM.equals(partition)) {
       counters.count(result);
     }
     return result;
   }
 
-  private ReadResult<byte[]> counted(@Nullable PartitionId partition, ReadResult<byte[]> result) {
+  private ReadResult<byte[]> counted(PartitionId partition, ReadResult<byte[]> result) {
     if (!ClusterMap.SYSTEM.equals(partition)) {
       counters.count(result);
     }
@@ -180,19 +181,22 @@ public final class ClientEngine {
       Function<KeySpace, HostedEntry> entry,
       int bytes,
       Duration deadline) {
-    Optional<ProposalResult<byte[]>> rejection = rejection(bytes);
-    if (rejection.isPresent()) {
+    KeySpace present = new KeySpace(environment.routes().map().initialPartitions());
+    HostedEntry made = entry.apply(present);
+    PartitionId owner = scope.partition() != null ? scope.partition() : ownerOf(made.position());
+    Rejection refusal = admit(owner, bytes, RejectCause.COMMAND_TOO_LARGE);
+    if (refusal != null) {
       return CompletableFuture.completedFuture(
-          new HostedEnd.Unanswered(counted(null, rejection.get())));
+          new HostedEnd.Unanswered(counted(owner, refusal.asProposalResult())));
     }
     CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
     sender.submit(
         new HostedCall(
             scope,
-            entry,
+            keys -> keys.equals(present) ? made : entry.apply(keys),
             environment.now() + deadline.toNanos(),
             end -> {
-              admission.release(bytes);
+              release(owner, bytes, end instanceof HostedEnd.Unanswered no ? no.result() : end);
               counters.count(end);
               answer.complete(end);
             }));
@@ -203,32 +207,31 @@ public final class ClientEngine {
   public CompletionStage<ReadResult<byte[]>> read(
       KeySpace keys, long position, byte[] query, ReadLevel level, Duration deadline) {
     traffic.saw(position);
-    return read(new PendingRead(reading, keys, position, null, query, level, deadline));
+    return read(
+        ownerOf(position), new PendingRead(reading, keys, position, null, query, level, deadline));
   }
 
-  /** Reads from a partition, whatever its keys are or become. The stage never fails. */
+  /** Reads from a partition, as long as it has the given range. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       MappedPartition partition, byte[] query, ReadLevel level, Duration deadline) {
     return read(
-        new PendingRead(reading, Addressed.NO_KEYS, 0, partition.id(), query, level, deadline));
+        partition.id(),
+        new PendingRead(reading, Addressed.NO_KEYS, 0, partition, query, level, deadline));
   }
 
-  private CompletionStage<ReadResult<byte[]>> read(PendingRead read) {
-    Optional<RejectReason> refusal = refusal(read.query.length());
-    if (refusal.isPresent()) {
-      return CompletableFuture.completedFuture(
-          counted(
-              read.partition,
-              new ReadResult.Rejected<>(
-                  refusal.get(), Optional.empty(), retryAfter(refusal.get()))));
+  private CompletionStage<ReadResult<byte[]>> read(PartitionId owner, PendingRead read) {
+    int bytes = read.query.length();
+    Rejection refusal = admit(owner, bytes, RejectCause.QUERY_TOO_LARGE);
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(counted(owner, refusal.asReadResult()));
     }
     reads.add(read);
     CompletionStage<ReadResult<byte[]>> answer =
         read.answer.thenApply(
             result -> {
               reads.remove(read);
-              admission.release(read.query.length());
-              return counted(read.partition, result);
+              release(owner, bytes, result);
+              return counted(owner, result);
             });
     read.follow().run();
     if (closed) {
@@ -261,27 +264,43 @@ public final class ClientEngine {
   }
 
   private static void abandon(PendingRead read) {
-    read.answer.complete(PendingRead.UNAVAILABLE);
+    read.answer.complete(Rejections.NODE_STOPPED.asReadResult());
   }
 
-  /** Admits a request, or says why not. */
-  private Optional<RejectReason> refusal(int bytes) {
+  /**
+   * Admits a request, which must be released later.
+   *
+   * @param owner the partition whose share it counts for, also if its key moves meanwhile
+   * @param tooLarge the cause if it is too large
+   * @return null if it is admitted, and its rejection otherwise
+   */
+  private @Nullable Rejection admit(PartitionId owner, int bytes, RejectCause tooLarge) {
+    Rejection refusal = null;
     if (closed) {
-      return Optional.of(RejectReason.UNAVAILABLE);
+      refusal = Rejections.NODE_STOPPED;
+    } else if (bytes > environment.maxRequestBytes()) {
+      refusal = Rejections.tooLarge(tooLarge, bytes, environment.maxRequestBytes());
+    } else if (environment.large().exceedsFrame(bytes)) {
+      refusal = environment.routes().refusalOfParts().map(Rejections::of).orElse(null);
     }
-    if (bytes > environment.maxRequestBytes()) {
-      return Optional.of(RejectReason.TOO_LARGE);
+    if (refusal != null) {
+      log(owner, refusal);
+      return refusal;
     }
-    if (environment.large().exceedsFrame(bytes)) {
-      Optional<RejectReason> refusal = environment.routes().refusalOfParts();
-      if (refusal.isPresent()) {
-        return refusal;
-      }
-    }
-    return admission.admit(bytes) ? Optional.empty() : Optional.of(RejectReason.OVERLOADED);
+    return admission.admit(owner, bytes) ? null : admission.refusal(owner);
   }
 
-  private Duration retryAfter(RejectReason reason) {
-    return reason == RejectReason.OVERLOADED ? admission.retryAfter() : Duration.ZERO;
+  private void release(PartitionId owner, int bytes, Object outcome) {
+    admission.release(owner, bytes);
+    if (outcome instanceof Rejection rejection) {
+      log(owner, rejection);
+    }
+  }
+
+  /** The node's own requests to the system partition are reported by those who make them. */
+  private void log(PartitionId owner, Rejection rejection) {
+    if (!ClusterMap.SYSTEM.equals(owner)) {
+      rejections.log(rejection);
+    }
   }
 }

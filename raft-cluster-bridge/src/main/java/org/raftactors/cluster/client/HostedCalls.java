@@ -12,6 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Rejected;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
@@ -19,6 +20,7 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Copy;
 import org.raftactors.core.hosted.client.Ending;
+import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Request;
 
@@ -29,10 +31,9 @@ import org.raftactors.core.hosted.client.Request;
 final class HostedCalls implements Listener<HostedCall> {
   /** A full table has room again when something in it expires, which nobody can foretell. */
   private static final Rejected<byte[]> FULL =
-      new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ofSeconds(1));
+      Rejected.of(RejectCause.TABLE_FULL, Duration.ofSeconds(1));
 
-  private static final Rejected<byte[]> MALFORMED =
-      new Rejected<>(RejectReason.TOO_LARGE, Optional.empty(), Duration.ZERO);
+  private static final Rejected<byte[]> MALFORMED = Rejections.of(RejectCause.REQUEST_MALFORMED);
 
   private final Channel<HostedCall> channel;
   private final BiConsumer<HostedCall, HostedEnd> ends;
@@ -42,13 +43,14 @@ final class HostedCalls implements Listener<HostedCall> {
   private long earliestDeadline = Long.MAX_VALUE;
 
   /** The last refusal that may pass: the reason for calls that reach their deadline. */
-  private Rejected<byte[]> obstacle = Retries.UNAVAILABLE;
+  private Rejected<byte[]> obstacle = Rejections.NO_ANSWER;
 
   // Details of the input that the channel is handling, for the ends that it reports.
-  private Rejected<byte[]> rejection = Retries.UNAVAILABLE;
+  private Rejected<byte[]> rejection = Rejections.NO_ANSWER;
   private UnknownReason uncertainty = UnknownReason.TIMED_OUT;
   private @Nullable Token token;
   private long position;
+  private boolean absent;
 
   HostedCalls(
       Function<Listener<HostedCall>, Channel<HostedCall>> channel,
@@ -101,13 +103,19 @@ final class HostedCalls implements Listener<HostedCall> {
       Outcome outcome = Outcome.decode(committed.result());
       token = committed.token();
       position = copy.entry().position();
-      obstacle = outcome.kind() == Outcome.Kind.FULL ? FULL : Retries.UNAVAILABLE;
+      obstacle = outcome.kind() == Outcome.Kind.FULL ? FULL : Rejections.NO_ANSWER;
       rejection = outcome.kind() == Outcome.Kind.MALFORMED ? MALFORMED : obstacle;
-      return channel.answered(copy, outcome);
+      absent = outcome.kind() == Outcome.Kind.ABSENT;
+      boolean settled = channel.answered(copy, outcome);
+      absent = false;
+      return settled;
     } else if (result instanceof Rejected<byte[]> rejected) {
       rejection = rejected;
-      obstacle = rejected.reason() == RejectReason.TOO_LARGE ? obstacle : rejected;
-      channel.refused(copy, !Retries.isWorthwhile(rejected.reason()));
+      obstacle =
+          rejected.reason() == RejectReason.TOO_LARGE
+              ? obstacle
+              : Retries.toReport(obstacle, rejected);
+      channel.refused(copy, !Retries.isWorthwhile(rejected));
     }
     return !copy.request().isOpen();
   }
@@ -134,7 +142,7 @@ final class HostedCalls implements Listener<HostedCall> {
   /** Ends all calls: the node stops. */
   void stop() {
     uncertainty = UnknownReason.STOPPED;
-    obstacle = Retries.UNAVAILABLE;
+    obstacle = Rejections.NODE_STOPPED;
     expire(Long.MAX_VALUE);
   }
 
@@ -154,9 +162,20 @@ final class HostedCalls implements Listener<HostedCall> {
     ends.accept(
         call,
         switch (ending) {
-          case REFUSED -> call.apart != null ? call.apart : new HostedEnd.Unanswered(rejection);
+          case REFUSED -> refused(call);
           case EXPIRED -> new HostedEnd.Expired();
           case IN_DOUBT -> new HostedEnd.Unanswered(new ProposalResult.Unknown<>(uncertainty));
         });
+  }
+
+  /**
+   * The end of a call that has applied nothing. {@link HostedEnd.Apart} says more: that the batch
+   * was never applied. A session knows that, since no other call has the same request. For a
+   * request with an id, an earlier call may have applied the batch, so only the table can tell.
+   */
+  private HostedEnd refused(HostedCall call) {
+    return call.apart != null && (absent || channel instanceof Lane)
+        ? call.apart
+        : new HostedEnd.Unanswered(rejection);
   }
 }

@@ -150,7 +150,8 @@ final class HostedRoute implements HostedEffects {
   public void send(HostedBatch batch, List<Payload> entries) {
     ActorRef<RaftPartition.Command> replica = replica(batch.to).orElse(null);
     if (replica == null) {
-      answered(batch, 0, Collections.nCopies(entries.size(), Retries.UNAVAILABLE));
+      ProposalResult<byte[]> no = Rejections.withoutRoute(owner, environment.routes());
+      answered(batch, 0, Collections.nCopies(entries.size(), no));
       return;
     }
     BatchReplies replies = environment.replies();

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
@@ -98,7 +99,7 @@ public final class HostedSender {
   void stop() {
     step(() -> {
           stopped = true;
-          endHeld(call -> true, new HostedEnd.Unanswered(Retries.UNAVAILABLE));
+          endHeld(call -> true, new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
           for (HostedRoute route : routes.values()) {
             route.calls.stop();
             route.advance();
@@ -111,8 +112,10 @@ public final class HostedSender {
     step(() -> {
           if (expired) {
             end(call, new HostedEnd.Expired());
-          } else if (stopped || closed) {
-            end(call, new HostedEnd.Unanswered(Retries.UNAVAILABLE));
+          } else if (stopped) {
+            end(call, new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
+          } else if (closed) {
+            end(call, new HostedEnd.Unanswered(Rejections.of(RejectCause.SESSION_CLOSED)));
           } else if (keys != null) {
             route(call, keys);
           } else {
@@ -138,7 +141,12 @@ public final class HostedSender {
     }
     gate.ask().ifPresent(text -> endHeld(call -> true, new HostedEnd.NotAllowed(text)));
     long now = environment.now();
-    endHeld(call -> call.deadline <= now, new HostedEnd.Unanswered(Retries.UNAVAILABLE));
+    endHeld(
+        call -> call.deadline <= now,
+        new HostedEnd.Unanswered(
+            environment.routes().isStarted()
+                ? Rejections.LEVEL_NOT_RAISED
+                : Rejections.NODE_NOT_STARTED));
     if (!held.isEmpty()) {
       var unused = environment.schedule(GATE_INTERVAL, () -> step(this::passGate));
     }
@@ -168,7 +176,7 @@ public final class HostedSender {
           new HostedEnd.Unanswered(
               request.isInDoubt()
                   ? new ProposalResult.Unknown<>(UnknownReason.STOPPED)
-                  : Retries.UNAVAILABLE));
+                  : Rejections.withoutPartition(environment.routes())));
       return;
     }
     HostedEnd.Apart apart = call.scope.apart(partition.id(), known, map);

@@ -226,7 +226,8 @@ final class PartitionClient {
       ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), batch.to);
       long fence = owner.fence(environment.routes().map());
       if (replica == null) {
-        answered(batch, 0, Collections.nCopies(batch.proposals.size(), Retries.UNAVAILABLE));
+        ProposalResult<byte[]> no = Rejections.withoutRoute(owner, environment.routes());
+        answered(batch, 0, Collections.nCopies(batch.proposals.size(), no));
       } else {
         BatchReplies replies = environment.replies();
         batch.id =

@@ -34,6 +34,7 @@ final class PendingProposal extends Addressed {
   /** The attempt that it was last sent with. Answers to an earlier attempt are none to this one. */
   @Nullable ProposalBatch batch;
 
+  /** The rejection of its last attempt, which it keeps when it moves to another pipeline. */
   ProposalResult.@Nullable Rejected<byte[]> lastRejection;
 
   PendingProposal(KeySpace keys, long position, Payload command, long deadline) {
@@ -58,10 +59,5 @@ final class PendingProposal extends Addressed {
 
   boolean isInFlightWith(ProposalBatch attempt) {
     return state == State.IN_FLIGHT && batch == attempt;
-  }
-
-  /** The outcome if it is not sent again. */
-  ProposalResult<byte[]> rejection() {
-    return lastRejection != null ? lastRejection : Retries.UNAVAILABLE;
   }
 }

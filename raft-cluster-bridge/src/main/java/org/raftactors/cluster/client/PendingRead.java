@@ -2,18 +2,18 @@ package org.raftactors.cluster.client;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
-import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
 import org.raftactors.cluster.system.ClusterMap;
@@ -25,10 +25,12 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * Carries out one read, by a {@link ReadPlan} for the present owner of its key. A map with another
  * owner or other replicas begins a new plan. Guarded by its own lock; completed without it.
+ *
+ * <p>A read that names its partition asks about the keys that the node listed for that partition at
+ * the call. It is rejected once the partition has other keys, since the answer would mean something
+ * else.
  */
 final class PendingRead extends Addressed {
-  static final ReadResult.Rejected<byte[]> UNAVAILABLE =
-      new ReadResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
 
   /** The parts of a client that its reads use. */
   record Client(ClientEnvironment environment, Routing routing, LeaseHolders holders) {}
@@ -41,17 +43,22 @@ final class PendingRead extends Addressed {
   private final ClientEnvironment environment;
   private final ReadLevel level;
   private final long deadline;
+
+  /** The partition that the caller named, as its node listed it; null for a read by key. */
+  private final @Nullable MappedPartition listed;
+
   private @Nullable Course course;
 
   PendingRead(
       Client client,
       KeySpace keys,
       long position,
-      @Nullable PartitionId partition,
+      @Nullable MappedPartition listed,
       byte[] query,
       ReadLevel level,
       Duration within) {
-    super(keys, position, partition);
+    super(keys, position, listed == null ? null : listed.id());
+    this.listed = listed;
     this.client = client;
     this.environment = client.environment();
     this.query = Payload.of(query);
@@ -62,10 +69,11 @@ final class PendingRead extends Addressed {
   /** Begins a plan unless the present one fits the map. Returns the completion, if there is one. */
   synchronized Runnable follow() {
     ClusterMap map = environment.routes().map();
-    MappedPartition to = destination(map, environment.routes());
+    MappedPartition to = destination(map);
     if (to == null) {
-      course = null;
-      return () -> answer.complete(UNAVAILABLE);
+      return rejection(Rejections.withoutPartition(environment.routes()));
+    } else if (listed != null && !listed.range().equals(to.range())) {
+      return rejection(Rejections.of(RejectCause.RANGE_CHANGED));
     } else if (course != null
         && course.owner().isIn(map)
         && course.replicas().equals(to.replicas())) {
@@ -86,6 +94,11 @@ final class PendingRead extends Addressed {
     ReadPlan plan = new ReadPlan(environment.settings(), to.replicas(), first, backOff, deadline);
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     return perform(course, plan.proceed(environment.now()));
+  }
+
+  private Runnable rejection(Rejection rejection) {
+    course = null;
+    return () -> answer.complete(rejection.asReadResult());
   }
 
   private static void nothing() {}
@@ -117,7 +130,7 @@ final class PendingRead extends Addressed {
     Owner owner = on.owner();
     ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), to);
     if (replica == null) {
-      put(on, UNAVAILABLE);
+      put(on, Rejections.withoutRoute(owner, environment.routes()).asReadResult());
       return;
     }
     long fence = owner.fence(environment.routes().map());
@@ -146,9 +159,11 @@ final class PendingRead extends Addressed {
   private ReadResult<byte[]> outcome(Object reply) {
     if (reply instanceof WrongGeneration wrong) {
       environment.replies().refused(wrong);
-      return UNAVAILABLE;
+      return Rejections.RESHAPING.asReadResult();
     }
-    return (ReadResult<byte[]>) reply;
+    return Rejections.isForOldMap(reply)
+        ? Rejections.RESHAPING.asReadResult()
+        : (ReadResult<byte[]>) reply;
   }
 
   /** A replica of a release without such reads answers whatever the token says. */
@@ -157,9 +172,7 @@ final class PendingRead extends Addressed {
         result instanceof ReadResult.Answered<byte[]> answered
             && level instanceof ReadLevel.Stale stale
             && stale.token().filter(wanted -> isBefore(answered.token(), wanted)).isPresent();
-    return tooOld
-        ? new ReadResult.Rejected<>(RejectReason.TOO_LARGE, Optional.empty(), Duration.ZERO)
-        : result;
+    return tooOld ? ReadResult.Rejected.of(RejectCause.TOKEN_UNSUPPORTED, Duration.ZERO) : result;
   }
 
   private static boolean isBefore(Token one, Token other) {

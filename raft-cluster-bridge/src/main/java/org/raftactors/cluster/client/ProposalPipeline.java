@@ -77,6 +77,9 @@ final class ProposalPipeline {
   private boolean stay;
   private Duration pause = Duration.ZERO;
 
+  /** The rejection that holds up all proposals, also those that were never sent. */
+  private Rejected<byte[]> obstacle = Rejections.NO_ANSWER;
+
   private long termOfTarget;
   private boolean probing;
   private long tickedAt;
@@ -120,6 +123,7 @@ final class ProposalPipeline {
     boolean alone = queued == 0;
     if (alone) {
       load.restart(now);
+      obstacle = stopped ? obstacle : Rejections.NO_ANSWER;
     } else if (load.refuses(queued, proposal.deadline, now)) {
       complete(proposal, overloaded(now));
       return false;
@@ -160,6 +164,7 @@ final class ProposalPipeline {
     if (result instanceof Rejected<byte[]> rejected) {
       rejected(proposal, rejected);
     } else {
+      obstacle = Rejections.NO_ANSWER;
       complete(proposal, result);
       if (result instanceof Committed<byte[]> committed) {
         load.committed(now);
@@ -279,7 +284,7 @@ final class ProposalPipeline {
   /** Ends everything: what was sent is unknown, what was not is rejected. */
   void close() {
     giveUp(UnknownReason.STOPPED);
-    takeWaiting().forEach(this::reject);
+    takeWaiting().forEach(proposal -> complete(proposal, Rejections.NODE_STOPPED));
   }
 
   private boolean maySend(long now) {
@@ -326,11 +331,12 @@ final class ProposalPipeline {
   }
 
   private void rejected(PendingProposal proposal, Rejected<byte[]> rejected) {
-    proposal.lastRejection = rejected;
-    if (!Retries.isWorthwhile(rejected.reason())) {
+    if (!Retries.isWorthwhile(rejected)) {
       complete(proposal, rejected);
       return;
     }
+    obstacle = Retries.toReport(obstacle, rejected);
+    proposal.lastRejection = obstacle;
     ReplicaId from = batchOf(proposal).to;
     proposal.state = PendingProposal.State.WAITING;
     waiting.putBack(proposal);
@@ -437,10 +443,12 @@ final class ProposalPipeline {
     }
     earliestDeadline = NEVER;
     for (PendingProposal due : waiting.takeIf(proposal -> isDue(proposal, now))) {
-      if (due.lastRejection == null && load.holdsBack(inFlight.size())) {
-        due.lastRejection = overloaded(now);
+      Rejected<byte[]> own = due.lastRejection;
+      if (own != null) {
+        complete(due, Retries.toReport(own, obstacle));
+      } else {
+        complete(due, load.holdsBack(inFlight.size()) ? overloaded(now) : obstacle);
       }
-      reject(due);
     }
     List<PendingProposal> sent =
         inFlight.stream().filter(proposal -> isDue(proposal, now)).toList();
@@ -480,10 +488,6 @@ final class ProposalPipeline {
   private Rejected<byte[]> overloaded(long now) {
     Duration retryAfter = load.retryAfter(inFlight.size() + waiting.size(), now);
     return new Rejected<>(RejectReason.OVERLOADED, Optional.of(target), retryAfter);
-  }
-
-  private void reject(PendingProposal proposal) {
-    complete(proposal, proposal.rejection());
   }
 
   private void complete(PendingProposal proposal, ProposalResult<byte[]> result) {

@@ -2,7 +2,6 @@ package org.raftactors.cluster.client;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadResult.Rejected;
 import org.raftactors.RejectReason;
@@ -45,6 +44,7 @@ final class ReadPlan {
   }
 
   private static final int MAX_HOPS = 2;
+  private static final Rejected<byte[]> NO_ANSWER = Rejections.NO_ANSWER.asReadResult();
 
   private final long attemptTimeout;
   private final BackOff backOff;
@@ -53,8 +53,7 @@ final class ReadPlan {
 
   private ReplicaId target;
   private int hops;
-  private Rejected<byte[]> last =
-      new Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
+  private Rejected<byte[]> last = NO_ANSWER;
 
   /**
    * Plans a read.
@@ -85,8 +84,8 @@ final class ReadPlan {
 
   /** The replica would not serve it. */
   Step rejected(Rejected<byte[]> rejection, long now) {
-    last = rejection;
-    if (!Retries.isWorthwhile(rejection.reason())) {
+    last = Retries.toReport(last, rejection);
+    if (!Retries.isWorthwhile(rejection)) {
       return new Step.Finish(rejection);
     }
     Duration wait = backOff.after(rejection.reason(), rejection.retryAfter());
@@ -105,6 +104,7 @@ final class ReadPlan {
 
   /** The replica did not answer in time. */
   Step lost(long now) {
+    last = Retries.toReport(last, NO_ANSWER);
     target = next();
     return proceed(now);
   }

@@ -1,23 +1,34 @@
 package org.raftactors.cluster.client;
 
-import java.time.Duration;
-import java.util.Optional;
-import org.raftactors.ProposalResult;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 
-/** Which rejections another attempt can turn into something better. */
+/** Decides which rejections the client retries, and which rejection it reports at the deadline. */
 final class Retries {
-
-  /** The answer for a replica that is not there, or that is in another generation. */
-  static final ProposalResult.Rejected<byte[]> UNAVAILABLE =
-      new ProposalResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
 
   private Retries() {}
 
-  static boolean isWorthwhile(RejectReason reason) {
-    return switch (reason) {
-      case NOT_LEADER, OVERLOADED, RESTORING, UNAVAILABLE -> true;
+  /**
+   * Tells whether the client retries by itself. A full disk takes too long for that. A query that
+   * one replica cannot decode is tried at the others, which may run a newer application.
+   */
+  static boolean isWorthwhile(Rejection rejection) {
+    return switch (rejection.reason()) {
+      case NOT_LEADER, OVERLOADED, RESTORING -> true;
+      case UNAVAILABLE ->
+          rejection.retryCanHelp() || rejection.cause().equals(RejectCause.QUERY_UNREADABLE);
       case TOO_LARGE, NO_SPACE -> false;
     };
+  }
+
+  /**
+   * Returns the rejection to report of two that followed each other. That is the later rejection,
+   * except that an unreachable replica does not hide what another replica has said.
+   */
+  static <T extends Rejection> T toReport(T earlier, T later) {
+    return later.cause().equals(RejectCause.NO_ANSWER)
+            && !earlier.cause().equals(RejectCause.NODE_NOT_STARTED)
+        ? earlier
+        : later;
   }
 }

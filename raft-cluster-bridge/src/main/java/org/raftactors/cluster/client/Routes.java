@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
@@ -21,19 +21,16 @@ public interface Routes {
    */
   ReplicaId nearest(MappedPartition partition);
 
-  /**
-   * Tells whether the node lists a partition with this range already. If not, the caller has chosen
-   * its id for keys that it may no longer hold.
-   */
-  default boolean isListed(MappedPartition partition) {
+  /** Tells whether the node has started, and knows its cluster. Until then it has no routes. */
+  default boolean isStarted() {
     return true;
   }
 
   /** Tells whether this node holds a replica of a partition. */
   boolean isHere(MappedPartition partition);
 
-  /** The reason why no request may exceed a frame of remoting: the first release takes no parts. */
-  default Optional<RejectReason> refusalOfParts() {
+  /** The cause for which no request may exceed a frame of remoting: 0.1.0 takes no parts. */
+  default Optional<RejectCause> refusalOfParts() {
     return Optional.empty();
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.PartitionTable;
@@ -51,7 +52,7 @@ final class Routing {
     ClusterMap map = environment.routes().map();
     Runnable completions = null;
     if (map.partitions() == settled) {
-      MappedPartition partition = proposal.destination(map, environment.routes());
+      MappedPartition partition = proposal.destination(map);
       PartitionClient client = partition == null ? null : clients.get(partition.id());
       if (client != null && map.partitions() == settled) { // else it may be that of a later map
         completions = client.propose(proposal);
@@ -105,9 +106,11 @@ final class Routing {
   private void place(List<PendingProposal> proposals, ClusterMap map, List<Runnable> completions) {
     Map<PartitionClient, List<PendingProposal>> batches = new LinkedHashMap<>();
     for (PendingProposal proposal : proposals) {
-      MappedPartition partition = closed ? null : proposal.destination(map, environment.routes());
+      MappedPartition partition = closed ? null : proposal.destination(map);
       if (partition == null) {
-        completions.add(() -> proposal.answer.complete(Retries.UNAVAILABLE));
+        ProposalResult<byte[]> no =
+            closed ? Rejections.NODE_STOPPED : Rejections.withoutPartition(environment.routes());
+        completions.add(() -> proposal.answer.complete(no));
       } else {
         batches
             .computeIfAbsent(clientFor(proposal, partition, map), to -> new ArrayList<>())

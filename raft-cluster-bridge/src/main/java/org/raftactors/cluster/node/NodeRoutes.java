@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.system.ClusterMap;
@@ -69,9 +69,8 @@ public final class NodeRoutes implements Routes {
   }
 
   @Override
-  public boolean isListed(MappedPartition partition) {
-    MappedPartition listed = state.map().partition(partition.id());
-    return listed == null || listed.generation() >= partition.generation();
+  public boolean isStarted() {
+    return state.isMapped();
   }
 
   @Override
@@ -90,7 +89,7 @@ public final class NodeRoutes implements Routes {
   }
 
   @Override
-  public Optional<RejectReason> refusalOfParts() {
+  public Optional<RejectCause> refusalOfParts() {
     ClusterMap map = map();
     if (!state.isMapped() || map.level() > 0) {
       return Optional.empty();
@@ -103,7 +102,8 @@ public final class NodeRoutes implements Routes {
             "a request that exceeds a frame of remoting is rejected: node {} {} an older release",
             node.id(),
             known ? "runs" : "is silent, and may run");
-        return Optional.of(known ? RejectReason.TOO_LARGE : RejectReason.UNAVAILABLE);
+        return Optional.of(
+            known ? RejectCause.TOO_LARGE_FOR_OLDER_RELEASE : RejectCause.LEVEL_NOT_RAISED);
       }
     }
     return Optional.empty();

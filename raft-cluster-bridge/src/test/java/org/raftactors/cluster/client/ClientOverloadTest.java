@@ -9,11 +9,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
 
 /** A client at four times the rate that its leader can take, in virtual time. */
 class ClientOverloadTest extends PipelineFixture {
+  private static final PartitionId P1 = new PartitionId(1);
 
   /** Of a leader that commits one proposal in two milliseconds, and queues 250. */
   private final ArrayDeque<PendingProposal> queue = new ArrayDeque<>();
@@ -87,25 +89,25 @@ class ClientOverloadTest extends PipelineFixture {
 
   @Test
   void admission_boundsBytesButTakesOneLargerRequestAlone() {
-    Admission admission = new Admission(10, 100, () -> now);
-    assertThat(admission.admit(101)).isTrue();
-    assertThat(admission.admit(1)).isFalse();
-    admission.release(101);
-    assertThat(List.of(admission.admit(60), admission.admit(41), admission.admit(40)))
+    Admission admission = new Admission(10, 100, () -> now, any -> {});
+    assertThat(admission.admit(P1, 101)).isTrue();
+    assertThat(admission.admit(P1, 1)).isFalse();
+    admission.release(P1, 101);
+    assertThat(List.of(admission.admit(P1, 60), admission.admit(P1, 41), admission.admit(P1, 40)))
         .containsExactly(true, false, true);
   }
 
   @Test
   void admission_suggestsTheTimeForHalfOfItsRequests() {
     for (long millis : new long[] {2, 30}) {
-      Admission admission = new Admission(10, 100, () -> now);
-      admission.admit(1);
+      Admission admission = new Admission(10, 100, () -> now, any -> {});
+      admission.admit(P1, 1);
       now += millis * MILLI;
-      admission.release(1);
+      admission.release(P1, 1);
       for (int i = 0; i <= 10; i++) {
-        assertThat(admission.admit(1)).isEqualTo(i < 10);
+        assertThat(admission.admit(P1, 1)).isEqualTo(i < 10);
       }
-      assertThat(admission.retryAfter()).isEqualTo(Duration.ofMillis(5 * millis));
+      assertThat(admission.refusal(P1).retryAfter()).isEqualTo(Duration.ofMillis(5 * millis));
     }
   }
 }

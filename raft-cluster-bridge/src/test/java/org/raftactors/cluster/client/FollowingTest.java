@@ -26,6 +26,8 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.WrongGeneration;
@@ -83,7 +85,7 @@ class FollowingTest implements Routes, HostedGate {
     propose(2);
     publish(PARENT, CHILD);
     propose(3);
-    answer(sent, Retries.UNAVAILABLE);
+    answer(sent, Rejections.RESHAPING);
 
     sent = next(second, ProposeBatch.class);
     assertThat(numbers(sent)).containsExactly(1);
@@ -144,14 +146,18 @@ class FollowingTest implements Routes, HostedGate {
 
     publish(WHOLE);
 
-    assertThat(proposal).succeedsWithin(LONG).isEqualTo(Retries.UNAVAILABLE);
-    assertThat(read).succeedsWithin(LONG).isEqualTo(PendingRead.UNAVAILABLE);
+    assertThat(causeOf(proposal)).isEqualTo(RejectCause.PARTITION_REMOVED);
+    assertThat(causeOf(read)).isEqualTo(RejectCause.PARTITION_REMOVED);
     assertThat(inDoubt)
         .succeedsWithin(LONG)
         .isEqualTo(new HostedEnd.Unanswered(new ProposalResult.Unknown<>(UnknownReason.STOPPED)));
-    assertThat(client.propose(named.id(), new byte[1], EVER))
-        .succeedsWithin(LONG)
-        .isEqualTo(Retries.UNAVAILABLE);
+    assertThat(causeOf(client.propose(named.id(), new byte[1], EVER)))
+        .isEqualTo(RejectCause.PARTITION_REMOVED);
+  }
+
+  private static RejectCause causeOf(CompletionStage<?> outcome) {
+    assertThat(outcome).succeedsWithin(LONG).isInstanceOf(Rejection.class);
+    return ((Rejection) outcome.toCompletableFuture().join()).cause();
   }
 
   @Test

@@ -158,7 +158,7 @@ class ProposalPipelineTest extends PipelineFixture {
     }
     assertThat(((Rejected<byte[]>) answer(a)).reason()).isEqualTo(RejectReason.RESTORING);
     pass(100);
-    assertThat(((Rejected<byte[]>) answer(b)).reason()).isEqualTo(RejectReason.UNAVAILABLE);
+    assertThat(((Rejected<byte[]>) answer(b)).reason()).isEqualTo(RejectReason.RESTORING);
   }
 
   @Test

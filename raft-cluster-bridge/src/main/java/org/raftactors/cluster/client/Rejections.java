@@ -1,0 +1,75 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.raftactors.ProposalResult.Rejected;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/** The rejections that the client makes itself, and the log of all that reach the application. */
+final class Rejections {
+
+  static final Rejected<byte[]> NO_ANSWER = of(RejectCause.NO_ANSWER);
+  static final Rejected<byte[]> NODE_NOT_STARTED = of(RejectCause.NODE_NOT_STARTED);
+  static final Rejected<byte[]> NODE_STOPPED = of(RejectCause.NODE_STOPPED);
+  static final Rejected<byte[]> LEVEL_NOT_RAISED = of(RejectCause.LEVEL_NOT_RAISED);
+  static final Rejected<byte[]> RESHAPING = of(RejectCause.RESHAPING);
+  private static final Rejected<byte[]> PARTITION_REMOVED = of(RejectCause.PARTITION_REMOVED);
+
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Rejections.class));
+
+  /** Makes a rejection that asks for no pause. */
+  static Rejected<byte[]> of(RejectCause cause) {
+    return Rejected.of(cause, Duration.ZERO);
+  }
+
+  /** The answer in place of a replica to which there is no route. */
+  static Rejected<byte[]> withoutRoute(Owner owner, Routes routes) {
+    if (!routes.isStarted()) {
+      return NODE_NOT_STARTED;
+    }
+    return owner.isIn(routes.map()) ? NO_ANSWER : RESHAPING;
+  }
+
+  /** The answer to a request for a partition that the map does not have, or has retired. */
+  static Rejected<byte[]> withoutPartition(Routes routes) {
+    return routes.isStarted() ? PARTITION_REMOVED : NODE_NOT_STARTED;
+  }
+
+  /** Rejects a command or query for its size. */
+  static Rejected<byte[]> tooLarge(RejectCause cause, int bytes, int maxBytes) {
+    String detail =
+        "The request has %d bytes, but raft-actors.partition.max-entry-bytes allows %d."
+            .formatted(bytes, maxBytes);
+    return Rejected.of(cause, detail, Optional.empty(), Duration.ZERO);
+  }
+
+  /**
+   * Tells whether a replica has missed the generation in a request. The client names no generation
+   * while its map is older than the first split, so the next map ends such a rejection.
+   */
+  static boolean isForOldMap(Object answer) {
+    return answer instanceof Rejection rejection
+        && rejection.cause().equals(RejectCause.GENERATION_REQUIRED);
+  }
+
+  /**
+   * Logs a rejection, throttled for each cause. A likely mistake of the program is a warning. The
+   * state of the cluster is a notice, since the replicas warn of their own troubles. Thread-safe.
+   */
+  void log(Rejection rejection) {
+    RejectCause cause = rejection.cause();
+    String format = "a request is rejected as {} ({}): {}";
+    boolean isMistake =
+        cause.retryCanHelp()
+            ? cause.equals(RejectCause.NODE_NOT_STARTED)
+            : !cause.equals(RejectCause.NODE_STOPPED);
+    if (isMistake) {
+      log.about(cause).warn(format, rejection.reason(), cause, rejection.detail());
+    } else {
+      log.about(cause).info(format, rejection.reason(), cause, rejection.detail());
+    }
+  }
+}
