@@ -1,6 +1,8 @@
 package org.raftactors;
 
+import java.time.Duration;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.raftactors.actor.LeaderWorkers;
@@ -15,7 +17,8 @@ import org.raftactors.actor.LeaderWorkers;
  *
  * <p>An actor that fails is stopped and made anew, with the back-off of a crashed replica. One that
  * stops by itself is done for its term. On a node, each split or merge of its partition makes it
- * anew.
+ * anew. The actor of a partition that is merged away is kept until the streams of that partition
+ * have ended, for {@code raft-actors.reshaping.give-up-after} at most.
  */
 @FunctionalInterface
 public interface LeaderWork {
@@ -40,7 +43,7 @@ public interface LeaderWork {
       PartitionSettings settings,
       BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
       LeaderWork work) {
-    return LeaderWorkers.create(settings, replicas, work);
+    return LeaderWorkers.create(settings, replicas, LeaderWorkers.Draining.NEVER, work);
   }
 
   /**
@@ -56,6 +59,27 @@ public interface LeaderWork {
       PartitionSettings settings,
       BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
       LeaderWork work) {
-    return LeaderWorkers.create(settings, replicas, work);
+    return LeaderWorkers.create(settings, replicas, LeaderWorkers.Draining.NEVER, work);
+  }
+
+  /**
+   * The same parent, for partitions that can be merged away or removed. The actor of such a
+   * partition is kept while the actor system runs a stream of that partition.
+   *
+   * @param settings give the back-off after a failure
+   * @param replicas selects among the replicas of the actor system, present and future
+   * @param isGone true of a partition that was merged away or removed
+   * @param longest bound on the time for which the actor of such a partition is kept
+   * @param work makes the actors
+   * @return a behavior that makes the actor of each partition anew whose id it is told
+   */
+  static Behavior<PartitionId> drainingSupervisor(
+      PartitionSettings settings,
+      BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
+      Predicate<PartitionId> isGone,
+      Duration longest,
+      LeaderWork work) {
+    return LeaderWorkers.create(
+        settings, replicas, new LeaderWorkers.Draining(isGone, longest), work);
   }
 }

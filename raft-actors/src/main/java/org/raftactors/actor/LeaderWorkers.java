@@ -5,8 +5,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -22,13 +24,28 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.snapshot.TimerLimit;
+import org.raftactors.stream.OpenStreams;
 
 /**
  * Parent of the actors of one {@link LeaderWork}. At each notice it compares a partition's worker
- * with the {@link Leaderships} of that moment, so late notices are harmless. A worker runs, is
- * stopping, waits for its back-off, or is done. Nothing is durable.
+ * with the {@link Leaderships} of that moment, so late notices are harmless. A worker runs, drains
+ * the streams of a partition that is gone, is stopping, waits for its back-off, or is done. Nothing
+ * is durable.
  */
 public final class LeaderWorkers {
+  /**
+   * Lets the actor of a partition that is gone finish its streams.
+   *
+   * @param isGone true of a partition that was merged away or removed
+   * @param longest bound on the time for which its actor is kept
+   */
+  public record Draining(Predicate<PartitionId> isGone, Duration longest) {
+    /** For partitions that never go. */
+    public static final Draining NEVER = new Draining(partition -> false, Duration.ZERO);
+  }
+
+  private static final Duration DRAINING_POLL = Duration.ofMillis(250);
+
   private record Changed(PartitionId partition) {}
 
   private record BackedOff(PartitionId partition) {}
@@ -40,6 +57,8 @@ public final class LeaderWorkers {
     long startedAt;
     boolean due = true;
     boolean outdated;
+    boolean stopping;
+    OptionalLong drainingSince = OptionalLong.empty();
 
     Worker(Leadership leadership, Duration backoff) {
       this.leadership = leadership;
@@ -52,6 +71,7 @@ public final class LeaderWorkers {
   private final PartitionSettings settings;
   private final BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas;
   private final LeaderWork work;
+  private final Draining draining;
   private final Leaderships leaderships;
   private final Map<PartitionId, Worker> workers = new HashMap<>();
   private final Map<ActorRef<?>, Worker> byActor = new HashMap<>();
@@ -61,12 +81,14 @@ public final class LeaderWorkers {
       TimerScheduler<Object> timers,
       PartitionSettings settings,
       BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
+      Draining draining,
       LeaderWork work) {
     this.context = context;
     this.timers = timers;
     this.settings = settings;
     this.replicas = replicas;
     this.work = work;
+    this.draining = draining;
     this.leaderships = Leaderships.get(context.getSystem());
   }
 
@@ -75,6 +97,7 @@ public final class LeaderWorkers {
    *
    * @param settings give the back-off
    * @param replicas selects the replicas that count
+   * @param draining names the partitions whose actors outlive their leadership
    * @param work makes the actors
    * @param <M> {@link PartitionId}, to have the actor of that partition made anew; or nothing
    * @return a behavior that can be spawned anywhere
@@ -82,11 +105,14 @@ public final class LeaderWorkers {
   public static <M> Behavior<M> create(
       PartitionSettings settings,
       BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
+      Draining draining,
       LeaderWork work) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new LeaderWorkers(context, timers, settings, replicas, work).begin()))
+                    timers ->
+                        new LeaderWorkers(context, timers, settings, replicas, draining, work)
+                            .begin()))
         .narrow();
   }
 
@@ -126,7 +152,10 @@ public final class LeaderWorkers {
     Worker old = workers.get(partition);
     if (old != null && (old.outdated || !old.leadership.equals(wanted))) {
       if (old.actor != null) {
-        context.stop(old.actor);
+        if (!old.stopping && !drains(old)) {
+          old.stopping = true;
+          context.stop(old.actor);
+        }
         return Behaviors.same(); // its successor waits for its termination
       }
       timers.cancel(partition);
@@ -141,6 +170,33 @@ public final class LeaderWorkers {
       }
     }
     return Behaviors.same();
+  }
+
+  /** Nobody can read the log of a partition that is gone again, so its streams must finish. */
+  private boolean drains(Worker worker) {
+    PartitionId partition = worker.leadership.partition();
+    if (!draining.isGone().test(partition)
+        || !OpenStreams.get(context.getSystem()).follow(partition)) {
+      return false;
+    }
+    long now = System.nanoTime();
+    long since = worker.drainingSince.orElse(now);
+    worker.drainingSince = OptionalLong.of(since);
+    if (now - since >= draining.longest().toNanos()) {
+      context
+          .getLog()
+          .warn(
+              "The work {} for {} is stopped {} ms after that partition has gone, although a stream"
+                  + " of the partition has not finished. If the work has not reached the seal,"
+                  + " rebuild its keys from the state, and raise"
+                  + " raft-actors.reshaping.give-up-after",
+              context.getSelf().path().name(),
+              partition,
+              draining.longest().toMillis());
+      return false;
+    }
+    timers.startSingleTimer(new Changed(partition), DRAINING_POLL);
+    return true;
   }
 
   private void start(Worker worker) {

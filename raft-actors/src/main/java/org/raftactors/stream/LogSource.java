@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.LogEvent;
+import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RangeChange;
@@ -38,6 +42,12 @@ import scala.runtime.BoxedUnit;
 public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
   private static final Logger LOG = LoggerFactory.getLogger(LogSource.class);
   private static final String TIMER = "deadline";
+
+  /**
+   * Time that later stages get for the last elements of a partition that is gone: once before the
+   * stream fails, which empties their buffers, and once more before a leader's work is stopped.
+   */
+  private static final Duration SETTLING = Duration.ofSeconds(3);
 
   private final Outlet<LogEvent<C>> out = Outlet.create("RaftLog.out");
   private final SourceShape<LogEvent<C>> shape = SourceShape.of(out);
@@ -94,6 +104,10 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
         new LogCursor<>(partition, start, this, System.nanoTime());
     private long timerAt;
     private boolean stalled;
+    private OptionalLong pushedAt = OptionalLong.empty();
+
+    /** Not null once the partition is gone, and all that was fetched of its log is emitted. */
+    private @Nullable PartitionGoneException gone;
 
     Logic() {
       super(shape);
@@ -109,6 +123,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
 
     @Override
     public void preStart() {
+      openStreams().opened(partition);
       getStageActor(
           received -> {
             cursor.answered((FollowedPage) received._2(), System.nanoTime());
@@ -125,7 +140,18 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
 
     @Override
     public void postStop() {
+      OpenStreams streams = openStreams();
+      if (gone != null && pushedAt.isPresent()) {
+        CompletableFuture.delayedExecutor(SETTLING.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+            .execute(() -> streams.closed(partition));
+      } else {
+        streams.closed(partition);
+      }
       cursor.close();
+    }
+
+    private OpenStreams openStreams() {
+      return OpenStreams.get(Adapter.toTyped(materializer().system()));
     }
 
     /** A seal moves no key yet: commands follow it, or the partition goes. */
@@ -146,10 +172,31 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     /** Fails the stream itself: Pekko would log the end of a node or partition as an error. */
     private void step() {
       try {
-        advance();
+        if (gone == null) {
+          advance();
+        }
+      } catch (PartitionGoneException e) {
+        gone = e;
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);
         failStage(e);
+      }
+      if (gone != null) {
+        failOnceSettled(gone);
+      }
+    }
+
+    /** A failure overtakes the elements in later stages, and these cannot be read again. */
+    private void failOnceSettled(PartitionGoneException failure) {
+      if (pushedAt.isEmpty()) {
+        failStage(failure);
+      } else if (isAvailable(out)) {
+        Duration left = SETTLING.minusNanos(System.nanoTime() - pushedAt.getAsLong());
+        if (left.isNegative()) {
+          failStage(failure);
+        } else {
+          scheduleOnce(TIMER, left);
+        }
       }
     }
 
@@ -158,6 +205,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       LogEvent<C> event = isAvailable(out) ? next(now) : null;
       if (event != null) {
         push(out, event);
+        pushedAt = OptionalLong.of(now);
       }
       cursor.advance(now);
       if (cursor.isStalled() && !stalled) {

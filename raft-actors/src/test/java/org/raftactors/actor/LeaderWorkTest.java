@@ -2,18 +2,25 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.LeaderWork;
 import org.raftactors.Leadership;
+import org.raftactors.PartitionId;
+import org.raftactors.PlainCodecs;
+import org.raftactors.RaftStreams;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.stream.OpenStreams;
 
 /** Actors that follow the leadership of a real replica. */
 class LeaderWorkTest {
@@ -28,8 +35,15 @@ class LeaderWorkTest {
   private final class Work {
     final List<Start> starts = new CopyOnWriteArrayList<>();
     final List<String> events = new CopyOnWriteArrayList<>();
-    final ActorRef<Void> supervisor =
-        kit.spawn(LeaderWork.supervisor(partition.settings(), (id, replica) -> true, this::create));
+    final ActorRef<?> supervisor;
+
+    Work() {
+      this(work -> LeaderWork.supervisor(partition.settings(), (id, replica) -> true, work));
+    }
+
+    Work(Function<LeaderWork, Behavior<?>> parent) {
+      supervisor = kit.spawn(parent.apply(this::create));
+    }
 
     Behavior<Runnable> create(Leadership leadership) {
       return Behaviors.setup(
@@ -79,6 +93,30 @@ class LeaderWorkTest {
     assertThat(pair.crashes()).isEmpty();
     work.end();
     pair.stopAll();
+  }
+
+  @Test
+  void actorOfAGonePartition_stopsAtTheBound_ifAStreamNeverEnds() {
+    Work work =
+        new Work(
+            made ->
+                LeaderWork.drainingSupervisor(
+                    partition.settings(),
+                    (id, replica) -> true,
+                    id -> true,
+                    Duration.ofMillis(10),
+                    made));
+    PartitionId id = work.await(1).leadership().partition();
+    var stream =
+        RaftStreams.of(PlainCodecs.TEXT, any -> List.of())
+            .fromStart(id)
+            .runWith(Sink.queue(), kit.system());
+    TestPartition.await(() -> OpenStreams.get(kit.system()).follow(id));
+
+    partition.stop(only);
+    TestPartition.await(() -> work.events.contains("stop"));
+    stream.cancel();
+    assertThat(work.end()).containsExactly("start", "stop");
   }
 
   @Test

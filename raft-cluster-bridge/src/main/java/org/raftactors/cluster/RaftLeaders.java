@@ -45,6 +45,7 @@ public final class RaftLeaders {
 
   private final ActorSystem<?> system;
   private final PartitionSettings settings;
+  private final Duration longestDrain;
   private final ReplicaFinder replicas;
   private final NodeState state;
   private final MapListeners maps;
@@ -53,9 +54,14 @@ public final class RaftLeaders {
   private final AtomicLong registrations = new AtomicLong();
 
   RaftLeaders(
-      ActorSystem<?> system, PartitionSettings settings, NodeState state, ReplicaFinder replicas) {
+      ActorSystem<?> system,
+      PartitionSettings settings,
+      Duration longestDrain,
+      NodeState state,
+      ReplicaFinder replicas) {
     this.system = system;
     this.settings = settings;
+    this.longestDrain = longestDrain;
     this.replicas = replicas;
     this.state = state;
     this.maps = MapListeners.of(state);
@@ -135,7 +141,9 @@ public final class RaftLeaders {
           AtomicReference<ClusterMap> known = new AtomicReference<>(state.map());
           ActorRef<PartitionId> workers =
               context.spawn(
-                  LeaderWork.renewingSupervisor(settings, this::isOfApplication, work), name);
+                  LeaderWork.drainingSupervisor(
+                      settings, this::isOfApplication, this::isGone, longestDrain, work),
+                  name);
           maps.follow(
               context.getExecutionContext(),
               map -> PartitionViews.reshaped(known.getAndSet(map), map).forEach(workers::tell),
@@ -151,6 +159,11 @@ public final class RaftLeaders {
                   })
               .build();
         });
+  }
+
+  /** The work of a partition starts only while the map has it, so its absence means its end. */
+  private boolean isGone(PartitionId partition) {
+    return PartitionViews.find(state.map(), partition).isEmpty();
   }
 
   /**

@@ -165,9 +165,9 @@ public final class RaftNode implements Extension {
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
-    this.leaders =
-        new RaftLeaders(
-            system, partitionSettings, state, new ReplicaFinder(state, routes, lifecycle::changes));
+    ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
+    Duration longestDrain = settings.reshape().giveUpAfter();
+    this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
     this.cluster =
         new RaftCluster(
             state,
