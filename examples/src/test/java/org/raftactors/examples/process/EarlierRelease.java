@@ -33,8 +33,7 @@ enum EarlierRelease {
           "raft-cluster-bridge/admin",
           "raft-cluster-bridge/metrics");
   private static final Pattern NOT_OF_A_NODE =
-      Pattern.compile(
-          "/(testkit|benchmark|chaos|simulation|embedding|process|demo|examples/metrics)/|/ThrowAwayCa");
+      Pattern.compile("/(testkit|benchmark|chaos|simulation|embedding|process|demo)/|/ThrowAwayCa");
 
   private final String commit;
   private final int level;
