@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.codec.PeerFrames;
@@ -26,6 +27,9 @@ final class InboundLink implements Runnable {
 
   /** Far above what replicas send at once; a length beyond it is none. */
   static final int MAX_FRAME_BYTES = 256 << 20;
+
+  /** Memory that a length alone can claim. A longer frame gets more as its bytes arrive. */
+  private static final int TRUSTED_BYTES = 4 << 20;
 
   private final Wire wire;
   private final Consumer<PeerMessage> receiver;
@@ -111,13 +115,17 @@ final class InboundLink implements Runnable {
 
   /** Each frame has an array of its own, which the entries in it keep. */
   private byte[] frame(int length) throws IOException {
-    byte[] bytes = new byte[length];
+    byte[] bytes = new byte[Math.min(length, TRUSTED_BYTES)];
     int there = Math.min(length, in.remaining());
     in.get(bytes, 0, there);
     ByteBuffer rest = ByteBuffer.wrap(bytes).position(there);
     while (rest.position() < length) {
+      if (rest.position() == bytes.length) {
+        bytes = Arrays.copyOf(bytes, Math.min(length, 2 * bytes.length));
+        rest = ByteBuffer.wrap(bytes).position(rest.position());
+      }
       // The JDK reads through a direct buffer of the size that is asked for, and keeps that.
-      rest.limit(Math.min(length, rest.position() + BUFFER_BYTES));
+      rest.limit(Math.min(bytes.length, rest.position() + BUFFER_BYTES));
       if (wire.read(rest) < 0) {
         throw new ClosedChannelException();
       }

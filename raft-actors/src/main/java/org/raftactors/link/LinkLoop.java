@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -74,7 +75,7 @@ final class LinkLoop implements Runnable {
   private static final ThrottledLog throttled = new ThrottledLog(logger);
 
   private static final String CHANNEL = "link";
-  private static final int MAX_GUESTS = 256;
+  static final int MAX_GUESTS = 256;
   private static final long GREETING_NANOS = 5_000_000_000L;
   private static final Duration LINGER = Duration.ofMillis(2);
 
@@ -89,7 +90,7 @@ final class LinkLoop implements Runnable {
   private final long beat;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final Set<OutboundLink> connected = new HashSet<>();
-  private final Set<Guest> guests = new HashSet<>();
+  private final Set<Guest> guests = new LinkedHashSet<>();
   private final ByteBuffer pongs = ByteBuffer.allocateDirect(64);
   private final List<Runnable> lingering = new ArrayList<>();
   private long lingerEnd;
@@ -372,8 +373,8 @@ final class LinkLoop implements Runnable {
         return;
       }
       if (guests.size() >= MAX_GUESTS) {
-        closeQuietly(channel);
-        return;
+        // Refusing the newest instead would let silent connections lock the other nodes out.
+        turnAway(guests.iterator().next(), new IOException("too many others are waiting"));
       }
       prepare(channel);
       String peer = channel.socket().getInetAddress().getHostAddress();

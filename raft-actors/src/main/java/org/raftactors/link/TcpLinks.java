@@ -15,6 +15,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +26,13 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   private record Attachment(long group, ReplicaId replica) {}
 
   private static final Logger logger = LoggerFactory.getLogger(TcpLinks.class);
+  private static final ThrottledLog throttled = new ThrottledLog(logger);
 
   /** Runs of other actor systems that are remembered: far more than a cluster has nodes. */
   private static final int MAX_LINKS = 10_000;
+
+  /** Limit for incoming links, each of which has a thread. Each other node opens one. */
+  private static final int MAX_INBOUND = 1024;
 
   private final LinkAddress address;
   private final LinkSettings settings;
@@ -106,6 +111,11 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   @Override
   public void accepted(Wire wire) {
     InboundLink link = new InboundLink(wire, this::deliver, inbound::remove);
+    if (inbound.size() >= MAX_INBOUND) {
+      link.close();
+      throttled.warn("a replication link is refused, because {} are open already", MAX_INBOUND);
+      return;
+    }
     inbound.add(link);
     try {
       start(link, "raft-link-in-" + address.port() + "-" + inboundNumber.incrementAndGet());

@@ -39,6 +39,7 @@ import org.raftactors.cluster.node.NodeSetup;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.PartitionSpawner;
 import org.raftactors.cluster.node.Preconditions;
+import org.raftactors.cluster.node.RemotingGate;
 import org.raftactors.cluster.node.SystemPartition;
 import org.raftactors.cluster.reshape.Reshaping;
 import org.raftactors.cluster.settings.BalanceSettings;
@@ -106,6 +107,7 @@ final class NodeLifecycle {
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
     CertifiedNodes.install(system, addresses, state);
+    RemotingGate.install(system);
   }
 
   CompletionStage<Started> start(PartitionSpawner spawner) {

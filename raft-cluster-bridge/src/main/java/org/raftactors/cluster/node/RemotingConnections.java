@@ -1,0 +1,89 @@
+package org.raftactors.cluster.node;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The limits for all incoming connections of remoting. At a limit, the connection that is least
+ * likely to be a working node's is closed. Refusing the newest connection instead would let silent
+ * connections lock the other nodes out. Thread-safe; nothing is durable.
+ */
+final class RemotingConnections {
+
+  /** Limit for connections that have not sent a whole frame yet. Each takes 100 KB with TLS. */
+  static final int MAX_NEW = 256;
+
+  /** Limit for the other connections. Each node opens up to three. */
+  static final int MAX_ESTABLISHED = 2048;
+
+  /** An entry of the table, whose fields the table guards. */
+  static final class Connection {
+    private final Consumer<String> close;
+    private long lastHeard;
+    private int unfinishedBytes;
+
+    /** The consumer gets the reason for which the connection must end, and must not block. */
+    Connection(Consumer<String> close) {
+      this.close = close;
+    }
+  }
+
+  private final long maxUnfinishedBytes;
+  private final Set<Connection> fresh = new LinkedHashSet<>();
+  private final Set<Connection> established = new LinkedHashSet<>();
+  private long unfinishedBytes;
+  private long reads;
+
+  RemotingConnections(long maxUnfinishedBytes) {
+    this.maxUnfinishedBytes = maxUnfinishedBytes;
+  }
+
+  synchronized void opened(Connection connection) {
+    fresh.add(connection);
+    if (fresh.size() > MAX_NEW) {
+      evict(
+          fresh.iterator().next(),
+          "it is the oldest of more than " + MAX_NEW + " connections that have sent no message");
+    }
+  }
+
+  /** Records the state of a connection after it has brought more bytes. */
+  synchronized void received(Connection connection, boolean hasFrame, int unfinished) {
+    connection.lastHeard = ++reads;
+    if (hasFrame && fresh.remove(connection)) {
+      established.add(connection);
+      if (established.size() > MAX_ESTABLISHED) {
+        evict(
+            Collections.min(established, Comparator.comparingLong(each -> each.lastHeard)),
+            "it has been idle the longest of more than " + MAX_ESTABLISHED + " connections");
+      }
+    }
+    if (established.contains(connection) || fresh.contains(connection)) {
+      unfinishedBytes += unfinished - connection.unfinishedBytes;
+      connection.unfinishedBytes = unfinished;
+    }
+    while (unfinishedBytes > maxUnfinishedBytes) {
+      evict(
+          Stream.concat(fresh.stream(), established.stream())
+              .max(Comparator.comparingInt(each -> each.unfinishedBytes))
+              .orElseThrow(),
+          "it has the largest share of more than %d bytes of unfinished messages"
+              .formatted(maxUnfinishedBytes));
+    }
+  }
+
+  synchronized void closed(Connection connection) {
+    if (fresh.remove(connection) || established.remove(connection)) {
+      unfinishedBytes -= connection.unfinishedBytes;
+    }
+  }
+
+  private void evict(Connection connection, String reason) {
+    closed(connection);
+    connection.close.accept(reason);
+  }
+}
