@@ -1,5 +1,6 @@
 package org.raftactors.core;
 
+import org.raftactors.core.hosted.HostedTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +15,12 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * <p>A log that is behind its clocks, after a stop of the whole cluster, follows them at once. One
  * that is ahead of them goes on a little slower until they have caught up. Where a leader knows no
- * clock but its own, in a partition with one voter, it follows at once when it starts, and later
- * quickly but not at once: a clock that is wrong for a moment does little harm.
+ * clock but its own, in a partition with one voter, it follows at once when it starts. Later it
+ * follows a leap only after the leap has lasted, so a clock that is wrong for a moment does no harm.
  */
 final class LogClock {
 
   private static final long MILLI = 1_000_000;
-  private static final long SECOND = 1_000 * MILLI;
 
   /** So far from what a majority says, a leader's clock is still taken as it is. */
   private static final long TOLERANCE_MILLIS = 1_000;
@@ -31,10 +31,19 @@ final class LogClock {
   /** So many times as fast, at most, a log follows a clock that nobody confirms. */
   private static final long FASTER = 1_000;
 
+  /**
+   * Time before each step towards a clock that nobody confirms. A step ages request ids and sessions
+   * by this much, so many small steps would use up their time to live.
+   */
+  private static final long STEP_INTERVAL = HostedTable.MAX_STEP_MILLIS * MILLI;
+
   /** The wall clock of one replica: what it showed when the monotonic time here was zero. */
   private static final class Reading {
     long zeroMillis;
   }
+
+  /** The progress of following an unconfirmed leap. */
+  private record Leap(long waitingSince, boolean stepped) {}
 
   private final ReplicaId self;
   private final Map<ReplicaId, Reading> others = new LinkedHashMap<>();
@@ -49,6 +58,9 @@ final class LogClock {
   private boolean running;
 
   private @Nullable Reading own;
+
+  /** Null unless the own clock has leapt ahead, and no other clock confirms it. */
+  private @Nullable Leap leap;
 
   LogClock(ReplicaId self, long lastTimestampMillis, long now) {
     this.self = self;
@@ -108,19 +120,35 @@ final class LogClock {
     boolean confirmed = majority != Long.MIN_VALUE;
     long wanted = wanted(majority, now);
     long ahead = millis + (nanos + elapsed) / MILLI - wanted;
+    Leap earlier = leap;
+    leap = null;
     if (ahead >= 0) {
       pass(elapsed - elapsed / SLOWER);
       millis = Math.max(millis, wanted);
-    } else if (confirmed || !running) {
+    } else if (confirmed || !running || -ahead <= TOLERANCE_MILLIS) {
       millis = wanted;
       nanos = 0;
     } else {
-      pass(elapsed);
-      millis += Math.min(-ahead, FASTER * Math.min(elapsed, SECOND) / MILLI);
+      leap = follow(earlier == null ? new Leap(now, false) : earlier, wanted, elapsed, now);
     }
     at = Math.max(at, now);
     running = true;
     return millis;
+  }
+
+  /**
+   * Uses the monotonic time until the leap has lasted, and then steps. If a leap needs several
+   * steps, the time stands still between them, because each step already counts for one interval.
+   */
+  private @Nullable Leap follow(Leap present, long wanted, long elapsed, long now) {
+    if (!present.stepped()) {
+      pass(elapsed);
+    }
+    if (now - present.waitingSince() < STEP_INTERVAL) {
+      return present;
+    }
+    millis = Math.min(wanted, millis + FASTER * STEP_INTERVAL / MILLI);
+    return millis == wanted ? null : new Leap(now, true);
   }
 
   private void pass(long elapsed) {

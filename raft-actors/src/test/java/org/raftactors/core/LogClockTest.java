@@ -1,5 +1,6 @@
 package org.raftactors.core;
 
+import org.raftactors.core.hosted.HostedTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -116,14 +117,43 @@ class LogClockTest {
   }
 
   @Test
-  void logTime_followsGradually_whenTheOnlyClockLeaps() {
+  void logTime_ignoresAShortLeap_ofTheOnlyClock() {
     Cluster cluster = new Cluster(ZERO, 0);
     cluster.after(1);
     cluster.wrong[0] = 10 * YEAR;
-    assertThat(cluster.after(100)).isEqualTo(cluster.rightTime() + 100 * SECOND);
-    assertThat(cluster.after(HOUR)).isEqualTo(cluster.rightTime() + 1_100 * SECOND);
+    for (int entry = 0; entry < 400; entry++) {
+      assertThat(cluster.after(5)).isEqualTo(cluster.rightTime());
+    }
     cluster.wrong[0] = 0;
-    assertThat(cluster.after(4 * HOUR)).isEqualTo(cluster.rightTime());
+    assertThat(cluster.after(HOUR)).isEqualTo(cluster.rightTime());
+  }
+
+  @Test
+  void logTime_followsTheOnlyClockInOneStep_onceItsLeapHasLasted() {
+    Cluster cluster = new Cluster(ZERO, 0);
+    cluster.after(1);
+    cluster.wrong[0] = HOUR;
+    assertThat(cluster.after(1)).isEqualTo(cluster.rightTime());
+    assertThat(cluster.after(10 * SECOND - 1)).isEqualTo(cluster.rightTime());
+    assertThat(cluster.after(1)).isEqualTo(cluster.rightTime() + HOUR);
+  }
+
+  @Test
+  void leapOfTheOnlyClock_agesRequestIdsByOneStep_howeverFarItGoes() {
+    for (long leap : new long[] {5 * SECOND, HOUR, 30 * HOUR, 10 * YEAR}) {
+      Cluster cluster = new Cluster(ZERO, 0);
+      long last = cluster.after(0);
+      cluster.wrong[0] = leap;
+      long age = 0;
+      while (cluster.now < 600 * SECOND) {
+        long next = cluster.after(5);
+        age += Math.min(next - last, HostedTable.MAX_STEP_MILLIS);
+        last = next;
+      }
+      assertThat(age).as("leap of %d ms", leap).isBetween(590 * SECOND, 610 * SECOND);
+      assertThat(last - cluster.rightTime())
+          .isBetween(Math.min(leap, 100 * HOUR), Math.min(leap, 1_000 * cluster.now));
+    }
   }
 
   @Test
