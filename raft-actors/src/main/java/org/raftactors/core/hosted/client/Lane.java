@@ -276,6 +276,11 @@ public final class Lane<T> implements Channel<T> {
     switch (outcome.kind()) {
       case OPENED -> id = new LaneId(partition, outcome.index());
       case DONE, EXPIRED -> closed();
+      case FULL -> {
+        controlSent = false;
+        endUnnumbered(Ending.REFUSED);
+        return waiting.isEmpty();
+      }
       default -> {
         return false;
       }

@@ -1,0 +1,53 @@
+package org.raftactors.core.hosted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.core.hosted.TestTable.body;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.raftactors.core.hosted.HostedEntry.Close;
+import org.raftactors.core.hosted.client.Copy;
+import org.raftactors.core.hosted.client.Ending;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Listener;
+
+class SessionBeyondTheBoundTest implements Listener<String> {
+  private final TestTable log = new TestTable();
+  private final Lane<String> lane = new Lane<>(Images.PARTITION, 100, this);
+  private final List<String> ends = new ArrayList<>();
+
+  @Test
+  void session_isRefusedAtItsFirstAnswer_andWorksOnceThereIsRoom() {
+    LaneId first = log.open(100);
+    for (int i = 1; i < HostedTable.MAX_LANES; i++) {
+      log.open(100);
+    }
+    lane.submit("early", 0, body("a"));
+    exchange();
+    assertThat(ends).containsExactly("early REFUSED");
+    assertThat(lane.next()).isNull();
+
+    log.apply(new Close(first));
+    lane.submit("late", 0, body("b"));
+    exchange();
+    exchange();
+    assertThat(ends).containsExactly("early REFUSED", "late RESULT");
+  }
+
+  private void exchange() {
+    Copy<String> copy = Objects.requireNonNull(lane.next());
+    lane.answered(copy, log.apply(copy.entry()));
+  }
+
+  @Override
+  public void answered(String tag, Outcome outcome) {
+    ends.add(tag + " " + outcome.kind());
+  }
+
+  @Override
+  public void ended(String tag, Ending ending) {
+    ends.add(tag + " " + ending);
+  }
+}
