@@ -155,7 +155,7 @@ public final class HostedState {
   }
 
   /**
-   * Loses the oldest results beyond a bound. No decision depends on them.
+   * Drops large and old results beyond a bound. No decision depends on them.
    *
    * @param maxBytes bound on their encoded size
    * @return the encoded size of those that stay

@@ -21,7 +21,7 @@ public final class HostedRestore {
    * Begins a table.
    *
    * @param partition the partition, as the ids of its lanes name it
-   * @param keptResultBytes memory for results, beyond which the oldest are lost
+   * @param keptResultBytes memory for results, beyond which large and old results are lost
    */
   public HostedRestore(long partition, long keptResultBytes) {
     this.partition = partition;

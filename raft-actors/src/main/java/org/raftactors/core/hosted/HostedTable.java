@@ -72,7 +72,7 @@ public final class HostedTable {
    * Makes an empty table.
    *
    * @param partition the partition, as the ids of its lanes name it
-   * @param keptResultBytes memory for results, beyond which the oldest are lost
+   * @param keptResultBytes memory for results, beyond which large and old results are lost
    */
   public HostedTable(long partition, long keptResultBytes) {
     this(partition, keptResultBytes, null, Skipped.NONE);
@@ -216,7 +216,7 @@ public final class HostedTable {
   }
 
   /**
-   * Loses the oldest results beyond a bound. No decision depends on them.
+   * Drops large and old results beyond a bound. No decision depends on them.
    *
    * @param maxBytes bound on their encoded size
    * @return the encoded size of those that stay

@@ -15,6 +15,9 @@ import org.raftactors.core.hosted.Outcome.Kind;
  * may have any of their results.
  */
 final class LaneState {
+  /** Heap that a record takes besides the bytes of its result. */
+  private static final int RECORD_BYTES = 176;
+
 
   /** The record of an applied request. */
   final class Applied extends KeptResults.Holder {
@@ -25,6 +28,17 @@ final class LaneState {
       super(outcome);
       this.number = number;
       this.position = position;
+    }
+
+    /** An open lane loses its results in order, because its ranges lie below all its records. */
+    @Override
+    KeptResults.Holder firstToEvict() {
+      return closed ? this : records.firstEntry().getValue();
+    }
+
+    @Override
+    int recordBytes() {
+      return RECORD_BYTES;
     }
 
     @Override

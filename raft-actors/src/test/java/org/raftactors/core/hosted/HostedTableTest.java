@@ -221,4 +221,45 @@ class HostedTableTest {
     assertThat(Images.bytes(Images.restore(image, Long.MAX_VALUE).image()))
         .isEqualTo(Images.bytes(image));
   }
+
+  @Test
+  void largeResults_areDroppedBeforeSmallOnes() {
+    TestTable small = new TestTable(1 << 20);
+    Once payment = new Once(0, id(0), 0, 100, A);
+    small.apply(payment);
+    Body large = body("x".repeat(100_000));
+    for (int i = 1; i <= 40; i++) {
+      small.apply(new Once(0, id(i), 0, 100, large));
+    }
+    small.table.trimResults(300_000);
+
+    small.expect(Kind.RESULT, payment);
+    small.expect(Kind.LOST, new Once(0, id(1), 0, 100, large));
+    small.expect(Kind.RESULT, new Once(0, id(40), 0, 100, large));
+  }
+
+  @Test
+  void largeResult_isKept_inATableThatIsFullOfSmallOnes() {
+    TestTable small = new TestTable(100_000);
+    for (int i = 1; i <= 2_000; i++) {
+      small.apply(new Once(0, id(i), 0, 100, A));
+    }
+    Once large = new Once(0, id(0), 0, 100, body("x".repeat(5_000)));
+    small.apply(large);
+    small.expect(Kind.RESULT, large);
+  }
+
+  @Test
+  void session_losesItsResultsInOrder_soThatItsSnapshotCanBeRead() {
+    TestTable small = new TestTable(10_000);
+    LaneId lane = small.open(100);
+    small.apply(new Numbered(0, lane, 1, 0, 0, A));
+    small.apply(new Numbered(0, lane, 2, 0, 0, body("x".repeat(20_000))));
+    small.apply(new Numbered(0, lane, 3, 0, 0, A));
+    small.table = Images.restore(small.table.image(), 10_000);
+
+    small.expect(Kind.LOST, new Numbered(0, lane, 1, 0, 0, A));
+    small.expect(Kind.LOST, new Numbered(0, lane, 2, 0, 0, A));
+    small.expect(Kind.RESULT, new Numbered(0, lane, 3, 0, 0, A));
+  }
 }
