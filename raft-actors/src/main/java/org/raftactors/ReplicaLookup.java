@@ -82,6 +82,12 @@ public interface ReplicaLookup {
   default void holdsHostedState() {}
 
   /**
+   * Learns that the replica holds request ids, timers or entries that releases before 0.3.0 cannot
+   * read. Called as {@link #holdsHostedState} is.
+   */
+  default void holdsThirdReleaseState() {}
+
+  /**
    * Names the node that wakes the replica. Asked at each of its starts.
    *
    * @return empty if there is none: then the replica never sleeps

@@ -32,6 +32,7 @@ final class HostedApplier<C, R> {
   private HostedState state;
   private boolean changed = true;
   private boolean lookupTold;
+  private boolean lookupToldOfFormat;
 
   HostedApplier(
       RecoveredStateMachine<C, ?, R> start,
@@ -86,6 +87,10 @@ final class HostedApplier<C, R> {
       if (!lookupTold && state.isUsed()) {
         lookupTold = true;
         lookup.holdsHostedState();
+      }
+      if (!lookupToldOfFormat && state.needsThirdRelease()) {
+        lookupToldOfFormat = true;
+        lookup.holdsThirdReleaseState();
       }
     }
   }

@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.raftactors.core.hosted.Envelope;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +179,7 @@ final class Peers {
       case NO_OP, COMMAND -> true;
       case CONFIGURATION ->
           peer.level >= (Attachment.of(entry) == null ? 1 : PeerMessage.RESHAPE_LEVEL);
-      case HOSTED -> peer.level >= PeerMessage.HOSTED_LEVEL;
+      case HOSTED -> peer.level >= (Envelope.isVersion2(entry.payload()) ? PeerMessage.THIRD_RELEASE_LEVEL : PeerMessage.HOSTED_LEVEL);
     };
   }
 

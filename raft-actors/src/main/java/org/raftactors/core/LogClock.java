@@ -1,9 +1,9 @@
 package org.raftactors.core;
 
-import org.raftactors.core.hosted.HostedTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
@@ -16,7 +16,8 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>A log that is behind its clocks, after a stop of the whole cluster, follows them at once. One
  * that is ahead of them goes on a little slower until they have caught up. Where a leader knows no
  * clock but its own, in a partition with one voter, it follows at once when it starts. Later it
- * follows a leap only after the leap has lasted, so a clock that is wrong for a moment does no harm.
+ * follows a leap only after the leap has lasted, so a clock that is wrong for a moment does no
+ * harm.
  */
 final class LogClock {
 
@@ -32,8 +33,8 @@ final class LogClock {
   private static final long FASTER = 1_000;
 
   /**
-   * Time before each step towards a clock that nobody confirms. A step ages request ids and sessions
-   * by this much, so many small steps would use up their time to live.
+   * Time before each step towards a clock that nobody confirms. A step ages request ids and
+   * sessions by this much, so many small steps would use up their time to live.
    */
   private static final long STEP_INTERVAL = HostedTable.MAX_STEP_MILLIS * MILLI;
 

@@ -164,6 +164,11 @@ public final class HostedState {
     return table.trimResults(maxBytes);
   }
 
+  /** {@return true if this state or its log holds something that release 0.2.0 cannot read} */
+  public boolean needsThirdRelease() {
+    return table.needsThirdRelease();
+  }
+
   /** {@return true if a hosted entry has gone into this state} */
   public boolean isUsed() {
     return lastIndex > 0;

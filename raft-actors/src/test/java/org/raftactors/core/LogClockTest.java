@@ -1,12 +1,12 @@
 package org.raftactors.core;
 
-import org.raftactors.core.hosted.HostedTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 

@@ -16,7 +16,7 @@ import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.log.Payload;
 
 /**
- * The bytes of a hosted entry: version, operation and flags (bytes), position and the operation's
+ * The bytes of a hosted entry of version 1, which an {@link Envelope} may hold: version, operation and flags (bytes), position and the operation's
  * fields (longs), body. Anything new needs a new version, since a malformed entry is passed over.
  */
 final class EntryFormat {
@@ -35,22 +35,23 @@ final class EntryFormat {
 
   private EntryFormat() {}
 
-  static byte[] write(HostedEntry entry) {
+  /** Encodes an entry after some bytes that the caller fills. */
+  static byte[] write(HostedEntry entry, int room) {
     if (entry instanceof Numbered e) {
-      return write(
+      return bytes(room, 
           e, NUMBERED, e.lane().partition(), e.lane().index(), e.number(), e.after(), e.floor());
     } else if (entry instanceof Once e) {
-      return write(e, ONCE, e.id().high(), e.id().low(), e.fingerprint(), e.ttlMillis());
+      return bytes(room, e, ONCE, e.id().high(), e.id().low(), e.fingerprint(), e.ttlMillis());
     } else if (entry instanceof Open e) {
-      return write(e, OPEN, e.ttlMillis());
+      return bytes(room, e, OPEN, e.ttlMillis());
     } else if (entry instanceof Close e) {
-      return write(e, CLOSE, e.lane().partition(), e.lane().index());
+      return bytes(room, e, CLOSE, e.lane().partition(), e.lane().index());
     } else if (entry instanceof Prepare e) {
-      return write(e, PREPARE, e.ticket().high(), e.ticket().low(), e.ttlMillis(), e.keepMillis());
+      return bytes(room, e, PREPARE, e.ticket().high(), e.ticket().low(), e.ttlMillis(), e.keepMillis());
     } else if (entry instanceof Decide e) {
-      return write(e, DECIDE, e.ticket().high(), e.ticket().low(), e.commit() ? 1 : 0);
+      return bytes(room, e, DECIDE, e.ticket().high(), e.ticket().low(), e.commit() ? 1 : 0);
     } else if (entry instanceof SetTimer e) {
-      return write(
+      return bytes(room, 
           e,
           SET,
           e.timer().high(),
@@ -61,7 +62,7 @@ final class EntryFormat {
           e.atMillis(),
           e.delayMillis());
     } else if (entry instanceof CancelTimer e) {
-      return write(
+      return bytes(room, 
           e,
           CANCEL,
           e.timer().high(),
@@ -70,16 +71,16 @@ final class EntryFormat {
           e.request().low(),
           e.keepMillis());
     } else if (entry instanceof Fire e) {
-      return write(e, FIRE, e.timer().high(), e.timer().low(), e.setIndex());
+      return bytes(room, e, FIRE, e.timer().high(), e.timer().low(), e.setIndex());
     }
-    return write(entry, PLAIN);
+    return bytes(room, entry, PLAIN);
   }
 
-  private static byte[] write(HostedEntry entry, byte operation, long... fields) {
+  private static byte[] bytes(int room, HostedEntry entry, byte operation, long... fields) {
     Body body = entry.body();
     int flags = BodyFormat.flags(body);
     int header = 3 + Long.BYTES * (1 + fields.length);
-    ByteBuffer out = ByteBuffer.allocate(header + BodyFormat.size(body, flags));
+    ByteBuffer out = ByteBuffer.allocate(room + header + BodyFormat.size(body, flags)).position(room);
     out.put(VERSION).put(operation).put((byte) flags).putLong(entry.position());
     for (long field : fields) {
       out.putLong(field);
@@ -95,8 +96,8 @@ final class EntryFormat {
         throw new IllegalArgumentException(
             "a hosted entry has version "
                 + version
-                + ", but this release reads version "
-                + VERSION);
+                + ", but this release reads up to version "
+                + Envelope.VERSION);
       }
       byte operation = in.get();
       byte flags = in.get();
@@ -114,9 +115,9 @@ final class EntryFormat {
   }
 
   /** Reads a payload, and returns null if it is malformed. */
-  static @Nullable HostedEntry readOrNull(Payload payload) {
+  static @Nullable Envelope readOrNull(Payload payload) {
     try {
-      return HostedEntry.decode(payload);
+      return Envelope.decode(payload);
     } catch (IllegalArgumentException malformed) {
       return null;
     }

@@ -9,7 +9,7 @@ import org.raftactors.core.log.Payload;
  */
 public sealed interface HostedEntry {
 
-  /** Greatest number of bytes before the body. */
+  /** Greatest number of bytes before the body, without those of an {@link Envelope}. */
   int MAX_HEADER_BYTES = 67;
 
   /** Greatest time to live or delay: a hundred years. */
@@ -27,7 +27,7 @@ public sealed interface HostedEntry {
 
   /** {@return the bytes for the log, in a new array} */
   default byte[] encode() {
-    return EntryFormat.write(this);
+    return EntryFormat.write(this, 0);
   }
 
   /**
@@ -51,7 +51,7 @@ public sealed interface HostedEntry {
    * @throws IllegalArgumentException if it is malformed, or of another version
    */
   static HostedEntry decode(byte[] bytes, int offset, int length) {
-    return EntryFormat.read(ByteBuffer.wrap(bytes, offset, length));
+    return Envelope.read(ByteBuffer.wrap(bytes, offset, length)).entry();
   }
 
   /**
@@ -61,7 +61,7 @@ public sealed interface HostedEntry {
    * @return true if its version is above those that {@code decode} reads
    */
   static boolean isNewer(Payload payload) {
-    return payload.length() > 0 && payload.bytes()[payload.offset()] > EntryFormat.VERSION;
+    return payload.length() > 0 && payload.bytes()[payload.offset()] > Envelope.VERSION;
   }
 
   private static void requireDuration(String name, long millis, long least) {

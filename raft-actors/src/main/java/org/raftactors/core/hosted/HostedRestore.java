@@ -62,18 +62,20 @@ public final class HostedRestore {
       }
       case LANE, CLOSED_LANE -> readLane(in, kind == RowKind.CLOSED_LANE);
       case RECORD -> readRecord(in);
-      case ID -> state().ids.add(receipt(in));
+      case ID -> state().ids.add(receipt(Envelope.NO_OWNER, in));
+      case OWNED_ID -> state().ids.add(receipt(owner(in), in));
       case OPEN_TICKET -> {
-        Deferred ticket = deferred(in);
+        Deferred ticket = deferred(Envelope.NO_OWNER, in);
         require(state().tickets.outcomeOf(ticket.key()) == null, "a settled ticket is open");
         state().tickets.open.put(ticket);
       }
       case SETTLED_TICKET -> {
-        Receipts.Receipt receipt = receipt(in);
+        Receipts.Receipt receipt = receipt(Envelope.NO_OWNER, in);
         require(state().tickets.open.get(receipt.key) == null, "an open ticket is settled");
         state().tickets.settled.add(receipt);
       }
-      case TIMER -> state().timers.pending.put(deferred(in));
+      case TIMER -> state().timers.pending.put(deferred(Envelope.NO_OWNER, in));
+      case OWNED_TIMER -> state().timers.pending.put(deferred(owner(in), in));
       case SKIPPED -> skipped = skipped.plus(in.getLong(), in.getLong());
       default -> throw new AssertionError(kind);
     }
@@ -105,19 +107,23 @@ public final class HostedRestore {
     holders.add(lane.record(number, position, outcome));
   }
 
-  private Receipts.Receipt receipt(ByteBuffer in) {
+  private Receipts.Receipt receipt(Id owner, ByteBuffer in) {
     Receipts.Receipt receipt =
-        new Receipts.Receipt(key(in), in.getLong(), duration(in), Outcome.decode(tail(in)));
+        new Receipts.Receipt(key(in), owner, in.getLong(), duration(in), Outcome.decode(tail(in)));
     if (receipt.outcome().kind() == Kind.RESULT) {
       holders.add(receipt);
     }
     return receipt;
   }
 
-  private static Deferred deferred(ByteBuffer in) {
-    Deferred deferred = new Deferred(key(in), in.getLong(), in.getLong(), duration(in), tail(in));
+  private static Deferred deferred(Id owner, ByteBuffer in) {
+    Deferred deferred = new Deferred(key(in), owner, in.getLong(), in.getLong(), duration(in), tail(in));
     require(!deferred.body().isEmpty(), "a ticket or timer has no command");
     return deferred;
+  }
+
+  private static Id owner(ByteBuffer in) {
+    return new Id(in.getLong(), in.getLong());
   }
 
   private static Key key(ByteBuffer in) {

@@ -41,7 +41,10 @@ public final class HostedTable {
   /** Greatest size of the commands of all open tickets, and of those of all pending timers. */
   public static final long MAX_DEFERRED_BYTES = 64L << 20;
 
-  /** Greatest step of the table's clock between two entries: a leap of time ages little. */
+  /**
+   * Greatest step of the table's clock between two entries, so that a leap of time ages little. Only
+   * a {@linkplain Envelope quiet entry} makes a longer step.
+   */
   public static final long MAX_STEP_MILLIS = 10_000;
 
   /**
@@ -64,6 +67,7 @@ public final class HostedTable {
   private final long partition;
   private final long keptResultBytes;
   private Skipped skipped;
+  private boolean sawVersion2;
 
   /** Null while there is no lane, id, ticket or timer. */
   private @Nullable TableState state;
@@ -91,7 +95,11 @@ public final class HostedTable {
    * @param timestampMillis the time of that entry
    */
   public void pass(long timestampMillis) {
-    if (state != null && state.pass(timestampMillis) && state.isEmpty()) {
+    pass(timestampMillis, 0);
+  }
+
+  private void pass(long timestampMillis, long quietMillis) {
+    if (state != null && state.pass(timestampMillis, quietMillis) && state.isEmpty()) {
       state = null;
     }
   }
@@ -106,19 +114,21 @@ public final class HostedTable {
    * @throws X if the machine does
    */
   public <X extends Exception> Outcome apply(LogEntry entry, Machine<X> machine) throws X {
-    pass(entry.timestampMillis());
-    HostedEntry hosted = EntryFormat.readOrNull(entry.payload());
-    if (hosted == null) {
+    Envelope read = EntryFormat.readOrNull(entry.payload());
+    pass(entry.timestampMillis(), read == null ? 0 : read.quietMillis());
+    if (read == null) {
       return Outcome.of(Kind.MALFORMED);
     }
+    sawVersion2 |= Envelope.isVersion2(entry.payload());
+    HostedEntry hosted = read.entry();
     if (hosted instanceof Plain) {
       return hosted.body().isEmpty()
           ? Outcome.of(Kind.ABSENT)
-          : new Step<>(entry, 0, hosted, machine).apply();
+          : new Step<>(entry, 0, read, machine).apply();
     }
     TableState used =
         state != null ? state : new TableState(partition, keptResultBytes, entry.timestampMillis());
-    Step<X> step = new Step<>(entry, used.clock(), hosted, machine);
+    Step<X> step = new Step<>(entry, used.clock(), read, machine);
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
     if (step.wasSkipped()) {
@@ -223,6 +233,33 @@ public final class HostedTable {
    */
   public long trimResults(long maxBytes) {
     return state == null ? 0 : state.results.trim(maxBytes);
+  }
+
+  /** {@return the size of the table} */
+  public TableUsage usage() {
+    return state == null ? TableUsage.NONE : state.usage();
+  }
+
+  /**
+   * {@return the time after the last entry at which a request id, a ticket or a closed lane may
+   * expire; {@link Long#MAX_VALUE} if there is none}
+   */
+  public long leftMillis() {
+    return state == null ? Long.MAX_VALUE : state.leftMillis();
+  }
+
+  /**
+   * {@return true if a request retries one that is recorded here, or cancels a pending timer}
+   *
+   * @param request a request with an id, or one that prepares a ticket, or sets or cancels a timer
+   */
+  public boolean knows(Envelope request) {
+    return state != null && state.knows(request.entry(), request.owner());
+  }
+
+  /** {@return true if this table or its log holds something that release 0.2.0 cannot read} */
+  public boolean needsThirdRelease() {
+    return sawVersion2 || (state != null && (state.ids.hadOwner() || state.timers.pending.hadOwner()));
   }
 
   /** {@return the entries so far whose commands were not applied} */

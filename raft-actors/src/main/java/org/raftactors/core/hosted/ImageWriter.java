@@ -61,10 +61,10 @@ final class ImageWriter<X extends Exception> {
   }
 
   private void receipts(RowKind kind, List<ReceiptRow> rows) throws X {
-    for (ReceiptRow row : rows.stream().sorted(Comparator.comparing(ReceiptRow::key)).toList()) {
+    for (ReceiptRow row : rows.stream().sorted(OwnedRows.ORDER).toList()) {
       Key key = row.key();
       byte[] tail = row.outcome().encode();
-      row(kind, tail, key.position(), key.high(), key.low(), row.fingerprint(), row.leftMillis());
+      row(kind, row.owner(), tail, key.position(), key.high(), key.low(), row.fingerprint(), row.leftMillis());
     }
   }
 
@@ -73,6 +73,7 @@ final class ImageWriter<X extends Exception> {
       Key key = row.key();
       row(
           kind,
+          row.owner(),
           row.packed(),
           key.position(),
           key.high(),
@@ -80,6 +81,18 @@ final class ImageWriter<X extends Exception> {
           row.dueMillis(),
           row.index(),
           row.keepMillis());
+    }
+  }
+
+  private void row(RowKind kind, Id owner, byte[] tail, long... fields) throws X {
+    if (owner.equals(Envelope.NO_OWNER)) {
+      row(kind, tail, fields);
+    } else {
+      long[] all = new long[2 + fields.length];
+      all[0] = owner.high();
+      all[1] = owner.low();
+      System.arraycopy(fields, 0, all, 2, fields.length);
+      row(kind.owned(), tail, all);
     }
   }
 

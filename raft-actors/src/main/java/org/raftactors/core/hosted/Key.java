@@ -2,7 +2,10 @@ package org.raftactors.core.hosted;
 
 import java.util.Comparator;
 
-/** An id at the position of its key: it does not matter which keys share a partition. */
+/**
+ * An id at the position of its key: it does not matter which keys share a partition. Two keys can
+ * have the same position, so request ids and timers also have an {@linkplain OwnedRows owner}.
+ */
 record Key(long position, long high, long low) implements Comparable<Key> {
   private static final Comparator<Key> ORDER =
       Comparator.comparingLong(Key::position)

@@ -18,7 +18,6 @@ final class LaneState {
   /** Heap that a record takes besides the bytes of its result. */
   private static final int RECORD_BYTES = 176;
 
-
   /** The record of an applied request. */
   final class Applied extends KeptResults.Holder {
     final long number;

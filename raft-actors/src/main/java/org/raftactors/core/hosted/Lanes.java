@@ -31,6 +31,18 @@ final class Lanes {
     return byId.isEmpty();
   }
 
+  int size() {
+    return byId.size();
+  }
+
+  /**
+   * Returns a time before which no lane expires, if there is a closed lane; otherwise {@link
+   * Long#MAX_VALUE}. An open lane is no reason to let time pass, because its session may go on.
+   */
+  long leftMillis(long clock) {
+    return byId.size() == openCount ? Long.MAX_VALUE : byExpiry.first().checkAt - clock;
+  }
+
   Outcome open(Open entry, Step<?> step) {
     if (openCount >= HostedTable.MAX_LANES) {
       return Outcome.of(Kind.FULL);

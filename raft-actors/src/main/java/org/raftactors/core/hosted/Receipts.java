@@ -12,21 +12,33 @@ import org.raftactors.core.hosted.Outcome.Kind;
 final class Receipts {
 
   /** One outcome. */
-  static final class Receipt extends KeptResults.Holder {
+  static final class Receipt extends KeptResults.Holder implements OwnedRows.Row {
     final Key key;
+    final Id owner;
     final long fingerprint;
     final long expiresAt;
 
-    Receipt(Key key, long fingerprint, long expiresAt, Outcome outcome) {
+    Receipt(Key key, Id owner, long fingerprint, long expiresAt, Outcome outcome) {
       super(outcome);
       this.key = key;
       this.fingerprint = fingerprint;
       this.expiresAt = expiresAt;
+      this.owner = owner;
+    }
+
+    @Override
+    public Key key() {
+      return key;
+    }
+
+    @Override
+    public Id owner() {
+      return owner;
     }
   }
 
   private final KeptResults results;
-  private final Map<Key, Receipt> byKey = new HashMap<>();
+  private final OwnedRows<Receipt> byKey = new OwnedRows<>();
   private final PriorityQueue<Receipt> byExpiry =
       new PriorityQueue<>(1, Comparator.comparingLong(receipt -> receipt.expiresAt));
 
@@ -38,17 +50,26 @@ final class Receipts {
     return byKey.size();
   }
 
+  boolean hadOwner() {
+    return byKey.hadOwner();
+  }
+
+  /** Returns the time until the next outcome expires, {@link Long#MAX_VALUE} without one. */
+  long leftMillis(long clock) {
+    return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.element().expiresAt - clock;
+  }
+
   /** Returns the answer to a repeated request, or null if the key is unknown. */
-  @Nullable Outcome find(Key key, long fingerprint) {
-    Receipt receipt = byKey.get(key);
+  @Nullable Outcome find(Key key, Id owner, long fingerprint) {
+    Receipt receipt = byKey.find(key, owner);
     if (receipt == null) {
       return null;
     }
     return receipt.fingerprint == fingerprint ? receipt.outcome() : Outcome.of(Kind.MISMATCH);
   }
 
-  void keep(Key key, long fingerprint, long expiresAt, Outcome outcome) {
-    Receipt receipt = new Receipt(key, fingerprint, expiresAt, outcome);
+  void keep(Key key, Id owner, long fingerprint, long expiresAt, Outcome outcome) {
+    Receipt receipt = new Receipt(key, owner, fingerprint, expiresAt, outcome);
     add(receipt);
     if (outcome.kind() == Kind.RESULT) {
       results.add(receipt);
@@ -59,21 +80,19 @@ final class Receipts {
   void keepAll(List<HostedImage.ReceiptRow> rows) {
     rows.stream()
         .sorted(Comparator.comparingLong(HostedImage.ReceiptRow::leftMillis))
-        .forEach(row -> keep(row.key(), row.fingerprint(), row.leftMillis(), row.outcome()));
+        .forEach(row -> keep(row.key(), row.owner(), row.fingerprint(), row.leftMillis(), row.outcome()));
   }
 
   /** Adds a receipt, and leaves it to the caller to count its result. */
   void add(Receipt receipt) {
-    if (byKey.putIfAbsent(receipt.key, receipt) != null) {
-      throw new IllegalArgumentException(receipt.key + " is there twice");
-    }
+    byKey.add(receipt);
     byExpiry.add(receipt);
   }
 
   void expire(long clock) {
     while (!byExpiry.isEmpty() && byExpiry.element().expiresAt <= clock) {
       Receipt receipt = byExpiry.remove();
-      byKey.remove(receipt.key);
+      byKey.remove(receipt);
       results.remove(receipt);
     }
   }
@@ -81,7 +100,7 @@ final class Receipts {
   List<HostedImage.ReceiptRow> rows(long clock) {
     return byExpiry.stream()
         .map(
-            r -> new HostedImage.ReceiptRow(r.key, r.fingerprint, r.expiresAt - clock, r.outcome()))
+            r -> new HostedImage.ReceiptRow(r.key, r.owner, r.fingerprint, r.expiresAt - clock, r.outcome()))
         .toList();
   }
 }

@@ -112,7 +112,7 @@ final class Reshaping {
         .map(
             r ->
                 new ReceiptRow(
-                    r.key(), r.fingerprint(), r.leftMillis(), r.outcome().withoutEntry()))
+                    r.key(), r.owner(), r.fingerprint(), r.leftMillis(), r.outcome().withoutEntry()))
         .toList();
   }
 

@@ -14,12 +14,16 @@ enum RowKind {
   CLOSED_LANE(2, 3),
   /** Key, fingerprint, time left, outcome. */
   ID(3, 0),
+  /** The owner, and then the fields of {@link #ID}. Since release 0.3.0. */
+  OWNED_ID(3, 1),
   /** Key, due time, index, time to keep the outcome, commands. */
   OPEN_TICKET(4, 0),
   /** Fields as in {@link #ID}. */
   SETTLED_TICKET(4, 1),
   /** Fields as in {@link #OPEN_TICKET}. */
   TIMER(5, 0),
+  /** The owner, and then the fields of {@link #TIMER}. Since release 0.3.0. */
+  OWNED_TIMER(5, 1),
   /** First and last index of a range. */
   SKIPPED(6, 0);
 
@@ -31,6 +35,15 @@ enum RowKind {
   RowKind(int section, int tag) {
     this.section = section;
     this.tag = (byte) tag;
+  }
+
+  /** Returns the kind for such a row if it has an owner. */
+  RowKind owned() {
+    return switch (this) {
+      case ID -> OWNED_ID;
+      case TIMER -> OWNED_TIMER;
+      default -> throw new IllegalArgumentException("a row of the kind " + this + " has no owner");
+    };
   }
 
   static RowKind of(int section, byte tag) {

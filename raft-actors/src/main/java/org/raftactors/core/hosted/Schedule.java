@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -9,44 +10,58 @@ import org.jspecify.annotations.Nullable;
 
 /** Deferred commands, by key and in the order in which they are due. */
 final class Schedule {
-  private final Map<Key, Deferred> byKey = new HashMap<>();
+  private final OwnedRows<Deferred> byKey = new OwnedRows<>();
   private final TreeSet<Deferred> byDue =
       new TreeSet<>(
           Comparator.comparingLong(Deferred::dueMillis)
               .thenComparingLong(Deferred::index)
-              .thenComparing(Deferred::key));
+              .thenComparing(OwnedRows.ORDER));
   private long bytes;
 
   int size() {
     return byKey.size();
   }
 
-  @Nullable Deferred get(Key key) {
-    return byKey.get(key);
+  /** Returns the size of all commands. */
+  long bytes() {
+    return bytes;
   }
 
-  /** True if the bounds would hold after {@link #put}. */
+  boolean hadOwner() {
+    return byKey.hadOwner();
+  }
+
+  @Nullable Deferred get(Key key) {
+    return find(key, Envelope.NO_OWNER);
+  }
+
+  @Nullable Deferred find(Key key, Id owner) {
+    return byKey.find(key, owner);
+  }
+
+  Collection<Deferred> findAll(Key key) {
+    return byKey.findAll(key);
+  }
+
+  /** True if the bounds would hold with this one in place of the one that it matches. */
   boolean hasRoomFor(Deferred deferred, int maxCount) {
-    Deferred replaced = byKey.get(deferred.key());
+    Deferred replaced = find(deferred.key(), deferred.owner());
     long others = bytes - (replaced == null ? 0 : replaced.packed().length);
     return (replaced != null || size() < maxCount)
         && others + deferred.packed().length <= HostedTable.MAX_DEFERRED_BYTES;
   }
 
   void put(Deferred deferred) {
-    remove(deferred.key());
-    byKey.put(deferred.key(), deferred);
+    byKey.add(deferred);
     byDue.add(deferred);
     bytes += deferred.packed().length;
   }
 
-  boolean remove(Key key) {
-    Deferred removed = byKey.remove(key);
-    if (removed != null) {
-      byDue.remove(removed);
-      bytes -= removed.packed().length;
-    }
-    return removed != null;
+  /** Removes one that is here. */
+  void remove(Deferred deferred) {
+    byKey.remove(deferred);
+    byDue.remove(deferred);
+    bytes -= deferred.packed().length;
   }
 
   @Nullable Deferred first() {

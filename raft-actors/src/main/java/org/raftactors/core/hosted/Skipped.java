@@ -34,8 +34,8 @@ public final class Skipped {
     if (entry.kind() != EntryKind.HOSTED || indexes.contains(entry.index())) {
       return Body.NONE;
     }
-    HostedEntry hosted = EntryFormat.readOrNull(payload);
-    return hosted != null && mayApply(hosted) ? hosted.body() : Body.NONE;
+    Envelope read = EntryFormat.readOrNull(payload);
+    return read != null && mayApply(read.entry()) ? read.entry().body() : Body.NONE;
   }
 
   /** False if the entry itself shows that it applies nothing: its index need not be kept. */

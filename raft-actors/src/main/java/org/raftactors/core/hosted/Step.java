@@ -14,14 +14,18 @@ final class Step<X extends Exception> {
   /** The table's clock at this entry. */
   final long clock;
 
+  /** The digest of the request's key, or {@link Envelope#NO_OWNER}. */
+  final Id owner;
+
   private final HostedEntry hosted;
   private final HostedTable.Machine<X> machine;
   private boolean applied;
 
-  Step(LogEntry entry, long clock, HostedEntry hosted, HostedTable.Machine<X> machine) {
+  Step(LogEntry entry, long clock, Envelope read, HostedTable.Machine<X> machine) {
     this.entry = entry;
     this.clock = clock;
-    this.hosted = hosted;
+    this.hosted = read.entry();
+    this.owner = read.owner();
     this.machine = machine;
   }
 

@@ -20,6 +20,9 @@ final class TableState {
   private static final long SET_FINGERPRINT = -7;
   private static final long CANCEL_FINGERPRINT = -9;
 
+  /** Heap that an id, a ticket, a timer or a lane takes, without results and commands. */
+  private static final long ROW_BYTES = 240;
+
   final KeptResults results;
   final Lanes lanes;
   final Receipts ids;
@@ -60,14 +63,50 @@ final class TableState {
     return lanes.isEmpty() && ids.size() == 0 && tickets.isEmpty() && timers.pending.size() == 0;
   }
 
-  /** Moves the clock to an entry, and returns true if something may have expired. */
-  boolean pass(long timestampMillis) {
+  TableUsage usage() {
+    long ticketCount = (long) tickets.open.size() + tickets.settled.size();
+    long rows = ticketCount + ids.size() + timers.pending.size() + lanes.size();
+    long commands = tickets.open.bytes() + timers.pending.bytes();
+    return new TableUsage(
+        ids.size(),
+        ticketCount,
+        timers.pending.size(),
+        lanes.size(),
+        rows * ROW_BYTES + commands + results.recordBytes());
+  }
+
+  long leftMillis() {
+    return Math.min(
+        Math.min(ids.leftMillis(clock), lanes.leftMillis(clock)),
+        tickets.leftMillis(clock, lastEntryMillis));
+  }
+
+  /** Tells whether a request retries a known one, or cancels a pending timer. */
+  boolean knows(HostedEntry entry, Id owner) {
+    long position = entry.position();
+    if (entry instanceof Once e) {
+      return ids.find(new Key(position, e.id()), owner, 0) != null;
+    } else if (entry instanceof SetTimer e) {
+      return ids.find(new Key(position, e.request()), owner, 0) != null;
+    } else if (entry instanceof CancelTimer e) {
+      return timers.isPending(e, owner) || ids.find(new Key(position, e.request()), owner, 0) != null;
+    }
+    return entry instanceof Prepare e && tickets.knows(new Key(position, e.ticket()));
+  }
+
+  /**
+   * Moves the clock to an entry, and returns true if something may have expired.
+   *
+   * @param quietMillis the part of the gap before the entry that its leader has measured
+   */
+  boolean pass(long timestampMillis, long quietMillis) {
     long elapsed = timestampMillis - lastEntryMillis;
     lastEntryMillis = timestampMillis;
     if (elapsed <= 0) {
       return false;
     }
-    clock += Math.min(elapsed, HostedTable.MAX_STEP_MILLIS);
+    long step = Math.min(elapsed, HostedTable.MAX_STEP_MILLIS);
+    clock += Math.max(step, Math.min(elapsed, quietMillis));
     lanes.expire(clock);
     ids.expire(clock);
     tickets.expire(clock, timestampMillis);
@@ -99,7 +138,7 @@ final class TableState {
   private <X extends Exception> Outcome once(
       HostedEntry entry, Id id, long fingerprint, long keepMillis, Step<X> step) throws X {
     Key key = new Key(entry.position(), id);
-    Outcome first = ids.find(key, fingerprint);
+    Outcome first = ids.find(key, step.owner, fingerprint);
     if (first != null) {
       return first;
     }
@@ -107,18 +146,29 @@ final class TableState {
       return Outcome.of(Kind.ABSENT);
     }
     Outcome outcome =
-        ids.size() >= HostedTable.MAX_IDS ? Outcome.of(Kind.FULL) : execute(entry, step);
+        hasRoomFor(entry, step.owner) ? execute(entry, step) : Outcome.of(Kind.FULL);
     if (outcome.kind() != Kind.FULL) {
-      ids.keep(key, fingerprint, clock + keepMillis, outcome);
+      ids.keep(key, step.owner, fingerprint, clock + keepMillis, outcome);
     }
     return outcome;
   }
 
+  /**
+   * A pending timer can be cancelled beyond the bound, which adds one id for each timer at most. An
+   * entry without an owner is decided as release 0.2.0 decides it.
+   */
+  private boolean hasRoomFor(HostedEntry entry, Id owner) {
+    return ids.size() < HostedTable.MAX_IDS
+        || (entry instanceof CancelTimer cancel
+            && !owner.equals(Envelope.NO_OWNER)
+            && timers.isPending(cancel, owner));
+  }
+
   private <X extends Exception> Outcome execute(HostedEntry entry, Step<X> step) throws X {
     if (entry instanceof SetTimer set) {
-      return timers.set(set, step.entry);
+      return timers.set(set, step.owner, step.entry);
     }
-    return entry instanceof CancelTimer cancel ? timers.cancel(cancel, step.entry) : step.apply();
+    return entry instanceof CancelTimer cancel ? timers.cancel(cancel, step.owner, step.entry) : step.apply();
   }
 
   HostedImage.Rows rows() {

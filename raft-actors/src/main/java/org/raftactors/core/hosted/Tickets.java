@@ -40,7 +40,7 @@ final class Tickets {
     }
     long expiry = at.timestampMillis() + entry.ttlMillis();
     Deferred ticket =
-        new Deferred(key, expiry, at.index(), entry.keepMillis(), BodyFormat.pack(entry.body()));
+        new Deferred(key, Envelope.NO_OWNER, expiry, at.index(), entry.keepMillis(), BodyFormat.pack(entry.body()));
     if (!open.hasRoomFor(ticket, HostedTable.MAX_TICKETS - settled.size())) {
       return Outcome.of(Kind.FULL);
     }
@@ -70,12 +70,23 @@ final class Tickets {
     }
   }
 
+  boolean knows(Key key) {
+    return open.get(key) != null || outcomeOf(key) != null;
+  }
+
+  /** Returns the time until a ticket or an outcome expires, {@link Long#MAX_VALUE} without one. */
+  long leftMillis(long clock, long logMillis) {
+    Deferred first = open.first();
+    return Math.min(
+        settled.leftMillis(clock), first == null ? Long.MAX_VALUE : first.dueMillis() - logMillis);
+  }
+
   @Nullable Outcome outcomeOf(Key key) {
-    return settled.find(key, 0);
+    return settled.find(key, Envelope.NO_OWNER, 0);
   }
 
   private void settle(Deferred ticket, Outcome outcome, long clock) {
-    open.remove(ticket.key());
-    settled.keep(ticket.key(), 0, clock + ticket.keepMillis(), outcome);
+    open.remove(ticket);
+    settled.keep(ticket.key(), Envelope.NO_OWNER, 0, clock + ticket.keepMillis(), outcome);
   }
 }

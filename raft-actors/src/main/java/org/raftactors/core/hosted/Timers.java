@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
@@ -12,32 +13,58 @@ import org.raftactors.core.log.LogEntry;
 final class Timers {
   final Schedule pending = new Schedule();
 
-  Outcome set(SetTimer entry, LogEntry at) {
+  Outcome set(SetTimer entry, Id owner, LogEntry at) {
     Key key = new Key(entry.position(), entry.timer());
     long due = Math.max(entry.atMillis(), at.timestampMillis() + entry.delayMillis());
-    Deferred timer = new Deferred(key, due, at.index(), 0, BodyFormat.pack(entry.body()));
+    Deferred timer = new Deferred(key, owner, due, at.index(), 0, BodyFormat.pack(entry.body()));
     if (!pending.hasRoomFor(timer, HostedTable.MAX_TIMERS)) {
       return Outcome.of(Kind.FULL);
     }
+    remove(key, owner);
     pending.put(timer);
     return Outcome.at(Kind.DONE, at);
   }
 
-  Outcome cancel(CancelTimer entry, LogEntry at) {
-    boolean wasPending = pending.remove(new Key(entry.position(), entry.timer()));
+  Outcome cancel(CancelTimer entry, Id owner, LogEntry at) {
+    boolean wasPending = remove(new Key(entry.position(), entry.timer()), owner);
     return Outcome.at(wasPending ? Kind.DONE : Kind.ABSENT, at);
   }
 
+  /** Tells whether the request would cancel a timer. */
+  boolean isPending(CancelTimer entry, Id owner) {
+    return pending.find(new Key(entry.position(), entry.timer()), owner) != null;
+  }
+
+  private boolean remove(Key key, Id owner) {
+    Deferred timer = pending.find(key, owner);
+    if (timer != null) {
+      pending.remove(timer);
+    }
+    return timer != null;
+  }
+
+  /** The entry names no owner. The index that set a timer tells it from those of other keys. */
+  private @Nullable Deferred firedBy(Fire entry) {
+    Deferred earliest = null;
+    for (Deferred timer : pending.findAll(new Key(entry.position(), entry.timer()))) {
+      boolean other = timer.index() != entry.setIndex() || !entry.body().equals(timer.body());
+      if (!other && (earliest == null || timer.dueMillis() < earliest.dueMillis())) {
+        earliest = timer;
+      }
+    }
+    return earliest;
+  }
+
   <X extends Exception> Outcome fire(Fire entry, Step<X> step) throws X {
-    Deferred timer = pending.get(new Key(entry.position(), entry.timer()));
-    if (timer == null || timer.index() != entry.setIndex() || !entry.body().equals(timer.body())) {
+    Deferred timer = firedBy(entry);
+    if (timer == null) {
       return Outcome.of(Kind.ABSENT);
     }
     if (step.entry.timestampMillis() < timer.dueMillis()) {
       return Outcome.of(Kind.EARLY);
     }
     Outcome outcome = step.apply();
-    pending.remove(timer.key());
+    pending.remove(timer);
     return outcome;
   }
 

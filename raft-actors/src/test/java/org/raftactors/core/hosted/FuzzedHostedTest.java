@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -34,6 +35,26 @@ class FuzzedHostedTest {
         HostedFormatsTest.ENTRIES.stream().map(Map.Entry::getKey).toList());
   }
 
+  @Test
+  void damagedEnvelopes_neverStopATable() {
+    fuzz(
+        (Envelope read) ->
+            read.quietMillis() > 0
+                ? Envelope.quiet(read.quietMillis())
+                : Envelope.encode(read.entry(), read.owner()),
+        bytes -> {
+          applyTwiceAndRestore(bytes);
+          return Envelope.decode(Payload.of(bytes));
+        },
+        Stream.concat(
+                Stream.of(Envelope.decode(Payload.of(Envelope.quiet(20_000)))),
+                HostedFormatsTest.ENTRIES.stream()
+                    .map(Map.Entry::getKey)
+                    .filter(Envelope::canBeOwned)
+                    .map(entry -> new Envelope(entry, new Id(8, 9), 0)))
+            .toList());
+  }
+
   private static void applyTwiceAndRestore(byte[] bytes) {
     TestTable log = HostedFormatsTest.sample();
     try {
@@ -52,6 +73,7 @@ class FuzzedHostedTest {
         bytes -> Images.restore(bytes, 1_000).image(),
         List.of(
             HostedFormatsTest.sample().table.image(),
+            HostedFormatsTest.ownedSample().table.image(),
             HostedFormatsTest.sample().table.split(8, position -> true).image()));
   }
 

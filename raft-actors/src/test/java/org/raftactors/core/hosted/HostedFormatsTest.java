@@ -66,6 +66,7 @@ class HostedFormatsTest {
   /** A table with a row of each kind. */
   static TestTable sample() {
     TestTable log = new TestTable(KeptResults.OVERHEAD_BYTES + 1);
+    log.owner = Envelope.NO_OWNER;
     LaneId lane = log.open(90);
     log.apply(new Numbered(5, lane, 1, 0, 0, A));
     log.apply(new Numbered(5, lane, 2, 1, 0, A));
@@ -104,6 +105,36 @@ class HostedFormatsTest {
     assertThat(Images.bytes(Images.restore(bytes(IMAGE), 1_000).image())).isEqualTo(bytes(IMAGE));
   }
 
+  /** A table with the rows that have an owner. */
+  static TestTable ownedSample() {
+    TestTable log = new TestTable();
+    log.owner = new Id(8, 9);
+    log.apply(new SetTimer(1, ID, new Id(4, 5), 60, 0, 70, A));
+    return log;
+  }
+
+  @Test
+  void version2_keepsItsBytes() {
+    Once once = new Once(1, ID, 4, 5, A);
+    byte[] owned = bytes("0200 #8 #9 010400 #1 #2 #3 #4 #5 61");
+    assertThat(Envelope.encode(once, new Id(8, 9))).isEqualTo(owned);
+    assertThat(Envelope.decode(Payload.of(owned))).isEqualTo(new Envelope(once, new Id(8, 9), 0));
+    assertThat(Envelope.quiet(7)).isEqualTo(bytes("0201 #7"));
+    assertThat(Envelope.quiet(0)).isEqualTo(bytes("010004 #0"));
+
+    byte[] image =
+        bytes(
+            """
+            02 00000009 00 #1000000
+            03 0000004e 01 #8 #9 #1 #4 #5 #-7 #60 00000011 07 #1 #2
+            05 00000047 01 #8 #9 #1 #2 #3 #1000070 #1 #0 00000002 00 61
+            """);
+    assertThat(Images.bytes(ownedSample().table.image())).isEqualTo(image);
+    assertThat(Images.bytes(Images.restore(image, 1_000).image())).isEqualTo(image);
+    assertThat(Images.restore(image, 1_000).needsThirdRelease()).isTrue();
+    assertThat(sample().table.needsThirdRelease()).isFalse();
+  }
+
   @Test
   void closedLane_keepsItsBytes() {
     byte[] image =
@@ -137,7 +168,13 @@ class HostedFormatsTest {
             "010008 #0",
             "010104 #0 #0",
             "010001 #0 7fffffff",
-            "010002 #0 01ff")) {
+            "010002 #0 01ff",
+            "02",
+            "0201 #0",
+            "0201 #1 00",
+            "0202 #1",
+            "0200 #0 #0 010400 #1 #2 #3 #4 #5 61",
+            "0200 #8 #9 010000 #1 61")) {
       LogEntry entry = log.append(bytes(text));
       assertThat(log.apply(entry).kind()).as(text).isEqualTo(Kind.MALFORMED);
       assertThat(log.table.skipped().appliedBy(entry)).isEqualTo(Body.NONE);
@@ -148,10 +185,10 @@ class HostedFormatsTest {
 
   @Test
   void laterFormats_areRefusedByName() {
-    Payload later = Payload.of(bytes("020000 #1 61"));
+    Payload later = Payload.of(bytes("030000 #1 61"));
     assertThat(HostedEntry.isNewer(later)).isTrue();
     assertThatThrownBy(() -> HostedEntry.decode(later))
-        .hasMessageContainingAll("version 2", "version 1");
+        .hasMessageContainingAll("version 3", "version 2");
     assertThatThrownBy(() -> Images.restore(bytes("07 00000001 00"), 0))
         .hasMessageContaining("section 7");
   }

@@ -250,7 +250,7 @@ class HostedTableTest {
   }
 
   @Test
-  void session_losesItsResultsInOrder_soThatItsSnapshotCanBeRead() {
+  void session_losesItsResultsInOrder_whenALaterOneIsLarge() {
     TestTable small = new TestTable(10_000);
     LaneId lane = small.open(100);
     small.apply(new Numbered(0, lane, 1, 0, 0, A));

@@ -19,7 +19,7 @@ class SessionBeyondTheBoundTest implements Listener<String> {
   private final List<String> ends = new ArrayList<>();
 
   @Test
-  void session_isRefusedAtItsFirstAnswer_andWorksOnceThereIsRoom() {
+  void session_isRefusedAtOnce_untilThereIsRoom() {
     LaneId first = log.open(100);
     for (int i = 1; i < HostedTable.MAX_LANES; i++) {
       log.open(100);

@@ -19,6 +19,9 @@ final class TestTable {
   long millis = 1_000_000;
   long index;
 
+  /** The key of the following request ids and timers. Release 0.2.0 sends none. */
+  Id owner = new Id(1, 1);
+
   TestTable() {
     this(Long.MAX_VALUE);
   }
@@ -50,7 +53,7 @@ final class TestTable {
   }
 
   Outcome apply(HostedEntry entry) {
-    return apply(append(entry.encode()));
+    return apply(append(Envelope.encode(entry, Envelope.canBeOwned(entry) ? owner : Envelope.NO_OWNER)));
   }
 
   void expect(Kind kind, HostedEntry entry) {

@@ -75,6 +75,18 @@ final class HostedBugs {
               UNTRUE,
               edit("TableState", "new Key(entry.position(), id)", "new Key(0, id)")),
           bug(
+              "id-without-its-owner",
+              UNTRUE,
+              edit("TableState", "ids.find(key, step.owner,", "ids.find(key, Envelope.NO_OWNER,")),
+          bug(
+              "row-of-an-older-release-not-found",
+              TWICE + "|" + UNTRUE + "|" + NOT_PENDING,
+              edit("OwnedRows", " || row.owner().equals(Envelope.NO_OWNER) ?", " ?")),
+          bug(
+              "retry-from-a-lagging-node-not-found",
+              TWICE + "|" + UNTRUE + "|" + NOT_PENDING,
+              edit("OwnedRows", "return any || row", "return row")),
+          bug(
               "fingerprint-ignored",
               UNTRUE,
               edit("Receipts", "receipt.fingerprint == fingerprint", "true")),
@@ -105,7 +117,7 @@ final class HostedBugs {
           bug(
               "fired-timer-stays-pending",
               TWICE + "|never forgotten|" + UNTRUE,
-              edit("Timers", "pending.remove(timer.key());", "")),
+              edit("Timers", "step.apply();\n    pending.remove(timer);", "step.apply();")),
           bug(
               "fire-of-an-earlier-set",
               TWICE + "|" + NOT_PENDING,

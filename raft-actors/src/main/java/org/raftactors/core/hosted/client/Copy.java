@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted.client;
 
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 
 /**
@@ -9,4 +10,9 @@ import org.raftactors.core.hosted.HostedEntry;
  * @param entry the entry to propose, with the fields as of this sending
  * @param <T> the caller's tag of a request
  */
-public record Copy<T>(Request<T> request, HostedEntry entry) {}
+public record Copy<T>(Request<T> request, HostedEntry entry) {
+  /** {@return the bytes to propose} */
+  public byte[] encode() {
+    return Envelope.encode(entry, request.owner);
+  }
+}

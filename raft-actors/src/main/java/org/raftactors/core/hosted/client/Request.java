@@ -1,5 +1,7 @@
 package org.raftactors.core.hosted.client;
 
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Id;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
@@ -16,6 +18,9 @@ public final class Request<T> {
   /** The entry to send. A lane adds its own fields to each copy of a command. */
   final HostedEntry entry;
 
+  /** The digest of its key, or {@link Envelope#NO_OWNER}. */
+  final Id owner;
+
   /** Number in the present lane, 0 without one. */
   long number;
 
@@ -28,6 +33,11 @@ public final class Request<T> {
   boolean withdrawn;
 
   Request(@Nullable T tag, HostedEntry entry) {
+    this(tag, entry, Envelope.NO_OWNER);
+  }
+
+  private Request(@Nullable T tag, HostedEntry entry, Id owner) {
+    this.owner = owner;
     this.tag = tag;
     this.entry = entry;
   }
@@ -41,6 +51,18 @@ public final class Request<T> {
    */
   public static <T> Request<T> of(T tag, HostedEntry entry) {
     return new Request<>(tag, entry);
+  }
+
+  /**
+   * {@return a request for a {@link Repeater}, whose copies name the owner of its id or timer}
+   *
+   * @param tag the caller's tag
+   * @param entry the entry to send
+   * @param owner the digest of its key, or {@link Envelope#NO_OWNER}
+   * @param <T> the caller's tag
+   */
+  public static <T> Request<T> of(T tag, HostedEntry entry, Id owner) {
+    return new Request<>(tag, entry, owner);
   }
 
   /** {@return position of its key} */

@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted.simulation;
 
+import org.raftactors.core.hosted.Envelope;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -100,21 +101,39 @@ final class Callers implements Listener<Call> {
     }
     submit(
         sessions.get(session - 1),
-        new Call(calls, session, new Plain(position(), body()), post.now()));
+        new Call(calls, session, new Plain(position(), body()), Envelope.NO_OWNER, post.now()));
   }
 
   /** A new id, the same request again, or its id with another key or another fingerprint. */
   private void withId() {
     withIds.removeIf(this::isOverdue);
     if (withIds.isEmpty() || random.nextBoolean()) {
-      withIds.add(submit(new Once(position(), new Id(0, calls), 0, KEEP, body()), post.now()));
+      Id id = new Id(0, calls);
+      withIds.add(submit(new Once(position(), id, 0, KEEP, body()), usualKey(id), post.now()));
       return;
     }
     Call first = any(withIds);
     Once once = (Once) first.entry();
     Once otherKey = new Once(-calls, once.id(), 0, KEEP, body());
     Once otherRequest = new Once(once.position(), once.id(), calls, KEEP, body());
-    submit(any(List.of(once, otherKey, otherRequest)), first.begunAt());
+    if (isShared(once.id()) && random.nextInt(3) == 0) {
+      Id samePosition = new Id(2, calls);
+      submit(new Once(once.position(), once.id(), 0, KEEP, body()), samePosition, first.begunAt());
+    } else {
+      submit(any(List.of(once, otherKey, otherRequest)), usualKey(once.id()), first.begunAt());
+    }
+  }
+
+  /**
+   * Tells whether several keys with one position use an id or a timer. The other ids and timers
+   * have one key, which a node of release 0.2.0 or with a lagging map does not name.
+   */
+  private static boolean isShared(Id name) {
+    return name.low() % 2 == 1;
+  }
+
+  private Id usualKey(Id name) {
+    return isShared(name) || random.nextBoolean() ? Oracle.USUAL_KEY : Envelope.NO_OWNER;
   }
 
   private void ticket() {
@@ -122,11 +141,12 @@ final class Callers implements Listener<Call> {
       Prepare prepare =
           new Prepare(position(), new Id(0, calls), random.nextInt(1, 30_000), KEEP, body());
       tickets.add(prepare);
-      submit(prepare, post.now());
+      submit(prepare, Envelope.NO_OWNER, post.now());
     } else {
       Prepare ticket = any(tickets);
       submit(
           new Decide(ticket.position(), ticket.ticket(), random.nextInt(3) > 0, Body.NONE),
+          Envelope.NO_OWNER,
           post.now());
     }
   }
@@ -139,18 +159,19 @@ final class Callers implements Listener<Call> {
         random.nextInt(4) == 0
             ? new CancelTimer(position(), timer, request, KEEP)
             : new SetTimer(position(), timer, request, KEEP, at, 500L * random.nextInt(4), body()),
+        isShared(timer) && random.nextBoolean() ? new Id(2, 0) : usualKey(timer),
         post.now());
   }
 
-  private Call submit(HostedEntry entry, long begunAt) {
-    return submit(repeater, new Call(calls, 0, entry, begunAt));
+  private Call submit(HostedEntry entry, Id owner, long begunAt) {
+    return submit(repeater, new Call(calls, 0, entry, owner, begunAt));
   }
 
   private Call submit(Sender sender, Call call) {
     oracle.begun(call);
-    pending.add(
-        new Pending(
-            call, sender, sender.channel(call.entry().position()).submit(call, call.entry())));
+    Request<Call> request = Request.of(call, call.entry(), call.owner());
+    sender.channel(request.position()).adopt(request);
+    pending.add(new Pending(call, sender, request));
     return call;
   }
 
@@ -183,7 +204,7 @@ final class Callers implements Listener<Call> {
       Consumer<Outcome> reply = outcome -> post.send(() -> channel.answered(copy, outcome));
       post.send(
           () -> {
-            if (!partitions.propose(to, copy.entry(), reply)) {
+            if (!partitions.propose(to, copy, reply)) {
               post.send(() -> channel.refused(copy, false));
             }
           });

@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted.simulation;
 
+import org.raftactors.core.hosted.Envelope;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -25,7 +26,14 @@ import org.raftactors.core.log.LogEntry;
 
 /** The promises to callers, judged by the committed log and by what reached the state machine. */
 final class Oracle {
-  private record Name(long position, Id id) {}
+  /** The key that a request without an owner is for. */
+  static final Id USUAL_KEY = new Id(1, 1);
+
+  private record Name(long position, Id id, Id owner) {
+    Name {
+      owner = owner.equals(Envelope.NO_OWNER) ? USUAL_KEY : owner;
+    }
+  }
 
   private record Waiting(Body body, long dueMillis) {}
 
@@ -41,6 +49,7 @@ final class Oracle {
   private final Map<Id, Waiting> tickets = new HashMap<>();
   private final Map<Id, Kind> decisions = new HashMap<>();
   private final Map<Name, Waiting> timers = new HashMap<>();
+  private final Map<Body, Name> timerWith = new HashMap<>();
   private final Map<Id, Kind> timerRequests = new HashMap<>();
 
   private boolean reshaped;
@@ -74,12 +83,14 @@ final class Oracle {
     return wanted.computeIfAbsent(body, key -> new ArrayList<>());
   }
 
-  void committed(LogEntry at, HostedEntry entry, boolean applied, Outcome outcome) {
+  void committed(LogEntry at, boolean applied, Outcome outcome) {
+    Envelope read = Envelope.decode(at.payload());
+    HostedEntry entry = read.entry();
     boolean question = entry instanceof Numbered && entry.body().isEmpty();
     seen.add((question ? "Question" : entry.getClass().getSimpleName()) + " " + outcome.kind());
     long millis = at.timestampMillis();
     if (applied) {
-      applied(at, entry);
+      applied(at, entry, read.owner());
     }
     if (entry instanceof Prepare e) {
       tickets.putIfAbsent(e.ticket(), new Waiting(e.body(), millis + e.ttlMillis()));
@@ -92,18 +103,19 @@ final class Oracle {
       decided(e, millis, applied);
     } else if (entry instanceof SetTimer e && timerRequests.put(e.request(), Kind.DONE) == null) {
       long due = Math.max(e.atMillis(), millis + e.delayMillis());
-      timers.put(new Name(e.position(), e.timer()), new Waiting(e.body(), due));
+      timers.put(new Name(e.position(), e.timer(), read.owner()), new Waiting(e.body(), due));
+      timerWith.put(e.body(), new Name(e.position(), e.timer(), read.owner()));
     } else if (entry instanceof CancelTimer e && !timerRequests.containsKey(e.request())) {
-      boolean wasPending = timers.remove(new Name(e.position(), e.timer())) != null;
+      boolean wasPending = timers.remove(new Name(e.position(), e.timer(), read.owner())) != null;
       timerRequests.put(e.request(), wasPending ? Kind.DONE : Kind.ABSENT);
     } else if (entry instanceof Fire e && applied) {
-      Waiting timer = timers.remove(new Name(e.position(), e.timer()));
+      Waiting timer = timers.remove(timerWith.get(e.body()));
       require(timer != null && timer.body().equals(e.body()), "fired but not pending", e);
       require(timer != null && timer.dueMillis() <= millis, "fired early", e);
     }
   }
 
-  private void applied(LogEntry at, HostedEntry entry) {
+  private void applied(LogEntry at, HostedEntry entry, Id owner) {
     require(appliedAt.put(entry.body(), at) == null, "applied twice", entry);
     List<Call> calls = callsOf(entry.body());
     require(!calls.isEmpty(), "refused but applied", entry);
@@ -113,7 +125,7 @@ final class Oracle {
       Integer before = reshaped ? ofKey : lastOfSession.put(call.session(), call.number());
       require(before == null || before < call.number(), "out of order", call);
     } else if (entry instanceof Once e) {
-      require(ownerOfId.put(new Name(e.position(), e.id()), e.body()) == null, "applied twice", e);
+      require(ownerOfId.put(new Name(e.position(), e.id(), owner), e.body()) == null, "applied twice", e);
     }
   }
 
@@ -132,10 +144,10 @@ final class Oracle {
 
   void answered(Call call, Outcome outcome) {
     seen.add("told " + outcome.kind());
-    require(isTrue(call.entry(), outcome), "untrue answer", List.of(outcome, call));
+    require(isTrue(call.entry(), call.owner(), outcome), "untrue answer", List.of(outcome, call));
   }
 
-  private boolean isTrue(HostedEntry entry, Outcome outcome) {
+  private boolean isTrue(HostedEntry entry, Id owner, Outcome outcome) {
     Kind kind = outcome.kind();
     if (entry instanceof Prepare e) {
       return kind == Kind.DONE && tickets.containsKey(e.ticket());
@@ -151,7 +163,7 @@ final class Oracle {
     } else if (entry instanceof CancelTimer e) {
       return kind == timerRequests.get(e.request());
     } else if (entry instanceof Once e && kind == Kind.MISMATCH) {
-      return !ownerOfId.getOrDefault(new Name(e.position(), e.id()), e.body()).equals(e.body());
+      return !ownerOfId.getOrDefault(new Name(e.position(), e.id(), owner), e.body()).equals(e.body());
     }
     return isResultOf(entry.body(), outcome);
   }

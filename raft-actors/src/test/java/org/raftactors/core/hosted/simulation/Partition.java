@@ -1,5 +1,7 @@
 package org.raftactors.core.hosted.simulation;
 
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.client.Copy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ final class Partition {
   private final List<Committed> log = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
   private Replica leader;
+  private long lastEntryAt;
   private long term;
   private long generation;
   private boolean sealed;
@@ -52,6 +55,7 @@ final class Partition {
       replicas.add(new Replica(id, log, KEPT.get(i), tables.get(i)));
     }
     this.leader = replicas.get(REPLICAS - 1);
+    this.lastEntryAt = post.now();
     this.term = id * 1_000; // no two logs share a term
   }
 
@@ -104,13 +108,17 @@ final class Partition {
     return replicas.get(random.nextInt(REPLICAS));
   }
 
-  void propose(HostedEntry entry, Consumer<Outcome> reply) {
-    commit(entry instanceof Decide decision ? leader.table().complete(decision) : entry);
+  void propose(Copy<Call> copy, Consumer<Outcome> reply) {
+    commit(copy.entry() instanceof Decide decision ? leader.table().complete(decision).encode() : copy.encode());
     leader.answerAt(log.size(), reply);
   }
 
   private void commit(HostedEntry entry) {
-    Committed made = commit(EntryKind.HOSTED, Payload.of(entry.encode()));
+    commit(entry.encode());
+  }
+
+  private void commit(byte[] bytes) {
+    Committed made = commit(EntryKind.HOSTED, Payload.of(bytes));
     long named = made.outcome().index();
     Oracle.require(
         named == 0
@@ -118,13 +126,14 @@ final class Partition {
                 && log.get((int) named - 1).entry().term() == made.outcome().term()),
         "token of another log",
         made);
-    oracle.committed(made.entry(), entry, !made.applied().isEmpty(), made.outcome());
+    oracle.committed(made.entry(), !made.applied().isEmpty(), made.outcome());
   }
 
   private Committed commit(EntryKind kind, Payload payload) {
     Committed made =
         Committed.by(reference, new LogEntry(log.size() + 1L, term, logMillis(), kind, payload));
     log.add(made);
+    lastEntryAt = post.now();
     return made;
   }
 
@@ -154,6 +163,7 @@ final class Partition {
               });
         }
       }
+      case 12 -> commit(Envelope.quiet(post.now() - lastEntryAt));
       default -> leader.apply(random.nextInt(30));
     }
   }

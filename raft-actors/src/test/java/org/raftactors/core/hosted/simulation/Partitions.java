@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted.simulation;
 
+import org.raftactors.core.hosted.client.Copy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -95,12 +96,13 @@ final class Partitions {
    * Proposes an entry, and returns false if the fence refuses it. Some late copies of a session
    * reach the next owner all the same, as those of a sender that keeps its lane do.
    */
-  boolean propose(Owner to, HostedEntry entry, Consumer<Outcome> reply) {
+  boolean propose(Owner to, Copy<Call> copy, Consumer<Outcome> reply) {
+    HostedEntry entry = copy.entry();
     boolean follows = entry instanceof HostedEntry.Numbered && random.nextBoolean();
     Owner at = follows ? map(newestVersion()).get(rangeOf(entry.position())) : to;
     boolean admitted = at.partition().admits(at.generation());
     if (admitted) {
-      at.partition().propose(entry, reply);
+      at.partition().propose(copy, reply);
     }
     return admitted;
   }

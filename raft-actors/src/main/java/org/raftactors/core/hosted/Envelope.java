@@ -1,0 +1,116 @@
+package org.raftactors.core.hosted;
+
+import java.nio.ByteBuffer;
+import org.raftactors.core.hosted.HostedEntry.CancelTimer;
+import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.hosted.HostedEntry.Plain;
+import org.raftactors.core.hosted.HostedEntry.SetTimer;
+import org.raftactors.core.log.Payload;
+
+/**
+ * Version 2 of a hosted entry, which replicas read from release 0.3.0 on. It begins with the version
+ * and a kind (bytes), and has one of two forms.
+ *
+ * <p>An <b>owned</b> entry continues with the digest of the request's key (two longs), called its
+ * owner, and an entry of version 1. Two keys can have the same position, and the owner tells their
+ * request ids and timers apart.
+ *
+ * <p>A <b>quiet</b> entry continues with a duration (long). Its leader has measured that much time
+ * without any entry, so the gap before it counts in full up to that duration.
+ *
+ * @param entry the request; for a quiet entry, a request that does nothing
+ * @param owner {@link #NO_OWNER} unless the entry is owned
+ * @param quietMillis 0 unless the entry is quiet
+ */
+public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
+  /** The owner of entries of version 1, and of what they store. It matches every owner. */
+  public static final Id NO_OWNER = new Id(0, 0);
+
+  /** Number of bytes that an owner adds to an entry. */
+  public static final int OWNER_BYTES = 2 + 2 * Long.BYTES;
+
+  static final byte VERSION = 2;
+
+  private static final byte OWNED = 0;
+  private static final byte QUIET = 1;
+  private static final HostedEntry NOTHING = new Plain(0, Body.NONE);
+
+  /**
+   * Encodes a request, in version 1 if it has no owner.
+   *
+   * @param entry a request; if it has an owner, a request with an id or for a timer
+   * @param owner the digest of its key, or {@link #NO_OWNER}
+   * @return the bytes for the log
+   */
+  public static byte[] encode(HostedEntry entry, Id owner) {
+    if (owner.equals(NO_OWNER)) {
+      return entry.encode();
+    }
+    byte[] bytes = EntryFormat.write(entry, OWNER_BYTES);
+    ByteBuffer.wrap(bytes).put(VERSION).put(OWNED).putLong(owner.high()).putLong(owner.low());
+    return bytes;
+  }
+
+  /**
+   * Encodes an entry that only lets time pass.
+   *
+   * @param millis the time since the last entry; 0 gives an entry of version 1, whose gap counts for
+   *     {@link HostedTable#MAX_STEP_MILLIS} at most
+   * @return the bytes for the log
+   */
+  public static byte[] quiet(long millis) {
+    return millis == 0
+        ? NOTHING.encode()
+        : ByteBuffer.allocate(2 + Long.BYTES).put(VERSION).put(QUIET).putLong(millis).array();
+  }
+
+  /**
+   * Reads an entry of either version. Its commands share the payload's array.
+   *
+   * @param payload the encoded entry
+   * @return its content
+   * @throws IllegalArgumentException if it is malformed, or of a later version
+   */
+  public static Envelope decode(Payload payload) {
+    return read(ByteBuffer.wrap(payload.bytes(), payload.offset(), payload.length()));
+  }
+
+  /**
+   * {@return true if only replicas from release 0.3.0 on can read the entry}
+   *
+   * @param payload the encoded entry
+   */
+  public static boolean isVersion2(Payload payload) {
+    return payload.length() > 0 && payload.bytes()[payload.offset()] == VERSION;
+  }
+
+  static Envelope read(ByteBuffer in) {
+    if (!in.hasRemaining() || in.get(in.position()) != VERSION) {
+      return new Envelope(EntryFormat.read(in), NO_OWNER, 0);
+    }
+    Buffers.available(in, 2 + Long.BYTES);
+    in.get();
+    byte kind = in.get();
+    long first = in.getLong();
+    if (kind == QUIET && first > 0 && !in.hasRemaining()) {
+      return new Envelope(NOTHING, NO_OWNER, first);
+    } else if (kind == OWNED && in.remaining() > Long.BYTES) {
+      Id owner = new Id(first, in.getLong());
+      HostedEntry entry = EntryFormat.read(in);
+      if (!owner.equals(NO_OWNER) && canBeOwned(entry)) {
+        return new Envelope(entry, owner, 0);
+      }
+    }
+    throw new IllegalArgumentException(
+        "a hosted entry of version 2 and kind " + kind + " is malformed");
+  }
+
+  /**
+   * {@return true if the request names something that belongs to a key: a request id or a timer}
+   *
+   * @param entry any request
+   */
+  public static boolean canBeOwned(HostedEntry entry) {
+    return entry instanceof Once || entry instanceof SetTimer || entry instanceof CancelTimer;
+  }
+}
