@@ -1,6 +1,5 @@
 package org.raftactors.actor;
 
-import org.raftactors.core.hosted.Envelope;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
@@ -179,7 +179,11 @@ final class Peers {
       case NO_OP, COMMAND -> true;
       case CONFIGURATION ->
           peer.level >= (Attachment.of(entry) == null ? 1 : PeerMessage.RESHAPE_LEVEL);
-      case HOSTED -> peer.level >= (Envelope.isVersion2(entry.payload()) ? PeerMessage.THIRD_RELEASE_LEVEL : PeerMessage.HOSTED_LEVEL);
+      case HOSTED ->
+          peer.level
+              >= (Envelope.isVersion2(entry.payload())
+                  ? PeerMessage.THIRD_RELEASE_LEVEL
+                  : PeerMessage.HOSTED_LEVEL);
     };
   }
 

@@ -21,6 +21,7 @@ import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
+import org.raftactors.cluster.node.LevelGate;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -45,19 +46,23 @@ final class HostedRequests<C, R> {
 
   private final Function<? super C, String> typeOf;
   private final HostedScope scope;
+  private final HostedSender withTickets;
+
+  /** Sends request ids and timers, which belong to a key. */
   private final HostedSender withIds;
 
   /** Keeps typed commands outside a session in order. They were promised no session. */
   private final AtomicReference<HostedSender> inOrder;
 
-  HostedRequests(ClientEngine engine, HostedGate gate, Codecs<C, ?, R> codecs) {
+  HostedRequests(ClientEngine engine, LevelGate gate, Codecs<C, ?, R> codecs) {
     this.engine = engine;
     this.gate = gate;
     this.codecs = codecs;
 
     this.typeOf = command -> "";
     this.scope = HostedScope.BY_KEY;
-    this.withIds = engine.sender(gate, false);
+    this.withTickets = engine.sender(gate, false);
+    this.withIds = engine.sender(gate.forOwners(), false);
     this.inOrder = new AtomicReference<>(engine.sender(gate, true).outlivingPauses());
   }
 
@@ -69,6 +74,7 @@ final class HostedRequests<C, R> {
     this.codecs = other.codecs;
 
     this.typeOf = typeOf;
+    this.withTickets = other.withTickets;
     this.withIds = other.withIds;
     this.inOrder = other.inOrder;
   }
@@ -142,7 +148,7 @@ final class HostedRequests<C, R> {
     Id id = new Id(CLOCK.next(System.currentTimeMillis()), RANDOM.nextLong());
     long keep = keepMillis(within);
     return send(
-            withIds,
+            withTickets,
             key,
             body,
             within,
@@ -156,7 +162,7 @@ final class HostedRequests<C, R> {
         new HostedEntry.Decide(
             ticket.position(), new Id(ticket.stamp(), ticket.nonce()), commit, Body.NONE);
     return engine
-        .submit(withIds, scope, keys -> entry, 0, RaftClient.checked(within))
+        .submit(withTickets, scope, keys -> entry, 0, RaftClient.checked(within))
         .thenApply(end -> outcome(end, answer -> decided(ticket, answer)));
   }
 
@@ -242,9 +248,9 @@ final class HostedRequests<C, R> {
       sum += command.length() + command.type().length() + (body.list() ? Integer.BYTES : 0);
     }
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
-
+    HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key)) : scope;
     return engine.submit(
-        sender, scope, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
+        sender, owned, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
   }
 
   private Body body(C command) {

@@ -137,7 +137,9 @@ class HostedRequestsTest {
     Restore.restore(other.resolve("backup"), other.resolve("r"));
     try (TestCluster restored = new TestCluster(other, "r")) {
       TestCluster.Running node = restored.up("r", Tally.APPLICATION);
-      await().atMost(LONG).until(() -> node.node().cluster().level() == ClusterMap.HOSTED_LEVEL);
+      await()
+          .atMost(LONG)
+          .until(() -> node.node().cluster().level() == ClusterMap.THIRD_RELEASE_LEVEL);
       assertThat(committed(node.client().propose("h", "h", RequestId.of("1")))).isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");
     }

@@ -11,7 +11,8 @@ package org.raftactors.core.hosted;
  * @param packed the commands, as {@link BodyFormat#pack} gives them
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Deferred(Key key, Id owner, long dueMillis, long index, long keepMillis, byte[] packed) implements OwnedRows.Row {
+record Deferred(Key key, Id owner, long dueMillis, long index, long keepMillis, byte[] packed)
+    implements OwnedRows.Row {
   Body body() {
     return BodyFormat.unpack(packed);
   }

@@ -16,8 +16,9 @@ import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.log.Payload;
 
 /**
- * The bytes of a hosted entry of version 1, which an {@link Envelope} may hold: version, operation and flags (bytes), position and the operation's
- * fields (longs), body. Anything new needs a new version, since a malformed entry is passed over.
+ * The bytes of a hosted entry of version 1, which an {@link Envelope} may hold: version, operation
+ * and flags (bytes), position and the operation's fields (longs), body. Anything new needs a new
+ * version, since a malformed entry is passed over.
  */
 final class EntryFormat {
   static final byte VERSION = 1;
@@ -38,8 +39,15 @@ final class EntryFormat {
   /** Encodes an entry after some bytes that the caller fills. */
   static byte[] write(HostedEntry entry, int room) {
     if (entry instanceof Numbered e) {
-      return bytes(room, 
-          e, NUMBERED, e.lane().partition(), e.lane().index(), e.number(), e.after(), e.floor());
+      return bytes(
+          room,
+          e,
+          NUMBERED,
+          e.lane().partition(),
+          e.lane().index(),
+          e.number(),
+          e.after(),
+          e.floor());
     } else if (entry instanceof Once e) {
       return bytes(room, e, ONCE, e.id().high(), e.id().low(), e.fingerprint(), e.ttlMillis());
     } else if (entry instanceof Open e) {
@@ -47,11 +55,13 @@ final class EntryFormat {
     } else if (entry instanceof Close e) {
       return bytes(room, e, CLOSE, e.lane().partition(), e.lane().index());
     } else if (entry instanceof Prepare e) {
-      return bytes(room, e, PREPARE, e.ticket().high(), e.ticket().low(), e.ttlMillis(), e.keepMillis());
+      return bytes(
+          room, e, PREPARE, e.ticket().high(), e.ticket().low(), e.ttlMillis(), e.keepMillis());
     } else if (entry instanceof Decide e) {
       return bytes(room, e, DECIDE, e.ticket().high(), e.ticket().low(), e.commit() ? 1 : 0);
     } else if (entry instanceof SetTimer e) {
-      return bytes(room, 
+      return bytes(
+          room,
           e,
           SET,
           e.timer().high(),
@@ -62,7 +72,8 @@ final class EntryFormat {
           e.atMillis(),
           e.delayMillis());
     } else if (entry instanceof CancelTimer e) {
-      return bytes(room, 
+      return bytes(
+          room,
           e,
           CANCEL,
           e.timer().high(),
@@ -80,7 +91,8 @@ final class EntryFormat {
     Body body = entry.body();
     int flags = BodyFormat.flags(body);
     int header = 3 + Long.BYTES * (1 + fields.length);
-    ByteBuffer out = ByteBuffer.allocate(room + header + BodyFormat.size(body, flags)).position(room);
+    ByteBuffer out =
+        ByteBuffer.allocate(room + header + BodyFormat.size(body, flags)).position(room);
     out.put(VERSION).put(operation).put((byte) flags).putLong(entry.position());
     for (long field : fields) {
       out.putLong(field);

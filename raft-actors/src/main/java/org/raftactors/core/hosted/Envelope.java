@@ -8,8 +8,8 @@ import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.log.Payload;
 
 /**
- * Version 2 of a hosted entry, which replicas read from release 0.3.0 on. It begins with the version
- * and a kind (bytes), and has one of two forms.
+ * Version 2 of a hosted entry, which replicas read from release 0.3.0 on. It begins with the
+ * version and a kind (bytes), and has one of two forms.
  *
  * <p>An <b>owned</b> entry continues with the digest of the request's key (two longs), called its
  * owner, and an entry of version 1. Two keys can have the same position, and the owner tells their
@@ -54,8 +54,8 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
   /**
    * Encodes an entry that only lets time pass.
    *
-   * @param millis the time since the last entry; 0 gives an entry of version 1, whose gap counts for
-   *     {@link HostedTable#MAX_STEP_MILLIS} at most
+   * @param millis the time since the last entry; 0 gives an entry of version 1, whose gap counts
+   *     for {@link HostedTable#MAX_STEP_MILLIS} at most
    * @return the bytes for the log
    */
   public static byte[] quiet(long millis) {

@@ -37,7 +37,8 @@ public final class HostedImage {
       Ranges lost,
       List<RecordRow> records) {}
 
-  record ReceiptRow(Key key, Id owner, long fingerprint, long leftMillis, Outcome outcome) implements OwnedRows.Row {}
+  record ReceiptRow(Key key, Id owner, long fingerprint, long leftMillis, Outcome outcome)
+      implements OwnedRows.Row {}
 
   record Rows(
       long lastEntryMillis,

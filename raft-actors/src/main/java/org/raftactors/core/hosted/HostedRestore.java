@@ -117,7 +117,8 @@ public final class HostedRestore {
   }
 
   private static Deferred deferred(Id owner, ByteBuffer in) {
-    Deferred deferred = new Deferred(key(in), owner, in.getLong(), in.getLong(), duration(in), tail(in));
+    Deferred deferred =
+        new Deferred(key(in), owner, in.getLong(), in.getLong(), duration(in), tail(in));
     require(!deferred.body().isEmpty(), "a ticket or timer has no command");
     return deferred;
   }

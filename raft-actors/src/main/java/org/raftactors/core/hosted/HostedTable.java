@@ -42,8 +42,8 @@ public final class HostedTable {
   public static final long MAX_DEFERRED_BYTES = 64L << 20;
 
   /**
-   * Greatest step of the table's clock between two entries, so that a leap of time ages little. Only
-   * a {@linkplain Envelope quiet entry} makes a longer step.
+   * Greatest step of the table's clock between two entries, so that a leap of time ages little.
+   * Only a {@linkplain Envelope quiet entry} makes a longer step.
    */
   public static final long MAX_STEP_MILLIS = 10_000;
 
@@ -259,7 +259,8 @@ public final class HostedTable {
 
   /** {@return true if this table or its log holds something that release 0.2.0 cannot read} */
   public boolean needsThirdRelease() {
-    return sawVersion2 || (state != null && (state.ids.hadOwner() || state.timers.pending.hadOwner()));
+    return sawVersion2
+        || (state != null && (state.ids.hadOwner() || state.timers.pending.hadOwner()));
   }
 
   /** {@return the entries so far whose commands were not applied} */

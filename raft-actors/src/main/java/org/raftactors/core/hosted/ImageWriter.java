@@ -64,7 +64,15 @@ final class ImageWriter<X extends Exception> {
     for (ReceiptRow row : rows.stream().sorted(OwnedRows.ORDER).toList()) {
       Key key = row.key();
       byte[] tail = row.outcome().encode();
-      row(kind, row.owner(), tail, key.position(), key.high(), key.low(), row.fingerprint(), row.leftMillis());
+      row(
+          kind,
+          row.owner(),
+          tail,
+          key.position(),
+          key.high(),
+          key.low(),
+          row.fingerprint(),
+          row.leftMillis());
     }
   }
 

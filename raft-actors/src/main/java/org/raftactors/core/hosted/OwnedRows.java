@@ -59,7 +59,9 @@ final class OwnedRows<R extends OwnedRows.Row> {
     if (rows == null) {
       return null;
     }
-    return any ? rows.firstEntry().getValue() : rows.getOrDefault(owner, rows.get(Envelope.NO_OWNER));
+    return any
+        ? rows.firstEntry().getValue()
+        : rows.getOrDefault(owner, rows.get(Envelope.NO_OWNER));
   }
 
   /** Returns the rows of all owners, in their order. */

@@ -1,9 +1,7 @@
 package org.raftactors.core.hosted;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Outcome.Kind;
@@ -80,7 +78,9 @@ final class Receipts {
   void keepAll(List<HostedImage.ReceiptRow> rows) {
     rows.stream()
         .sorted(Comparator.comparingLong(HostedImage.ReceiptRow::leftMillis))
-        .forEach(row -> keep(row.key(), row.owner(), row.fingerprint(), row.leftMillis(), row.outcome()));
+        .forEach(
+            row ->
+                keep(row.key(), row.owner(), row.fingerprint(), row.leftMillis(), row.outcome()));
   }
 
   /** Adds a receipt, and leaves it to the caller to count its result. */
@@ -100,7 +100,9 @@ final class Receipts {
   List<HostedImage.ReceiptRow> rows(long clock) {
     return byExpiry.stream()
         .map(
-            r -> new HostedImage.ReceiptRow(r.key, r.owner, r.fingerprint, r.expiresAt - clock, r.outcome()))
+            r ->
+                new HostedImage.ReceiptRow(
+                    r.key, r.owner, r.fingerprint, r.expiresAt - clock, r.outcome()))
         .toList();
   }
 }

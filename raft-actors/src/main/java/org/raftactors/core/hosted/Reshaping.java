@@ -112,7 +112,11 @@ final class Reshaping {
         .map(
             r ->
                 new ReceiptRow(
-                    r.key(), r.owner(), r.fingerprint(), r.leftMillis(), r.outcome().withoutEntry()))
+                    r.key(),
+                    r.owner(),
+                    r.fingerprint(),
+                    r.leftMillis(),
+                    r.outcome().withoutEntry()))
         .toList();
   }
 

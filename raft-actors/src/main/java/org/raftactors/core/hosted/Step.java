@@ -33,8 +33,9 @@ final class Step<X extends Exception> {
   Outcome apply() throws X {
     byte[] result = machine.apply(hosted);
     applied = true;
-    return new Outcome(
-        result == null ? Kind.LOST : Kind.RESULT, result, entry.index(), entry.term());
+    return result == null
+        ? Outcome.at(Kind.LOST, entry)
+        : new Outcome(Kind.RESULT, result, entry.index(), entry.term());
   }
 
   boolean wasSkipped() {

@@ -89,7 +89,8 @@ final class TableState {
     } else if (entry instanceof SetTimer e) {
       return ids.find(new Key(position, e.request()), owner, 0) != null;
     } else if (entry instanceof CancelTimer e) {
-      return timers.isPending(e, owner) || ids.find(new Key(position, e.request()), owner, 0) != null;
+      return timers.isPending(e, owner)
+          || ids.find(new Key(position, e.request()), owner, 0) != null;
     }
     return entry instanceof Prepare e && tickets.knows(new Key(position, e.ticket()));
   }
@@ -145,8 +146,7 @@ final class TableState {
     if (entry instanceof Once && entry.body().isEmpty()) {
       return Outcome.of(Kind.ABSENT);
     }
-    Outcome outcome =
-        hasRoomFor(entry, step.owner) ? execute(entry, step) : Outcome.of(Kind.FULL);
+    Outcome outcome = hasRoomFor(entry, step.owner) ? execute(entry, step) : Outcome.of(Kind.FULL);
     if (outcome.kind() != Kind.FULL) {
       ids.keep(key, step.owner, fingerprint, clock + keepMillis, outcome);
     }
@@ -168,7 +168,9 @@ final class TableState {
     if (entry instanceof SetTimer set) {
       return timers.set(set, step.owner, step.entry);
     }
-    return entry instanceof CancelTimer cancel ? timers.cancel(cancel, step.owner, step.entry) : step.apply();
+    return entry instanceof CancelTimer cancel
+        ? timers.cancel(cancel, step.owner, step.entry)
+        : step.apply();
   }
 
   HostedImage.Rows rows() {

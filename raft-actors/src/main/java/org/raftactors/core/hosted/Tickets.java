@@ -40,7 +40,13 @@ final class Tickets {
     }
     long expiry = at.timestampMillis() + entry.ttlMillis();
     Deferred ticket =
-        new Deferred(key, Envelope.NO_OWNER, expiry, at.index(), entry.keepMillis(), BodyFormat.pack(entry.body()));
+        new Deferred(
+            key,
+            Envelope.NO_OWNER,
+            expiry,
+            at.index(),
+            entry.keepMillis(),
+            BodyFormat.pack(entry.body()));
     if (!open.hasRoomFor(ticket, HostedTable.MAX_TICKETS - settled.size())) {
       return Outcome.of(Kind.FULL);
     }

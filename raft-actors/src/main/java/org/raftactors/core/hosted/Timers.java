@@ -1,8 +1,8 @@
 package org.raftactors.core.hosted;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Fire;
 import org.raftactors.core.hosted.HostedEntry.SetTimer;

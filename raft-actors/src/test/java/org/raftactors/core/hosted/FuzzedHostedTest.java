@@ -1,11 +1,11 @@
 package org.raftactors.core.hosted;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.Outcome.Kind;
 import org.raftactors.core.log.Payload;

@@ -53,7 +53,8 @@ final class TestTable {
   }
 
   Outcome apply(HostedEntry entry) {
-    return apply(append(Envelope.encode(entry, Envelope.canBeOwned(entry) ? owner : Envelope.NO_OWNER)));
+    return apply(
+        append(Envelope.encode(entry, Envelope.canBeOwned(entry) ? owner : Envelope.NO_OWNER)));
   }
 
   void expect(Kind kind, HostedEntry entry) {

@@ -6,9 +6,15 @@ import java.util.Optional;
 public interface HostedGate {
 
   /**
-   * Tells whether they may be written. Once true it stays so, and the node has the cluster's map.
+   * Tells whether they may be written. If so, the node has the cluster's map. An open gate closes
+   * again only for a moment, while the level of the cluster is being raised.
    */
   boolean isOpen();
+
+  /** Tells whether request ids and timers may name their key. Once true it stays so. */
+  default boolean admitsOwners() {
+    return false;
+  }
 
   /**
    * Asks for permission, without blocking. Called again and again while a request waits.

@@ -324,7 +324,7 @@ final class HostedPipeline {
     List<Payload> entries = new ArrayList<>();
     long bytes = 0;
     for (Copy<HostedCall> copy; room > 0 && (copy = channel.next()) != null; room--) {
-      Payload entry = Payload.of(copy.entry().encode());
+      Payload entry = Payload.of(copy.encode());
       if (bytes + entry.length() + ENTRY_OVERHEAD > maxBatchBytes) {
         drain(copies, entries, now);
         bytes = 0;

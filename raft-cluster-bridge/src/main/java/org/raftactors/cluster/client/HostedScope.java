@@ -6,14 +6,27 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Id;
 
 /**
  * The partitions that may apply a hosted request.
  *
  * @param partition the only one, which goes by its name; null for the owner of the request's key
  * @param keys further keys that this owner must hold
+ * @param owner the digest of the key that the request id or timer belongs to
  */
-public record HostedScope(@Nullable PartitionId partition, List<String> keys) {
+public record HostedScope(@Nullable PartitionId partition, List<String> keys, Id owner) {
+
+  /** A scope for requests that name no owner. */
+  public HostedScope(@Nullable PartitionId partition, List<String> keys) {
+    this(partition, keys, Envelope.NO_OWNER);
+  }
+
+  /** Returns this scope for a request id or a timer of the key with the given digest. */
+  public HostedScope ownedBy(Id digest) {
+    return new HostedScope(partition, keys, digest);
+  }
 
   /** The owner of the request's key. */
   public static final HostedScope BY_KEY = new HostedScope(null, List.of());

@@ -17,7 +17,9 @@ import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Lane;
@@ -116,7 +118,7 @@ public final class HostedSender {
             end(call, new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
           } else if (closed) {
             end(call, new HostedEnd.Unanswered(Rejections.of(RejectCause.SESSION_CLOSED)));
-          } else if (keys != null) {
+          } else if (keys != null && held.isEmpty() && gate.isOpen()) {
             route(call, keys);
           } else {
             held.add(call);
@@ -163,7 +165,8 @@ public final class HostedSender {
     if (call.scope.partition() == null) {
       traffic.saw(entry.position());
     }
-    route(Request.of(call, entry), known, now);
+    Id owner = gate.admitsOwners() ? call.scope.owner() : Envelope.NO_OWNER;
+    route(Request.of(call, entry, owner), known, now);
     usedAt = now;
   }
 

@@ -121,6 +121,11 @@ public final class ReplicaRefs {
       public void holdsHostedState() {
         state.releases().gate().dataNeedsIt();
       }
+
+      @Override
+      public void holdsThirdReleaseState() {
+        state.releases().gate().dataNeeds(ClusterMap.THIRD_RELEASE_LEVEL);
+      }
     };
   }
 

@@ -77,7 +77,7 @@ final class Upkeep {
     this.self = setup.settings().self();
     this.courier =
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
-    setup.state().releases().gate().connect(setup.state()::map, setup.changes());
+    setup.state().releases().gate().connect(setup.state()::map, setup.changes()::change);
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 

@@ -1,9 +1,9 @@
 package org.raftactors.core.hosted.client;
 
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Id;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.Outcome;
 
 /**

@@ -1,7 +1,7 @@
 package org.raftactors.core.hosted.simulation;
 
-import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
 
 /**
  * One call of a caller.

@@ -1,6 +1,5 @@
 package org.raftactors.core.hosted.simulation;
 
-import org.raftactors.core.hosted.Envelope;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Decide;

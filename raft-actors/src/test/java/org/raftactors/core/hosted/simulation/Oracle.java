@@ -1,6 +1,5 @@
 package org.raftactors.core.hosted.simulation;
 
-import org.raftactors.core.hosted.Envelope;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Decide;
@@ -125,7 +125,10 @@ final class Oracle {
       Integer before = reshaped ? ofKey : lastOfSession.put(call.session(), call.number());
       require(before == null || before < call.number(), "out of order", call);
     } else if (entry instanceof Once e) {
-      require(ownerOfId.put(new Name(e.position(), e.id(), owner), e.body()) == null, "applied twice", e);
+      require(
+          ownerOfId.put(new Name(e.position(), e.id(), owner), e.body()) == null,
+          "applied twice",
+          e);
     }
   }
 
@@ -163,7 +166,9 @@ final class Oracle {
     } else if (entry instanceof CancelTimer e) {
       return kind == timerRequests.get(e.request());
     } else if (entry instanceof Once e && kind == Kind.MISMATCH) {
-      return !ownerOfId.getOrDefault(new Name(e.position(), e.id(), owner), e.body()).equals(e.body());
+      return !ownerOfId
+          .getOrDefault(new Name(e.position(), e.id(), owner), e.body())
+          .equals(e.body());
     }
     return isResultOf(entry.body(), outcome);
   }

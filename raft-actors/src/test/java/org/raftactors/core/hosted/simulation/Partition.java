@@ -1,7 +1,5 @@
 package org.raftactors.core.hosted.simulation;
 
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.client.Copy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +8,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedEntry.Decide;
 import org.raftactors.core.hosted.HostedEntry.Fire;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.client.Copy;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
@@ -109,7 +109,10 @@ final class Partition {
   }
 
   void propose(Copy<Call> copy, Consumer<Outcome> reply) {
-    commit(copy.entry() instanceof Decide decision ? leader.table().complete(decision).encode() : copy.encode());
+    commit(
+        copy.entry() instanceof Decide decision
+            ? leader.table().complete(decision).encode()
+            : copy.encode());
     leader.answerAt(log.size(), reply);
   }
 

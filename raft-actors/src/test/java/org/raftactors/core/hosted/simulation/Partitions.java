@@ -1,6 +1,5 @@
 package org.raftactors.core.hosted.simulation;
 
-import org.raftactors.core.hosted.client.Copy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.client.Copy;
 
 /** Partitions that split and merge over a few ranges of keys, and all maps that there have been. */
 final class Partitions {
