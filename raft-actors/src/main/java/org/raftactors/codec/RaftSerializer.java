@@ -19,6 +19,7 @@ import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
+import org.raftactors.Rejection;
 import org.raftactors.Reshape;
 import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
@@ -185,15 +186,13 @@ public final class RaftSerializer extends SerializerWithStringManifest
       RequestFormat.write(read, out, refs);
     } else if (message instanceof ReadResult.Answered<?> answered) {
       out = writeWithResult(answered.token(), answered.result(), buffer);
-    } else if (message instanceof ProposalResult.Rejected<?> no) {
+    } else if (message instanceof Rejection no) {
       out = output(buffer, SMALL);
-      ResultFormat.writeRejected(no.reason(), no.leader(), no.retryAfter(), out);
+      ResultFormat.writeRejected(no, out);
     } else if (message instanceof ProposalResult.Unknown<?> unknown) {
       out = output(buffer, SMALL);
       ResultFormat.writeUnknown(unknown.reason(), out);
-    } else if (message instanceof ReadResult.Rejected<?> no) {
-      out = output(buffer, SMALL);
-      ResultFormat.writeRejected(no.reason(), no.leader(), no.retryAfter(), out);
+
     } else if (message instanceof DurableState state) {
       out = output(buffer, SMALL);
       JournalFormat.write(state, out);

@@ -9,7 +9,9 @@ import org.raftactors.BatchResults;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.membership.ReplicaId;
@@ -20,7 +22,7 @@ import org.raftactors.core.membership.ReplicaId;
  * reason, leader, time to wait. An unknown outcome: version, reason. Those of a batch: version, id,
  * place of the first, how many, of each its kind and as above but the result as plain bytes, and
  * the CRC32C of all that. Reasons go by a code that this class gives them, so that the enums can be
- * reordered.
+ * reordered. The causes of rejections follow the checksum, see {@link ExplanationFormat}.
  */
 final class ResultFormat {
 
@@ -32,6 +34,9 @@ final class ResultFormat {
   private static final String UNKNOWN = "unknown outcome";
   private static final String BATCH = "results of a batch";
   private static final int HEADER_HINT = 96;
+
+  /** The pause that releases 0.1.0 and 0.2.0 name if, and only if, a query has thrown. */
+  private static final Duration AFTER_FAILED_QUERY = Duration.ofDays(1);
 
   private static final byte IS_COMMITTED = 1;
   private static final byte IS_REJECTED = 2;
@@ -99,13 +104,14 @@ final class ResultFormat {
         out.putBytes(committed.result());
       } else if (result instanceof ProposalResult.Rejected<byte[]> no) {
         out.putByte(IS_REJECTED);
-        putRejection(no.reason(), no.leader(), no.retryAfter(), out);
+        putRejection(no, out);
       } else {
         out.putByte(IS_UNKNOWN);
         out.putByte(codeOf(((ProposalResult.Unknown<byte[]>) result).reason()));
       }
     }
     out.putHeaderChecksum();
+    ExplanationFormat.write(batch.results(), out);
   }
 
   static BatchResults readBatch(byte[] bytes) {
@@ -118,7 +124,7 @@ final class ResultFormat {
       results.add(getResult(in));
     }
     in.checkHeader();
-    return new BatchResults(batch, first, results);
+    return new BatchResults(batch, first, ExplanationFormat.read(results, in));
   }
 
   private static ProposalResult<byte[]> getResult(ByteReader in) {
@@ -128,10 +134,7 @@ final class ResultFormat {
         Token token = getToken(in);
         yield new ProposalResult.Committed<>(in.getBytes("result"), token);
       }
-      case IS_REJECTED -> {
-        Rejection read = getRejection(in);
-        yield new ProposalResult.Rejected<>(read.reason(), read.leader(), read.retryAfter());
-      }
+      case IS_REJECTED -> getRejection(in);
       case IS_UNKNOWN -> new ProposalResult.Unknown<>(unknownReason(in));
       default -> throw in.malformed("unknown kind of result " + kind);
     };
@@ -167,44 +170,40 @@ final class ResultFormat {
     return nested.read(new Nested(serializerId, manifest, result));
   }
 
-  static void writeRejected(
-      RejectReason reason, Optional<ReplicaId> leader, Duration retryAfter, ByteWriter out) {
+  static void writeRejected(Rejection rejection, ByteWriter out) {
     out.putByte(VERSION);
-    putRejection(reason, leader, retryAfter, out);
+    putRejection(rejection, out);
     out.putHeaderChecksum();
+    ExplanationFormat.write(List.of(rejection), out);
   }
 
-  private static void putRejection(
-      RejectReason reason, Optional<ReplicaId> leader, Duration retryAfter, ByteWriter out) {
-    out.putByte(codeOf(reason));
-    Fields.putOptionalReplica(out, leader.orElse(null));
-    out.putLong(RequestFormat.nanos(retryAfter));
+  private static void putRejection(Rejection rejection, ByteWriter out) {
+    out.putByte(codeOf(rejection.reason()));
+    Fields.putOptionalReplica(out, rejection.leader().orElse(null));
+    out.putLong(RequestFormat.nanos(rejection.retryAfter()));
   }
 
-  static ProposalResult<?> readProposalRejected(byte[] bytes) {
-    Rejection read = readRejection(bytes);
-    return new ProposalResult.Rejected<>(read.reason(), read.leader(), read.retryAfter());
-  }
-
-  static ReadResult<?> readReadRejected(byte[] bytes) {
-    Rejection read = readRejection(bytes);
-    return new ReadResult.Rejected<>(read.reason(), read.leader(), read.retryAfter());
-  }
-
-  private record Rejection(RejectReason reason, Optional<ReplicaId> leader, Duration retryAfter) {}
-
-  private static Rejection readRejection(byte[] bytes) {
+  static ProposalResult.Rejected<?> readProposalRejected(byte[] bytes) {
     ByteReader in = new ByteReader(REJECTED, bytes, VERSION, VERSION);
-    Rejection rejection = getRejection(in);
+    ProposalResult<byte[]> plain = getRejection(in);
     in.checkHeader();
-    return rejection;
+    return (ProposalResult.Rejected<?>) ExplanationFormat.read(List.of(plain), in).get(0);
   }
 
-  private static Rejection getRejection(ByteReader in) {
+  static ReadResult.Rejected<?> readReadRejected(byte[] bytes) {
+    Rejection read = readProposalRejected(bytes);
+    RejectCause failed = RejectCause.QUERY_FAILED;
+    return read.retryAfter().equals(AFTER_FAILED_QUERY)
+            && read.cause().equals(RejectCause.UNAVAILABLE)
+        ? ReadResult.Rejected.of(failed, failed.description(), read.leader(), read.retryAfter())
+        : read.asReadResult();
+  }
+
+  private static ProposalResult.Rejected<byte[]> getRejection(ByteReader in) {
     RejectReason reason = rejectReason(in);
     Optional<ReplicaId> leader = Optional.ofNullable(Fields.getOptionalReplica(in));
     Duration retryAfter = Duration.ofNanos(in.getLongAtLeast(0, "time to wait"));
-    return new Rejection(reason, leader, retryAfter);
+    return new ProposalResult.Rejected<>(reason, leader, retryAfter);
   }
 
   static void writeUnknown(UnknownReason reason, ByteWriter out) {

@@ -1,0 +1,80 @@
+package org.raftactors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class RejectionTest {
+
+  @Test
+  void records_keepTheirReleasedComponentsAndEquality() {
+    for (Class<?> type : Rejection.class.getPermittedSubclasses()) {
+      assertThat(type.getRecordComponents())
+          .extracting(RecordComponent::getName)
+          .containsExactly("reason", "leader", "retryAfter");
+    }
+    var plain =
+        new ProposalResult.Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO);
+    var stopped = ProposalResult.Rejected.of(RejectCause.NODE_STOPPED, Duration.ZERO);
+    var failed = ProposalResult.Rejected.of(RejectCause.REPLICA_FAILED, Duration.ZERO);
+
+    assertThat(stopped).isEqualTo(plain).isEqualTo(failed).hasSameHashCodeAs(plain);
+    assertThat(List.of(plain.cause(), stopped.cause(), failed.cause()))
+        .containsExactly(
+            RejectCause.UNAVAILABLE, RejectCause.NODE_STOPPED, RejectCause.REPLICA_FAILED);
+  }
+
+  @Test
+  void explanation_isShownAndSurvivesAChangeOfType() {
+    Rejection read =
+        ReadResult.Rejected.of(
+            RejectCause.QUERY_FAILED, "It threw.", Optional.empty(), Duration.ZERO);
+
+    assertThat(List.of(read, read.asProposalResult(), read.asProposalResult().asReadResult()))
+        .map(Object::toString)
+        .containsOnly(
+            "Rejected[reason=UNAVAILABLE, leader=Optional.empty, retryAfter=PT0S,"
+                + " cause=query-failed, detail=It threw.]");
+    assertThat(read.retryCanHelp()).isFalse();
+  }
+
+  @Test
+  void table_forgetsOnlyCollectedRejections() {
+    Rejection kept = ProposalResult.Rejected.of(RejectCause.RESHAPING, Duration.ZERO);
+    List<Rejection> dropped = new ArrayList<>();
+    for (int i = 0; i < 20_000; i++) {
+      dropped.add(ProposalResult.Rejected.of(RejectCause.RESHAPING, Duration.ZERO));
+    }
+    assertThat(Explanations.size()).isGreaterThan(dropped.size());
+    dropped.clear();
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> {
+              System.gc();
+              return Explanations.size() < 10_000;
+            });
+    assertThat(kept.cause()).isEqualTo(RejectCause.RESHAPING);
+  }
+
+  @Test
+  void constants_matchTheirCodesAndReasons() throws Exception {
+    assertThat(RejectCause.class.getFields()).hasSameSizeAs(RejectCause.known());
+    for (Field constant : RejectCause.class.getFields()) {
+      assertThat(constant.get(null))
+          .hasToString(constant.getName().toLowerCase(Locale.ROOT).replace('_', '-'));
+    }
+    for (RejectReason reason : RejectReason.values()) {
+      assertThat(RejectCause.of(reason).reason()).isEqualTo(reason);
+    }
+  }
+}
