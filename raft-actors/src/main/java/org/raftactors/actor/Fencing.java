@@ -9,6 +9,7 @@ import org.raftactors.WrongGeneration;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.monitoring.ThrottledLog;
 
 /**
  * Answers to requests that were routed by another key range. Proposals are held against the end of
@@ -34,8 +35,30 @@ final class Fencing {
         : null;
   }
 
+  /**
+   * Tells whether a request is rejected for good because it names no generation. Such a request
+   * stands for the first generation, to which a partition never returns.
+   */
+  static boolean lacksGeneration(long requested, Fence committed) {
+    return requested == Fence.UNFENCED && committed.generation() > Fence.INITIAL.generation();
+  }
+
+  static void logLackOfGeneration(Fence committed, String label, ThrottledLog log) {
+    log.warn(
+        "{} rejects a request that names no generation, since the partition took part in a split or"
+            + " merge and is in generation {}. A program that sends messages to the replica must"
+            + " use RaftClient instead, or send fenced(generation, replyTo) of each message",
+        label,
+        committed.generation());
+  }
+
   /** The answer to a read that the applied fence does not admit. */
-  static Object refusal(Read read, PartitionId partition, Fence applied) {
+  static Object refusal(
+      Read read, PartitionId partition, Fence applied, String label, ThrottledLog log) {
+    if (lacksGeneration(read.generation(), applied)) {
+      logLackOfGeneration(applied, label, log);
+      return Answers.refused(RejectCause.GENERATION_REQUIRED, Answers.NEVER_AGAIN);
+    }
     return read.generation() == Fence.UNFENCED
         ? Answers.refused(RejectCause.RESHAPING, RETRY_AFTER)
         : wrong(partition, 0, read.generation(), applied);

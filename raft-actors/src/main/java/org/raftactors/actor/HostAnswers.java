@@ -150,7 +150,7 @@ final class HostAnswers<Q, R> {
    */
   Object query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
     if (!fence.admits(read.generation())) {
-      return Fencing.refusal(read, partition, fence);
+      return Fencing.refusal(read, partition, fence, label, repeated);
     }
     if (reads.lacksRoom(read)) {
       return ReadAnswers.NO_ROOM;

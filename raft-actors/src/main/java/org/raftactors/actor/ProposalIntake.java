@@ -138,6 +138,13 @@ final class ProposalIntake {
       long batch,
       long generation,
       ActorRef<?> replyTo) {
+    if (Fencing.lacksGeneration(generation, core.members().fence())) {
+      Fencing.logLackOfGeneration(core.members().fence(), blueprint.label(), monitor.failures());
+      RejectCause cause = RejectCause.GENERATION_REQUIRED;
+      monitor.rejected(cause.reason(), Answers.requestsIn(message));
+      Answers.refuse(message, cause, Answers.NEVER_AGAIN, cause::description);
+      return true;
+    }
     WrongGeneration wrong = Fencing.refusal(core, blueprint.spec().partition(), batch, generation);
     if (wrong != null) {
       monitor.rejected(RejectReason.UNAVAILABLE, Answers.requestsIn(message));
