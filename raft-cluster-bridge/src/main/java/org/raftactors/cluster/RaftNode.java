@@ -68,7 +68,7 @@ import org.raftactors.snapshot.TimerLimit;
  *       another process still has open; the reason is {@link NotStarted}. Or this node was downed,
  *       by a split brain resolver, if the application has switched one on, or by an operator; the
  *       reason is {@link CoordinatedShutdown#clusterDowningReason()}. Or its Pekko cluster is not
- *       that of the leader of partition 1; the reason is {@link OtherCluster}. The next run has all
+ *       that of most other nodes; the reason is {@link OtherCluster}. The next run has all
  *       data, catches up and takes part.
  * </ul>
  *
@@ -98,7 +98,7 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * Reason of a shutdown: the node is in another Pekko cluster than the leader of partition 1. Its
+   * Reason of a shutdown: the node is in another Pekko cluster than most other nodes. Its
    * next run joins that one. Rare: it takes two nodes that form a cluster at the same time.
    */
   public static final class OtherCluster implements CoordinatedShutdown.Reason {
@@ -110,7 +110,7 @@ public final class RaftNode implements Extension {
 
     @Override
     public String toString() {
-      return "this node is in another Pekko cluster than the leader of partition 1, " + leader;
+      return "this node is in another Pekko cluster than node " + leader;
     }
   }
 

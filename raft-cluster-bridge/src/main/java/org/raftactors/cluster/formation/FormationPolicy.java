@@ -1,5 +1,9 @@
 package org.raftactors.cluster.formation;
 
+import java.util.Collection;
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +25,9 @@ import org.raftactors.cluster.NodeId;
  *       the nodes, itself included, says now that they are in none. A node that is cut off does not
  *       lead, and hears no majority: it forms nothing.
  *   <li>Two clusters can come to be all the same, for instance when a node that has just formed one
- *       is paused while the others elect another leader. Then the nodes give way whose cluster does
- *       not hold the leader of partition 1 with the highest term: after a grace they restart, and
- *       join.
+ *       is paused while the others elect another leader. Then the cluster with the most nodes that are
+ *       heard stays, or of two equal clusters that with the leader of partition 1 in the highest
+ *       term. The other nodes give way one at a time, each after a grace: they restart, and join.
  * </ul>
  */
 public final class FormationPolicy {
@@ -47,7 +51,7 @@ public final class FormationPolicy {
     /**
      * Leave the process, so that its next run joins the others' cluster.
      *
-     * @param leader the node whose cluster counts
+     * @param leader a node of the cluster that stays
      */
     record Restart(NodeId leader) implements Decision {}
   }
@@ -109,6 +113,21 @@ public final class FormationPolicy {
     };
   }
 
+  /**
+   * Tells whether a majority remains without this node, as of the last decision. A node that has
+   * left its Pekko cluster is about to end, and does not count.
+   *
+   * @param holders the nodes that hold replicas
+   */
+  public boolean hearsMajorityOf(Collection<NodeId> holders) {
+    long others =
+        holders.stream()
+            .map(heard::get)
+            .filter(each -> each != null && each.view().standing() != ClusterView.Standing.LEFT)
+            .count();
+    return others >= majority.getAsInt();
+  }
+
   private Decision joinOrForm(ClusterView own, long now) {
     if (joining != null && now - joiningSince < joinPatience) {
       return STAY;
@@ -138,7 +157,7 @@ public final class FormationPolicy {
 
   private Decision stayOrGiveWay(ClusterView own, long now) {
     joining = null;
-    Optional<NodeId> elsewhere = leaderElsewhere(own);
+    Optional<NodeId> elsewhere = givesWayTo(own);
     if (elsewhere.isEmpty()) {
       splitSince = -1;
       return STAY;
@@ -149,13 +168,31 @@ public final class FormationPolicy {
     return now - splitSince >= splitGrace ? new Decision.Restart(elsewhere.get()) : STAY;
   }
 
-  /** The leader with the highest term, if it and this node do not see each other as members. */
-  private Optional<NodeId> leaderElsewhere(ClusterView own) {
-    return heard.entrySet().stream()
-        .filter(each -> each.getValue().view().leads() > own.leads())
-        .max(Comparator.comparingLong(each -> each.getValue().view().leads()))
-        .filter(each -> isApart(own, each.getValue().view()))
-        .map(Map.Entry::getKey);
+  /** A node of the cluster that stays, if this node is not in that cluster and is next to go. */
+  private Optional<NodeId> givesWayTo(ClusterView own) {
+    List<ClusterView> all =
+        Stream.concat(Stream.of(own), heard.values().stream().map(Heard::view))
+            .filter(view -> view.standing() == ClusterView.Standing.MEMBER)
+            .toList();
+    if (all.stream().noneMatch(view -> isApart(own, view))) {
+      return Optional.empty();
+    }
+    ClusterView stays =
+        Collections.max(
+            all,
+            Comparator.comparingLong(
+                    (ClusterView view) -> all.stream().filter(each -> !isApart(view, each)).count())
+                .thenComparingLong(ClusterView::leads)
+                .thenComparing(ClusterView::incarnation));
+    boolean isNext =
+        all.stream()
+            .filter(view -> isApart(view, stays))
+            .min(Comparator.comparing(ClusterView::incarnation))
+            .filter(own::equals)
+            .isPresent();
+    return heard.keySet().stream()
+        .filter(node -> isNext && Objects.requireNonNull(heard.get(node)).view().equals(stays))
+        .findAny();
   }
 
   private static boolean isApart(ClusterView own, ClusterView other) {

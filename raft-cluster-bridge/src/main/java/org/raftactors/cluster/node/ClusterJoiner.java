@@ -47,6 +47,7 @@ final class ClusterJoiner {
   private final Consumer<String> restart;
   private long leads;
   private boolean isFirstSilent;
+  private boolean isNeededApart;
   private boolean ending;
 
   ClusterJoiner(ActorContext<NodeCommand> context, NodeSetup setup, long presence) {
@@ -160,10 +161,27 @@ final class ClusterJoiner {
           .filter(node -> node.id().equals(join.via()))
           .forEach(node -> cluster.join(addresses.of(node)));
     } else if (decision instanceof FormationPolicy.Decision.Restart restart) {
-      ending = true;
-      return Optional.of(restart.leader());
+      ending = mayGiveWay(restart.leader());
+      return Optional.of(restart.leader()).filter(node -> ending);
     }
     return Optional.empty();
+  }
+
+  /** Partitions do not need the Pekko cluster, so its repair must not take their majority away. */
+  private boolean mayGiveWay(NodeId other) {
+    boolean spared = policy.hearsMajorityOf(state.holders());
+    if (!spared && !isNeededApart) {
+      context
+          .getLog()
+          .warn(
+              "Node {} is in another Pekko cluster than {}, but keeps running, because the other"
+                  + " nodes that it hears are no majority. Partitions serve as usual. It restarts"
+                  + " once enough nodes are back; in a cluster of two nodes, restart it yourself",
+              settings.self(),
+              other);
+    }
+    isNeededApart = !spared;
+    return spared;
   }
 
   /** Tells whether nobody is at an address but a node that has left for good. */

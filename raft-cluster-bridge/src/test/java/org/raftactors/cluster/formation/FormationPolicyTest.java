@@ -2,6 +2,7 @@ package org.raftactors.cluster.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
@@ -110,6 +111,58 @@ class FormationPolicyTest {
     policy.heard(TWO, member("2", 7, "2", "3"), 51);
     assertThat(policy.decide(member("1", 6, "1"), 51)).isEqualTo(new Decision.Restart(TWO));
     assertThat(policy.decide(member("1", 8, "1"), 51)).isEqualTo(STAY);
+  }
+
+  /** Lets a node decide after it has seen the same views for longer than the grace. */
+  private static Decision afterTheGrace(int self, ClusterView... views) {
+    FormationPolicy node = new FormationPolicy(() -> views.length / 2 + 1, 10, 100, 50);
+    Decision decision = STAY;
+    for (long now : List.of(1L, 60L)) {
+      for (int other = 1; other <= views.length; other++) {
+        if (other != self) {
+          node.heard(new NodeId("n" + other), views[other - 1], now);
+        }
+      }
+      decision = node.decide(views[self - 1], now);
+    }
+    return decision;
+  }
+
+  private static List<Integer> givingWay(ClusterView... views) {
+    return IntStream.rangeClosed(1, views.length)
+        .filter(self -> afterTheGrace(self, views) instanceof Decision.Restart)
+        .boxed()
+        .toList();
+  }
+
+  @Test
+  void smallerCluster_givesWay_whenItHasTheLeader() {
+    assertThat(givingWay(member("1", 0, "1", "2"), member("2", 0, "1", "2"), member("3", 7, "3")))
+        .containsExactly(3);
+  }
+
+  @Test
+  void nodes_giveWayOneAtATime() {
+    assertThat(givingWay(member("1", 0, "1"), member("2", 7, "2"), member("3", 0, "3")))
+        .containsExactly(1);
+    assertThat(
+            givingWay(
+                member("1", 7, "1", "2"),
+                member("2", 0, "1", "2"),
+                member("3", 0, "3", "4"),
+                member("4", 0, "3", "4")))
+        .containsExactly(3);
+  }
+
+  @Test
+  void node_isNeeded_untilTheOthersAreAMajority() {
+    List<NodeId> holders = List.of(new NodeId("n1"), TWO, THREE);
+    policy.heard(TWO, member("2", 7, "2", "3"), 1);
+    policy.heard(new NodeId("n4"), none("4", 0), 1);
+    policy.heard(THREE, new ClusterView(Standing.LEFT, "3", List.of(), 0), 1);
+    assertThat(policy.hearsMajorityOf(holders)).isFalse();
+    policy.heard(THREE, none("3", 0), 2);
+    assertThat(policy.hearsMajorityOf(holders)).isTrue();
   }
 
   @Test
