@@ -21,7 +21,8 @@ public interface StateMachineFactory<C, Q, R> {
    *
    * @param partition partition that the state machine belongs to
    * @return a fresh one, or one that says by {@link StateMachine#durableIndex()} how far its own
-   *     storage has got
+   *     storage has got; a new instance for each call, since a replica fails if it is given an
+   *     instance that is still open
    */
   StateMachine<C, Q, R> create(PartitionId partition);
 

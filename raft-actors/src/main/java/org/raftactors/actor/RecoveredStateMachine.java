@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -309,7 +310,13 @@ record RecoveredStateMachine<C, Q, R>(
   private static <C, Q, R> StateMachine<C, Q, R> make(
       ReplicaBlueprint<C, Q, R> blueprint, Tenancy tenancy) {
     return tenancy.next(
-        () -> ask(blueprint, () -> blueprint.factory().create(blueprint.spec().partition())));
+        () ->
+            ask(
+                blueprint,
+                () ->
+                    Objects.requireNonNull(
+                        blueprint.factory().create(blueprint.spec().partition()),
+                        "the factory returned null")));
   }
 
   private static <T> T ask(ReplicaBlueprint<?, ?, ?> blueprint, Supplier<T> application) {
@@ -349,7 +356,9 @@ record RecoveredStateMachine<C, Q, R>(
               + ": the state machine claims to have applied index "
               + claimed
               + ", but the log ends at "
-              + durable.last());
+              + durable.last()
+              + ". If its storage was left by an earlier replica of the partition, implement"
+              + " StateMachineFactory.discard to delete such storage");
     }
     return claimed;
   }

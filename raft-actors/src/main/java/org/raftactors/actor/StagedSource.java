@@ -47,11 +47,11 @@ record StagedSource<C, Q, R>(
           StateMachine<C, Q, R> machine;
           try {
             machine = temporary(survivor.factory(), source.partition(), ownStorage);
+            tenancy.admit(machine);
           } catch (Throwable e) {
             ApplicationFailures.rethrowIfFatal(e);
             return refused(survivor, source, "no state machine can be made for it: " + e);
           }
-          tenancy.admit(machine);
           try {
             snapshot.restore(machine, tenancy::isLeft);
             return new StagedSource<>(machine, hosted, "");

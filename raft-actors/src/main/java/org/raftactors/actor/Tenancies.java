@@ -30,6 +30,8 @@ public final class Tenancies {
   /** The first of each is open, the others wait. */
   private final Map<Key, ArrayDeque<Tenancy>> queues = new HashMap<>();
 
+  private final MachineInstances instances = new MachineInstances();
+
   /** Those of a process that is simulated. */
   public Tenancies() {}
 
@@ -43,7 +45,7 @@ public final class Tenancies {
     ReplicaSpec spec = blueprint.spec();
     Object place = placeOf(blueprint.settings().snapshots().directory());
     Key key = new Key(spec.persistenceId(), place == null ? system.classicSystem() : place);
-    Tenancy tenancy = new Tenancy(blueprint.label(), over -> pass(key, over));
+    Tenancy tenancy = new Tenancy(blueprint.label(), instances, over -> pass(key, over));
     boolean first;
     synchronized (this) {
       ArrayDeque<Tenancy> queue = queues.computeIfAbsent(key, k -> new ArrayDeque<>());

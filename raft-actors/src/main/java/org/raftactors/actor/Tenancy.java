@@ -45,6 +45,7 @@ final class Tenancy {
   private static final Logger logger = LoggerFactory.getLogger(Tenancy.class);
 
   private final String label;
+  private final MachineInstances instances;
   private final Consumer<Tenancy> whenOver;
   private final CompletableFuture<@Nullable Void> opened = new CompletableFuture<>();
   private final Map<Use, Integer> uses = new EnumMap<>(Use.class);
@@ -63,10 +64,12 @@ final class Tenancy {
    * A tenancy that waits.
    *
    * @param label names the replica in logs
+   * @param instances those of the whole process
    * @param whenOver told once, on any thread
    */
-  Tenancy(String label, Consumer<Tenancy> whenOver) {
+  Tenancy(String label, MachineInstances instances, Consumer<Tenancy> whenOver) {
     this.label = label;
+    this.instances = instances;
     this.whenOver = whenOver;
   }
 
@@ -162,6 +165,7 @@ final class Tenancy {
   <M extends StateMachine<?, ?, ?>> M next(Supplier<M> factory) {
     clear();
     M made = factory.get();
+    instances.opened(made, label);
     synchronized (this) {
       machine = made;
     }
@@ -175,8 +179,11 @@ final class Tenancy {
 
   /**
    * Takes charge of a further instance, which is closed at the latest with this. Only within a use.
+   *
+   * @throws StateMachineFailure if that instance is in use
    */
   synchronized void admit(StateMachine<?, ?, ?> guest) {
+    instances.opened(guest, label);
     guests.add(guest);
   }
 
@@ -213,6 +220,7 @@ final class Tenancy {
             label,
             LogText.redact(e));
       }
+      instances.closed(instance);
     }
   }
 

@@ -68,8 +68,8 @@ import org.raftactors.snapshot.TimerLimit;
  *       another process still has open; the reason is {@link NotStarted}. Or this node was downed,
  *       by a split brain resolver, if the application has switched one on, or by an operator; the
  *       reason is {@link CoordinatedShutdown#clusterDowningReason()}. Or its Pekko cluster is not
- *       that of most other nodes; the reason is {@link OtherCluster}. The next run has all
- *       data, catches up and takes part.
+ *       that of most other nodes; the reason is {@link OtherCluster}. The next run has all data,
+ *       catches up and takes part.
  * </ul>
  *
  * After a crash or a signal, too, a node can be started again as it is.
@@ -98,8 +98,8 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * Reason of a shutdown: the node is in another Pekko cluster than most other nodes. Its
-   * next run joins that one. Rare: it takes two nodes that form a cluster at the same time.
+   * Reason of a shutdown: the node is in another Pekko cluster than most other nodes. Its next run
+   * joins that one. Rare: it takes two nodes that form a cluster at the same time.
    */
   public static final class OtherCluster implements CoordinatedShutdown.Reason {
     private final NodeId leader;

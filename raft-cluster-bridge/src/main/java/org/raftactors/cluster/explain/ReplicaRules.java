@@ -19,10 +19,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
       // The kind of failure stands before its particulars.
       found(severity(), Code.REPLICA_FAILED, "has stopped for good: " + status.detail())
           .cause(status.detail().split("[:(]", 2)[0])
-          .remedy(
-              "Keep its files. If the state machine failed, deploy one that can apply the command."
-                  + " While a majority works, the replica is replaced after"
-                  + " raft-actors.node.repair-after.");
+          .remedy(FailureRemedies.of(status.detail()));
     } else if (status.state() == PartitionStatus.State.RESTARTING) {
       found(
               Severity.WARNING,
@@ -75,7 +72,9 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
                   + " node.");
     } else if (facts.machineIs(MachineCondition.BLOCKED)) {
       found(severity(), Code.STATE_MACHINE_BLOCKED, unable)
-          .remedy("Upgrade the application on this node.");
+          .remedy(
+              "Deploy a version of the application on this node that can apply the entry: a newer"
+                  + " version, or a version that still reads an old form of the command.");
     } else if (facts.machineIs(MachineCondition.MISSING)) {
       found(severity(), Code.STATE_MISSING, unable)
           .remedy(

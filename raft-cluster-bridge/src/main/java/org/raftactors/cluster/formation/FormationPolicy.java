@@ -1,15 +1,15 @@
 package org.raftactors.cluster.formation;
 
 import java.util.Collection;
-import java.util.stream.Stream;
-import java.util.Objects;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeId;
 
@@ -25,9 +25,10 @@ import org.raftactors.cluster.NodeId;
  *       the nodes, itself included, says now that they are in none. A node that is cut off does not
  *       lead, and hears no majority: it forms nothing.
  *   <li>Two clusters can come to be all the same, for instance when a node that has just formed one
- *       is paused while the others elect another leader. Then the cluster with the most nodes that are
- *       heard stays, or of two equal clusters that with the leader of partition 1 in the highest
- *       term. The other nodes give way one at a time, each after a grace: they restart, and join.
+ *       is paused while the others elect another leader. Then the cluster with the most nodes that
+ *       are heard stays, or of two equal clusters that with the leader of partition 1 in the
+ *       highest term. The other nodes give way one at a time, each after a grace: they restart, and
+ *       join.
  * </ul>
  */
 public final class FormationPolicy {

@@ -1,0 +1,91 @@
+package org.raftactors.actor;
+
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.StateMachine;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state machines that the application has handed out in this process, by identity. Two replicas
+ * that shared an instance would save each other's state in their snapshots, and apply commands
+ * twice after a restart. Thread-safe; nothing is durable, and no instance is kept alive.
+ */
+final class MachineInstances {
+
+  /** The owner of an instance that has been closed. */
+  private static final String NOBODY = "";
+
+  private static final class Identity extends WeakReference<Object> {
+    private final int hash;
+
+    Identity(Object instance, @Nullable ReferenceQueue<Object> queue) {
+      super(instance, queue);
+      this.hash = System.identityHashCode(instance);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      Object instance = get();
+      return other == this
+          || (instance != null && other instanceof Identity known && known.refersTo(instance));
+    }
+
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+  }
+
+  private final ThrottledLog log =
+      new ThrottledLog(LoggerFactory.getLogger(MachineInstances.class));
+  private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
+  private final Map<Identity, String> owners = new HashMap<>();
+
+  /**
+   * Notes the owner of an instance. An instance that was closed before is accepted with a warning,
+   * because it does no harm if it resets itself or keeps its whole state in storage of its own.
+   *
+   * @param owner label of the replica
+   * @throws StateMachineFailure if the instance is open already; it must not be closed then
+   */
+  synchronized void opened(StateMachine<?, ?, ?> instance, String owner) {
+    for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
+      owners.remove(gone);
+    }
+    if (!hasFields(instance.getClass())) {
+      return;
+    }
+    String type = instance.getClass().getName();
+    Identity identity = new Identity(instance, collected);
+    String former = owners.get(identity);
+    if (former != null && !former.equals(NOBODY)) {
+      throw new StateMachineFailure(
+          ("%s was given the instance of %s that %s already uses: the factory must make a new state"
+                  + " machine for each call")
+              .formatted(owner, type, former));
+    }
+    owners.put(identity, owner);
+    if (former != null) {
+      log.warn(
+          "{} was given an instance of {} that has been used and closed before. If that instance"
+              + " still holds its state, commands are applied twice: the factory must make a new"
+              + " state machine for each call",
+          owner,
+          type);
+    }
+  }
+
+  synchronized void closed(StateMachine<?, ?, ?> instance) {
+    owners.replace(new Identity(instance, null), NOBODY);
+  }
+
+  /** Static fields count, because a singleton of Kotlin or Scala keeps its state in them. */
+  private static boolean hasFields(@Nullable Class<?> type) {
+    return type != null && (type.getDeclaredFields().length > 0 || hasFields(type.getSuperclass()));
+  }
+}

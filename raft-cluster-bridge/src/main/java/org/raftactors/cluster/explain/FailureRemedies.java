@@ -1,0 +1,72 @@
+package org.raftactors.cluster.explain;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Chooses the remedy for a replica that has stopped for good. It uses the wording of the status,
+ * because that is all that a replica of any release reports about its failure.
+ */
+final class FailureRemedies {
+
+  private record Remedy(String wording, String text) {}
+
+  private static final String EVERYWHERE =
+      " Every replica fails at the same entry, so replacing the replica does not help.";
+
+  private static final String RESHAPE =
+      "Keep its files. Deploy a state machine whose split and merge succeed, and restart the node."
+          + EVERYWHERE;
+
+  private static final List<Remedy> OF_THE_APPLICATION =
+      List.of(
+          new Remedy(
+              "cannot apply entry",
+              "Keep its files. Deploy a state machine that can apply the command, and restart the"
+                  + " node."
+                  + EVERYWHERE),
+          new Remedy("cannot split at entry", RESHAPE),
+          new Remedy("cannot merge at entry", RESHAPE),
+          new Remedy(
+              "cannot end the batch",
+              "Keep its files. Remove the reason why StateMachine.endBatch threw, which is often in"
+                  + " the state machine's own storage, and restart the node."),
+          new Remedy(
+              "cannot restore",
+              "Keep its files. Deploy a state machine whose restore reads this snapshot, which"
+                  + " another release may have written, and restart the node."),
+          new Remedy(
+              "cannot make its state machine",
+              "Remove the reason why StateMachineFactory.create or the new state machine threw, and"
+                  + " restart the node."),
+          new Remedy(
+              "the factory must make a new state machine",
+              "Deploy a factory that returns a new state machine for each call, and restart the"
+                  + " node. If an earlier release ran with the shared instance, check the state:"
+                  + " commands may have been applied twice."),
+          new Remedy(
+              "cannot delete what a state machine has left",
+              "Remove the reason why StateMachineFactory.discard threw, and restart the node."),
+          new Remedy(
+              "claims to have applied index",
+              "The state machine's own storage does not belong to this log. Stop the node, move"
+                  + " that partition's storage aside, and start the node. Implement"
+                  + " StateMachineFactory.discard, so that a replica that leaves or joins deletes"
+                  + " such storage."));
+
+  private static final String OTHERWISE =
+      "Keep its files, and read the node's log. While a majority works, the replica is replaced"
+          + " after raft-actors.node.repair-after.";
+
+  private FailureRemedies() {}
+
+  /** The earliest wording counts, because the application's own message follows it. */
+  static String of(String detail) {
+    return OF_THE_APPLICATION.stream()
+        .filter(remedy -> detail.startsWith("the state machine failed"))
+        .filter(remedy -> detail.contains(remedy.wording()))
+        .min(Comparator.comparingInt(remedy -> detail.indexOf(remedy.wording())))
+        .map(Remedy::text)
+        .orElse(OTHERWISE);
+  }
+}
