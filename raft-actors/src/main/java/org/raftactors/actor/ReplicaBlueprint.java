@@ -40,11 +40,6 @@ public record ReplicaBlueprint<C, Q, R>(
     return environment.limits().apply(system);
   }
 
-  /** Members that the partition began with. */
-  Configuration firstMembers() {
-    return firstBase().configuration();
-  }
-
   /** Base of a log without events. Only a birth lets the child of a split begin with members. */
   SnapshotBase firstBase() {
     return birth()

@@ -149,7 +149,7 @@ final class RunningReplica<C, Q, R> {
             blueprint.environment().electionRandom().get(),
             now);
     if (blueprint.logStore().mayLackEnd(context.getSystem(), blueprint.spec().persistenceId())) {
-      core.distrustEnd(blueprint.firstMembers());
+      core.distrustEnd();
     }
     core.tick(now, clock.wallClockMillis()); // its first answer tells its clock
     return core;

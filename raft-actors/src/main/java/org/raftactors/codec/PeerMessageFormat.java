@@ -34,7 +34,7 @@ import org.raftactors.core.message.Wake;
  * level (byte), each with CRC32C of all before it: releases that do not know them read up to the
  * first checksum. With leases, the promise of an acknowledged heartbeat follows its level in the
  * same way, then its flags (byte) if any is set, and the last index of a TimeoutNow its first
- * checksum. Types of later releases end with CRC32C of all before it: so a reader that does not
+ * checksum. A pre-vote request may likewise have the term that its sender has led, and whether the sender is cautious (byte). Types of later releases end with CRC32C of all before it: so a reader that does not
  * know one knows that it is undamaged.
  */
 final class PeerMessageFormat {
@@ -48,6 +48,7 @@ final class PeerMessageFormat {
   private static final int HEADER_BYTES = 1 + 8 + 8 + 8 + 1 + 8 + 4 + 4 + 4;
   private static final int CLOCK_BYTES = 8 + 4;
   private static final int LEASE_BYTES = 8 + 4;
+  private static final int PRE_VOTE_ADDITION_BYTES = 8 + 1 + 4;
   private static final int LEVEL_BYTES = 1 + 4;
   private static final int MAX_FIELD_BYTES = 8 + CLOCK_BYTES + LEVEL_BYTES + LEASE_BYTES;
 
@@ -128,6 +129,11 @@ final class PeerMessageFormat {
     }
     if (message instanceof TimeoutNow word && word.lastIndex() != TimeoutNow.ANY_LOG) {
       out.putLong(word.lastIndex());
+      out.putHeaderChecksum();
+    }
+    if (message instanceof PreVoteRequest request && (request.ledTerm() != 0 || request.cautious())) {
+      out.putLong(request.ledTerm());
+      out.putByte(request.cautious() ? 1 : 0);
       out.putHeaderChecksum();
     }
   }
@@ -257,15 +263,21 @@ final class PeerMessageFormat {
     RaftMessage message = type == APPEND_REQUEST ? readAppend(in, term) : readOther(in, type, term);
     ActorRef<RaftPartition.Command> sender = resolve(direct, refs);
     if (!PeerMessage.tellsLevel(message) || in.remaining() < CLOCK_BYTES) {
-      return new PeerMessage(group, from, to, sender, link, withLease(message, in));
+      return new PeerMessage(group, from, to, sender, link, withAdditions(message, in));
     }
     message = withClock(message, in.getLong());
     in.checkHeader();
     int level = readLevel(in);
-    return new PeerMessage(group, from, to, sender, link, withLease(message, in), level);
+    return new PeerMessage(group, from, to, sender, link, withAdditions(message, in), level);
   }
 
-  private static RaftMessage withLease(RaftMessage message, ByteReader in) {
+  private static RaftMessage withAdditions(RaftMessage message, ByteReader in) {
+    if (message instanceof PreVoteRequest request && in.remaining() >= PRE_VOTE_ADDITION_BYTES) {
+      long ledTerm = in.getLongAtLeast(0, "term that the sender has led");
+      boolean cautious = in.getBoolean();
+      in.checkHeader();
+      return new PreVoteRequest(request.term(), request.last(), ledTerm, cautious);
+    }
     boolean mayHaveIt = message instanceof HeartbeatAck || message instanceof TimeoutNow;
     if (!mayHaveIt || in.remaining() < LEASE_BYTES) {
       return message;

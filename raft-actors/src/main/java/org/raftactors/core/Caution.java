@@ -4,18 +4,20 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.message.PreVoteRequest;
 
 /**
- * Votes of a replica whose journal may lack its last event, and so entries that it acknowledged and
- * that are committed. Term, vote and members are never missing. The leader that counted the
- * acknowledgement is among the other voters, with those entries: until entries of a later term are
- * committed here, which follow all that was committed before, this replica votes only for a log at
- * least as up to date as every other voter has shown since the start. If it is known which one that
- * leader was, its log needs no comparison. Nothing of it is durable: the next start is as cautious,
- * until the journal is trusted again.
+ * Restricts the votes of a replica whose journal may lack its last event, and so may lack committed
+ * entries that it acknowledged. Term, vote and members are never missing.
+ *
+ * <p>Another voter still has those entries, but that need not be the leader: followers can commit
+ * an entry that their leader never writes. So this replica votes only for a log that is at least as
+ * up to date as the logs of all other voters, or as the log of a leader that has not restarted
+ * since it led. The restriction ends when an entry of a later term is committed here, because that
+ * entry follows everything that was committed before.
+ *
+ * <p>Nothing here is durable. The next start is just as cautious, until the journal is trusted.
  */
 final class Caution {
 
@@ -24,11 +26,11 @@ final class Caution {
   private final ReplicaState state;
   private final Map<ReplicaId, LogPosition> shown = new HashMap<>();
 
-  /** The term in which the missing entries were acknowledged. */
+  /** The latest term in which the missing entries can have been acknowledged. */
   private long lastTerm = NONE;
 
-  /** The only voter that can have led in that term; null if there may have been another. */
-  private @Nullable ReplicaId lastLeader;
+  /** The end of a log that has everything committed up to that term; null if none is known. */
+  private @Nullable LogPosition complete;
 
   Caution(ReplicaState state) {
     this.state = state;
@@ -38,35 +40,33 @@ final class Caution {
     return lastTerm != NONE;
   }
 
-  void begin(Configuration first) {
+  void begin() {
     lastTerm = state.term();
-    ReplicaId vote = state.hardState().votedFor();
-    // Whoever was voted for had its own vote, too: the others must be too few to elect another one.
-    boolean othersElect =
-        Quorum.reached(
-            state.configuration(), voter -> !voter.equals(state.self) && !voter.equals(vote));
-    // Members that came in that term did not elect its leader.
-    boolean sameVoters =
-        state.configuration().equals(first)
-            || state.log.termAt(state.log.configurations().latestIndex()) < lastTerm;
-    boolean isKnown = !state.self.equals(vote) && !othersElect && sameVoters;
-    lastLeader = isKnown ? vote : null;
+  }
+
+  /** Takes in the log that another replica shows when it asks for a pre-vote. */
+  void shows(ReplicaId voter, PreVoteRequest request) {
+    shows(voter, request.term() - 1, request.last());
+    if (lasts() && request.ledTerm() >= Math.max(1, lastTerm)) {
+      complete = request.last();
+    }
   }
 
   /**
-   * Another voter, which asks for votes in a term, has said where its log ends. Of an earlier term,
-   * that may be a late message from before it led the last one.
+   * Takes in where the log of another replica ended while that replica was in the given term. It
+   * counts only after the doubtful term, in which the replica could still have received the missing
+   * entries and helped to commit them.
    */
   void shows(ReplicaId voter, long term, LogPosition last) {
-    if (lastTerm != NONE && term > lastTerm) {
+    if (lasts() && term > lastTerm) {
       shown.put(voter, last);
     }
   }
 
-  /** Returns whether this replica may help a log to win: another one's, or its own. */
+  /** Returns whether this replica may help a log to win: another replica's, or its own. */
   boolean allows(ReplicaId candidate, LogPosition last) {
     return lastTerm == NONE
-        || candidate.equals(lastLeader)
+        || (complete != null && last.isAtLeastAsUpToDateAs(complete))
         || state.configuration().allVoters().stream()
             .filter(voter -> !voter.equals(candidate) && !voter.equals(state.self))
             .map(shown::get)
@@ -87,6 +87,7 @@ final class Caution {
         && index >= state.log.terms().baseIndex()
         && state.log.termAt(index) > lastTerm) {
       lastTerm = NONE;
+      complete = null;
       shown.clear();
       state.effect(new Effect.CaughtUp());
     }

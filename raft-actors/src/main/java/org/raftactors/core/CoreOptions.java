@@ -1,7 +1,6 @@
 package org.raftactors.core;
 
 import java.util.random.RandomGenerator;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.sleep.SleepWatch;
 
 /** Options of a core that its owner sets. None of them is a step, and none is durable. */
@@ -11,13 +10,9 @@ public abstract class CoreOptions extends CoreQueries {
     super(state, random);
   }
 
-  /**
-   * The journal may lack its last event. To be called before any input, see {@link Caution}.
-   *
-   * @param first the members that the partition began with
-   */
-  public void distrustEnd(Configuration first) {
-    state.caution.begin(first);
+  /** The journal may lack its last event. To be called before any input, see {@link Caution}. */
+  public void distrustEnd() {
+    state.caution.begin();
   }
 
   /**

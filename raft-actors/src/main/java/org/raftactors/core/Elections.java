@@ -1,6 +1,8 @@
 package org.raftactors.core;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.invariant.Invariant;
@@ -18,9 +20,18 @@ import org.raftactors.core.write.HardState;
  */
 final class Elections {
 
+  /** Far more than a partition has voters. A sender that finds no room asks again. */
+  private static final int MOST_ASKERS = 64;
+
   private final ReplicaState state;
   private final Runnable won;
   private final VoteTally tally = new VoteTally();
+
+  /** The replicas that have asked for a pre-vote since the last timeout, while they or this replica were cautious. */
+  private final Set<ReplicaId> askers = new LinkedHashSet<>();
+
+  /** The latest term that this replica has led since it started; 0 if there is none. */
+  private long ledTerm;
 
   Elections(ReplicaState state, Runnable won) {
     this.state = state;
@@ -30,6 +41,7 @@ final class Elections {
   /** The election time-out has passed without a leader. */
   void onTimeout() {
     state.drawElectionTimeout();
+    showLog();
     if (!state.mayCampaign()) {
       if (state.role() == Role.FOLLOWER && !state.isStorageSlow()) {
         state.become(Role.FOLLOWER, null, false); // clients would go on asking one that is gone
@@ -45,9 +57,31 @@ final class Elections {
     if (tally.isWonIn(state.configuration())) {
       campaign(false);
     } else {
-      PreVoteRequest request = new PreVoteRequest(state.term() + 1, state.log.last());
+      PreVoteRequest request = preVoteRequest();
       toOtherVoters(voter -> state.outbox.send(voter, request));
     }
+  }
+
+  private PreVoteRequest preVoteRequest() {
+    return new PreVoteRequest(state.term() + 1, state.log.last(), ledTerm, state.caution.lasts());
+  }
+
+  /**
+   * Shows this log to the replicas that take this replica for a voter, but get no request from it,
+   * because its log has other members than theirs. They may wait to see it ({@link Caution}). If
+   * this replica is cautious itself, it also makes its own voters show their logs.
+   */
+  private void showLog() {
+    if (!askers.isEmpty() && !state.isStorageSlow()) {
+      if (state.mayCampaign()) {
+        toOtherVoters(askers::remove);
+      } else if (state.caution.lasts()) {
+        toOtherVoters(askers::add);
+      }
+      PreVoteRequest request = preVoteRequest();
+      askers.forEach(asker -> state.outbox.send(asker, request));
+    }
+    askers.clear();
   }
 
   /** Starts an election now, in a new term. */
@@ -75,9 +109,18 @@ final class Elections {
   }
 
   void onPreVoteRequest(ReplicaId from, PreVoteRequest request) {
-    state.caution.shows(from, request.term(), request.last());
+    state.caution.shows(from, request);
     state.candidateShows(request.last());
+    if (state.caution.isMiscountedIn(state.term()) && !state.caution.allows(from, request.last())) {
+      // Only logs of later terms count. The refusal takes the sender to such a term.
+      state.enterTerm(state.term() + 1, null);
+      state.become(Role.FOLLOWER, null, false);
+    }
     boolean leaderIsAlive = state.hasFreshLeader() && !from.equals(state.leader());
+    boolean logsAreCompared = request.cautious() || state.caution.lasts();
+    if (logsAreCompared && !leaderIsAlive && askers.size() < MOST_ASKERS) {
+      askers.add(from);
+    }
     boolean granted =
         request.term() > state.term()
             && !leaderIsAlive
@@ -146,6 +189,7 @@ final class Elections {
   private void count(ReplicaId voter) {
     tally.grant(voter);
     if (tally.isWonIn(state.configuration())) {
+      ledTerm = state.term();
       won.run();
     }
   }

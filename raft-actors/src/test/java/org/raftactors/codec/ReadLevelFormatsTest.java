@@ -13,7 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.Token;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.message.HeartbeatAck;
+import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.TimeoutNow;
 
@@ -85,6 +87,9 @@ class ReadLevelFormatsTest {
     assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 1, false));
     assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 0, true));
     assertExtends(new TimeoutNow(9), new TimeoutNow(9, 1234));
+    LogPosition last = new LogPosition(5, 8);
+    assertExtends(new PreVoteRequest(9, last), new PreVoteRequest(9, last, 8, false));
+    assertExtends(new PreVoteRequest(9, last), new PreVoteRequest(9, last, 0, true));
   }
 
   @Test

@@ -18,10 +18,12 @@ import org.raftactors.core.membership.ReplicaId;
  */
 class ForgottenEndTest {
 
+  private static final int SEEDS = Integer.getInteger("forgotten.seeds", 200);
   private static final int STEPS = 300;
   private static final long LONG = 60_000 * ScriptCluster.MILLI;
 
   private int acknowledgedAndForgotten;
+  private boolean lagging;
 
   @Test
   void forgetfulReplica_electsNobody_withoutTheForgottenEntries() {
@@ -36,6 +38,16 @@ class ForgottenEndTest {
   void mostCompleteLog_leads_afterAPowerCutOfAllNodes() {
     for (long seed = 0; seed < 200; seed++) {
       play(seed, true);
+    }
+    assertThat(acknowledgedAndForgotten).isPositive();
+  }
+
+  /** Followers commit what their leader has not written, and disks forget it afterwards. */
+  @Test
+  void committedEntries_stay_whenWritesLagAndDisksForget() {
+    lagging = true;
+    for (long seed = 0; seed < SEEDS; seed++) {
+      play(seed, seed % 2 == 0);
     }
     assertThat(acknowledgedAndForgotten).isPositive();
   }
@@ -80,12 +92,32 @@ class ForgottenEndTest {
     cluster.startAll();
     for (int step = 0; step < STEPS; step++) {
       step(cluster, random, allLosePower, "c" + step);
+      if (lagging) {
+        lag(cluster, random);
+      }
     }
+    cluster.replicas().forEach(ForgottenEndTest::catchUp);
     cluster.replicas().stream().filter(each -> !each.isRunning()).forEach(r -> r.start(false));
     for (long passed = 0; passed < LONG && !isWhole(cluster); passed += LONG / 60) {
       cluster.run(LONG / 60);
     }
     assertThat(isWhole(cluster)).as("seed %s comes to rest", seed).isTrue();
+  }
+
+  /** The disks of leaders stand still for a while. */
+  private static void lag(ScriptCluster cluster, SplittableRandom random) {
+    if (random.nextInt(10) == 0) {
+      leaders(cluster).forEach(leader -> leader.disk().automatic(false));
+    } else if (random.nextInt(25) == 0) {
+      cluster.replicas().forEach(ForgottenEndTest::catchUp);
+    }
+  }
+
+  private static void catchUp(ScriptReplica replica) {
+    replica.disk().automatic(true);
+    if (replica.disk().inFlight() != null) {
+      replica.finishWrite();
+    }
   }
 
   private static boolean isWhole(ScriptCluster cluster) {

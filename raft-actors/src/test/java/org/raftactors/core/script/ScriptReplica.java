@@ -195,7 +195,7 @@ final class ScriptReplica {
             ? new RaftCore(settings, id, disk.state(), log, random, cluster.now())
             : new RaftCore(settings, id, disk.state(), log, applied, random, cluster.now());
     if (!trustsDisk) {
-      core.distrustEnd(cluster.configuration());
+      core.distrustEnd();
     }
     if (watch.isAllowed()) {
       core.allowSleep(watch);
