@@ -34,8 +34,9 @@ import org.raftactors.core.message.Wake;
  * level (byte), each with CRC32C of all before it: releases that do not know them read up to the
  * first checksum. With leases, the promise of an acknowledged heartbeat follows its level in the
  * same way, then its flags (byte) if any is set, and the last index of a TimeoutNow its first
- * checksum. A pre-vote request may likewise have the term that its sender has led, and whether the sender is cautious (byte). Types of later releases end with CRC32C of all before it: so a reader that does not
- * know one knows that it is undamaged.
+ * checksum. A pre-vote request may likewise have the term that its sender has led, and whether the
+ * sender is cautious (byte). Types of later releases end with CRC32C of all before it: so a reader
+ * that does not know one knows that it is undamaged.
  */
 final class PeerMessageFormat {
 
@@ -131,7 +132,8 @@ final class PeerMessageFormat {
       out.putLong(word.lastIndex());
       out.putHeaderChecksum();
     }
-    if (message instanceof PreVoteRequest request && (request.ledTerm() != 0 || request.cautious())) {
+    if (message instanceof PreVoteRequest request
+        && (request.ledTerm() != 0 || request.cautious())) {
       out.putLong(request.ledTerm());
       out.putByte(request.cautious() ? 1 : 0);
       out.putHeaderChecksum();

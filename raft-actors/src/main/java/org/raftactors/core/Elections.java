@@ -27,7 +27,10 @@ final class Elections {
   private final Runnable won;
   private final VoteTally tally = new VoteTally();
 
-  /** The replicas that have asked for a pre-vote since the last timeout, while they or this replica were cautious. */
+  /**
+   * The replicas that have asked for a pre-vote since the last timeout, while they or this replica
+   * were cautious.
+   */
   private final Set<ReplicaId> askers = new LinkedHashSet<>();
 
   /** The latest term that this replica has led since it started; 0 if there is none. */

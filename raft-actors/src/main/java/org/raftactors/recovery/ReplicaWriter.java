@@ -71,6 +71,7 @@ public final class ReplicaWriter {
   public void copy(ReplicaSpec source, UsableLog log, EntrySpool entries, NewRange range)
       throws IOException {
     SnapshotBase base = new SnapshotBase(log.start(), members().withFence(log.firstFence()));
+    long undoneFrom = undoneFrom(log, range);
     try (JournalAppender journal = newJournal()) {
       LogPosition previous = log.start();
       while (previous.index() < log.last().index()) {
@@ -79,7 +80,7 @@ public final class ReplicaWriter {
         for (long index = previous.index() + 1;
             index <= log.last().index() && bytes < EVENT_BYTES;
             index++) {
-          LogEntry entry = withOwnMembers(entries.next(index), range);
+          LogEntry entry = withOwnMembers(entries.next(index), index >= undoneFrom);
           batch.add(entry);
           bytes += entry.sizeBytes();
         }
@@ -117,14 +118,26 @@ public final class ReplicaWriter {
     writeSnapshot(base, old.timestampMillis(), old.digest(), snapshot.copy());
   }
 
-  private LogEntry withOwnMembers(LogEntry entry, NewRange range) {
+  /** Returns the index from which splits are undone; one that no entry has if none is. */
+  private static long undoneFrom(UsableLog log, NewRange range) {
+    return log.fenceChanges().stream()
+        .filter(
+            entry ->
+                Attachment.of(entry) instanceof Attachment.Split split
+                    && split.child() == range.undoneChild())
+        .mapToLong(LogEntry::index)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private LogEntry withOwnMembers(LogEntry entry, boolean undoesSplit) {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return entry;
     }
     Attachment attachment = Attachment.of(entry);
     if (attachment instanceof Attachment.Split split) {
       attachment =
-          split.child() == range.undoneChild()
+          undoesSplit
               ? null
               : new Attachment.Split(
                   split.plan(),

@@ -20,7 +20,7 @@ import org.raftactors.recovery.UsableLog;
  * @param sealed true if it takes no requests there
  * @param since a committed generation in which it had these keys, or that of its last split
  * @param ranges its range; none if no split or merge has changed that
- * @param splits those behind its snapshot, in order
+ * @param splits those after its snapshot that can be undone, in order
  */
 record HeldKeys(
     long generation, boolean sealed, long since, List<PositionRange> ranges, List<Split> splits) {
@@ -35,12 +35,18 @@ record HeldKeys(
     Fence fence = log.firstFence();
     long since = fence.generation();
     List<Split> splits = new ArrayList<>();
-    for (LogEntry entry : log.fenceChanges()) {
+    List<LogEntry> changes = log.fenceChanges();
+    for (int i = 0; i < changes.size(); i++) {
+      LogEntry entry = changes.get(i);
       fence = entry.configuration().fence();
       if (Attachment.of(entry) instanceof Attachment.Split split) {
         range = Optional.of(split.kept());
         since = fence.generation();
-        splits.add(new Split(since, split.child(), range(split.moved())));
+        if (i + 1 < changes.size() && isCut(entry, split, changes.get(i + 1))) {
+          splits.clear();
+        } else {
+          splits.add(new Split(since, split.child(), range(split.moved())));
+        }
       }
     }
     return new HeldKeys(
@@ -49,6 +55,20 @@ record HeldKeys(
         since,
         range.map(HeldKeys::range).stream().toList(),
         splits);
+  }
+
+  /**
+   * Tells whether an earlier recovery wrote a split, to drop keys that this log held too early or
+   * never. Such a cut is written together with the next cut, or with the entry that opens the log.
+   */
+  private static boolean isCut(LogEntry entry, Attachment.Split split, LogEntry next) {
+    Attachment following = Attachment.of(next);
+    return next.index() == entry.index() + 1
+        && next.term() == entry.term()
+        && next.timestampMillis() == entry.timestampMillis()
+        && !next.configuration().fence().sealed()
+        && (following == null
+            || (following instanceof Attachment.Split other && other.child() == split.child()));
   }
 
   /** Describes a snapshot behind a seal. */
@@ -66,8 +86,8 @@ record HeldKeys(
     return ranges.stream().findFirst().or(() -> RecoveredMap.initialRange(map, partition));
   }
 
-  /** Returns the split that began the last generation, if one did. */
-  Optional<Split> lastSplit() {
-    return splits.stream().filter(each -> each.generation() == generation).findFirst();
+  /** Returns the split that gave a position away, if one did. */
+  Optional<Split> splitOf(long position) {
+    return splits.stream().filter(each -> each.moved().contains(position)).findFirst();
   }
 }

@@ -4,9 +4,12 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
+import org.raftactors.cluster.system.RecoveredMap;
 
 /** Chooses the log that one partition goes on with, and says what may be lost. No I/O. */
 final class LogChoice {
@@ -39,7 +42,44 @@ final class LogChoice {
   private Optional<Candidate> newest(boolean isCopy) {
     return candidates.stream()
         .filter(each -> each.log().isCopy() == isCopy && each.log().last().index() > 0)
-        .max(Comparator.comparing(Candidate::log, SurvivingLog.order(lineage)));
+        .sorted(Comparator.comparing(Candidate::log, SurvivingLog.order(lineage)).reversed())
+        .reduce((chosen, older) -> outweighs(older, chosen.log()) ? older : chosen);
+  }
+
+  /**
+   * Tells whether a log from before a recovery has all that a log of the recovered cluster has. The
+   * recovered log begins as a copy with the same indexes and terms, so a replica that was still
+   * receiving it may have less. The map is no copy: it begins anew.
+   *
+   * <p>The log of a node that the recovery left out can have any term. It counts only against a
+   * replica that has not yet received its own admission, nor any entry of a later time.
+   */
+  private boolean outweighs(Candidate older, SurvivingLog newer) {
+    SurvivingLog old = older.log();
+    boolean mayBeUnfinished =
+        !newer.isVoter()
+            && newer.voters().equals(List.of(List.of(RecoveredMap.FOUNDER.value())))
+            && newer.lastMillis() <= old.lastMillis();
+    return partition != 0
+        && !newer.isCopy()
+        && !old.cluster().equals(newer.cluster())
+        && old.last().isAtLeastAsUpToDateAs(newer.last())
+        && (wasPlannedWith(older, newer) || mayBeUnfinished);
+  }
+
+  /** Tells whether the recovery that made a log's cluster chose a term above that of an old log. */
+  private boolean wasPlannedWith(Candidate older, SurvivingLog newer) {
+    return lineage.indexOf(older.log().cluster()) < lineage.indexOf(newer.cluster())
+        && older.survivor().applied().contains(newer.cluster());
+  }
+
+  /**
+   * Tells whether a log is known to end before the first entry that its recovered cluster wrote.
+   */
+  private boolean isUnfinished(SurvivingLog log) {
+    return partition != 0
+        && candidates.stream()
+            .anyMatch(each -> wasPlannedWith(each, log) && log.last().term() <= each.log().term());
   }
 
   /**
@@ -71,8 +111,10 @@ final class LogChoice {
    * @param accepted true if the operator accepts a loss that is certain
    * @param change of its range in words, if any: another partition may have taken writes of its
    *     keys
+   * @param lostChildren partitions that have gone on with some of its keys, and have left no log
    */
-  PlannedPartition planned(String fallback, boolean accepted, String change) {
+  PlannedPartition planned(
+      String fallback, boolean accepted, String change, Set<PartitionId> lostChildren) {
     long term = 1 + candidates.stream().mapToLong(each -> each.log().term()).max().orElse(0);
     if (best == null) {
       String text =
@@ -85,9 +127,14 @@ final class LogChoice {
           partition, fallback, "", 0, 0, 0, term, Loss.TOTAL, accepted, text + change + damages());
     }
     SurvivingLog log = best.log();
-    boolean isCut = !log.damage().isEmpty() || !isOfNewestCluster(log) || lacksCommits(log);
-    Loss loss =
+    boolean isCut =
+        !log.damage().isEmpty()
+            || !isOfNewestCluster(log)
+            || lacksCommits(log)
+            || isUnfinished(log);
+    Loss own =
         isCut ? Loss.PARTIAL : isComplete(log) && change.isEmpty() ? Loss.NONE : Loss.POSSIBLE;
+    Loss loss = lostChildren.isEmpty() ? own : Loss.PARTIAL;
     return new PlannedPartition(
         partition,
         best.survivor().node(),
@@ -98,7 +145,14 @@ final class LogChoice {
         term,
         loss,
         accepted || loss != Loss.PARTIAL,
-        kept(best) + lost(log, loss) + change + damages());
+        kept(best) + lost(log, own) + change + takenBack(lostChildren) + damages());
+  }
+
+  private static String takenBack(Set<PartitionId> children) {
+    return children.isEmpty()
+        ? ""
+        : " No survivor has a usable log of %s, whose keys it holds as they were before the split: ALL WRITES TO THESE KEYS SINCE THEN ARE LOST."
+            .formatted(children.stream().map(String::valueOf).collect(Collectors.joining(", ")));
   }
 
   /** Tells whether a damaged replica proves that more was committed than a log holds. */
@@ -165,6 +219,8 @@ final class LogChoice {
       return "Nothing acknowledged is lost.";
     } else if (!isOfNewestCluster(log)) {
       return "That log is from before an earlier recovery: ALL WRITES SINCE THEN ARE LOST.";
+    } else if (isUnfinished(log)) {
+      return "That log is an unfinished copy from an earlier recovery: LATER WRITES ARE LOST.";
     } else if (lacksCommits(log)) {
       return "LATER WRITES ARE LOST: the partition had committed up to index "
           + committedIn(log.cluster())

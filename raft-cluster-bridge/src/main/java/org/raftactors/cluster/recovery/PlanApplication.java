@@ -189,8 +189,7 @@ final class PlanApplication {
   /** Compares the range that a log holds with the one that the plan gives it. */
   private NewRange newRange(MappedPartition partition, HeldKeys keys, PositionRange held) {
     PositionRange wanted = partition.range().orElse(held);
-    Optional<HeldKeys.Split> undone =
-        keys.lastSplit().filter(split -> !held.contains(wanted.last()));
+    Optional<HeldKeys.Split> undone = keys.splitOf(wanted.last());
     long last = undone.map(HeldKeys.Split::moved).orElse(held).last();
     List<Attachment.Split> cuts = new ArrayList<>();
     if (held.first() != wanted.first()) {

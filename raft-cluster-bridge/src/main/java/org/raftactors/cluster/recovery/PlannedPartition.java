@@ -35,7 +35,7 @@ public record PlannedPartition(
     POSSIBLE,
     /**
      * Those behind the last index: the log that had them is damaged, or the best one is from before
-     * an earlier recovery.
+     * an earlier recovery. Or those to the keys of a child that has left no log, since its split.
      */
     PARTIAL,
     /** All: no survivor has anything of the partition. */

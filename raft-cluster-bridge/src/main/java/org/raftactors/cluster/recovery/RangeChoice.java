@@ -1,5 +1,6 @@
 package org.raftactors.cluster.recovery;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -9,17 +10,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.Plan.Kind;
+import org.raftactors.cluster.system.Plan.Phase;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.RecoveredMap;
 
 /**
  * Gives each key to the chosen log that held it last. Logs and map end at moments of their own, so
- * their ranges may overlap or leave gaps; the generation of a key only grows, and decides. Keys
- * that no log holds go to empty partitions. No I/O.
+ * their ranges may overlap or leave gaps; the generation of a key only grows, and decides. A parent
+ * keeps the keys of a child that has left no log. Keys that no log holds go to empty partitions. No
+ * I/O.
  */
 final class RangeChoice {
 
@@ -28,11 +33,21 @@ final class RangeChoice {
   /** Generations for the entries that cut a log to its range, on both sides. */
   private static final int CUTS = 2;
 
+  /**
+   * Keys that a log can go on with. The claim with the highest rank and generation gets a key.
+   *
+   * @param rank place in the lineage of the cluster that the claim counts for
+   * @param since a generation in which the log had these keys
+   * @param undone the split that gave these keys away; empty for the range at the end of the log
+   */
+  private record Claim(SurvivingLog log, int rank, long since, Optional<HeldKeys.Split> undone) {}
+
   private final ClusterMap map;
   private final Map<PartitionId, SurvivingLog> logs;
   private final NavigableMap<Long, PositionRange> taken = new TreeMap<>(Long::compareUnsigned);
   private final Map<PartitionId, PositionRange> ranges = new HashMap<>();
   private final Set<PartitionId> partitions = new TreeSet<>();
+  private final Map<PartitionId, List<HeldKeys.Split>> undone = new HashMap<>();
   private long lastPartition;
   private long lastGeneration;
 
@@ -54,12 +69,14 @@ final class RangeChoice {
       log.keys().splits().forEach(split -> see(split.child(), split.generation()));
     }
     logs.values().stream()
+        .flatMap(log -> claims(log, lineage))
         .sorted(
-            Comparator.comparingInt((SurvivingLog log) -> lineage.indexOf(log.cluster()))
-                .thenComparingLong(log -> log.keys().since())
-                .thenComparingLong(SurvivingLog::partition)
+            Comparator.comparingInt(Claim::rank)
+                .thenComparingLong(Claim::since)
+                .thenComparing(claim -> claim.undone().isEmpty())
+                .thenComparingLong(claim -> claim.log().partition())
                 .reversed())
-        .forEach(this::place);
+        .forEach(this::grant);
     map.partitions().all().forEach(this::fill);
   }
 
@@ -68,37 +85,84 @@ final class RangeChoice {
     lastGeneration = Math.max(lastGeneration, generation);
   }
 
-  private void place(SurvivingLog log) {
+  /**
+   * Lists the keys that a log has: its range, and those of each child without a log. A recovered
+   * cluster takes precedence over the cluster before, but only with ranges that are up to date. An
+   * earlier range may stem from the copied log, so its generation decides.
+   */
+  private Stream<Claim> claims(SurvivingLog log, List<String> lineage) {
+    int cluster = lineage.indexOf(log.cluster());
+    int before = Math.max(0, cluster - 1);
     PartitionId id = new PartitionId(log.partition());
-    Optional<PositionRange> held = log.keys().range(id, map);
-    if (held.isEmpty()) {
-      if (!map.isGone(id)) {
-        partitions.add(id);
-      }
-      return;
+    MappedPartition mapped = map.partition(id);
+    boolean lags = mapped == null ? map.isGone(id) : log.keys().generation() < mapped.generation();
+    return Stream.concat(
+        Stream.of(new Claim(log, lags ? before : cluster, log.keys().since(), Optional.empty())),
+        log.keys().splits().stream()
+            .filter(split -> !logs.containsKey(new PartitionId(split.child())))
+            .map(split -> new Claim(log, before, split.generation(), Optional.of(split))));
+  }
+
+  private void grant(Claim claim) {
+    PartitionId id = new PartitionId(claim.log().partition());
+    Optional<PositionRange> held = claim.log().keys().range(id, map);
+    if (claim.undone().isPresent()) {
+      undo(id, claim.undone().get());
+    } else if (held.isPresent()) {
+      firstGap(held.get()).ifPresent(gap -> give(id, gap));
+    } else if (!map.isGone(id)) {
+      partitions.add(id);
     }
-    PositionRange range =
-        log.keys()
-            .lastSplit()
-            .filter(this::isUnapplied)
-            .map(split -> held.get().union(split.moved()))
-            .orElse(held.get());
-    firstGap(range).ifPresent(gap -> give(id, gap));
+  }
+
+  /** Gives a parent the keys of a child back, if they are free and adjoin those that it has. */
+  private void undo(PartitionId parent, HeldKeys.Split split) {
+    PositionRange has = ranges.get(parent);
+    Optional<PositionRange> gap =
+        firstGap(split.moved()).filter(free -> has == null || has.adjoins(free));
+    if (gap.isPresent()) {
+      give(parent, has == null ? gap.get() : has.union(gap.get()));
+      undone.computeIfAbsent(parent, any -> new ArrayList<>()).add(split);
+    }
   }
 
   /**
-   * A parent's state loses its keys only once that of the child is durable beside it, where it
-   * stays until the plan is closed.
+   * Lists the partitions without a log whose keys a partition goes on with, in an earlier state,
+   * although they are known to have gone on by themselves.
+   *
+   * @param damaged the partitions of which a damaged replica has survived
    */
-  private boolean isUnapplied(HeldKeys.Split split) {
-    PartitionId child = new PartitionId(split.child());
-    return !logs.containsKey(child)
-        && (split.child() > map.lastPartition()
-            || map.plans().stream()
-                .anyMatch(
-                    plan ->
-                        plan.target().equals(Optional.of(child))
-                            && plan.targetGeneration() == split.generation()));
+  Set<PartitionId> lostChildren(PartitionId id, Set<PartitionId> damaged) {
+    Set<PartitionId> lost = new TreeSet<>();
+    for (HeldKeys.Split split : undone.getOrDefault(id, List.of())) {
+      PartitionId child = new PartitionId(split.child());
+      if (damaged.contains(child) || wasCarriedOut(child)) {
+        lost.add(child);
+      }
+    }
+    PositionRange range = ranges.get(id);
+    for (PartitionId other : damaged) {
+      boolean overlaps =
+          Optional.ofNullable(map.partition(other))
+              .flatMap(MappedPartition::range)
+              .filter(its -> range != null && range.contains(its.first()))
+              .isPresent();
+      if (overlaps && !partitions.contains(other)) {
+        lost.add(other);
+      }
+    }
+    return lost;
+  }
+
+  /** Tells whether the map has closed the split of a child, and is not known to have dropped it. */
+  private boolean wasCarriedOut(PartitionId child) {
+    return map.isSettled(child)
+        && map.ended().stream()
+            .noneMatch(
+                plan ->
+                    plan.kind() == Kind.SPLIT
+                        && plan.phase() == Phase.DROPPED
+                        && plan.target().equals(Optional.of(child)));
   }
 
   private void fill(MappedPartition mapped) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -66,15 +67,21 @@ final class RecoveryPlanner {
     List<PlannedPartition> partitions = new ArrayList<>();
     boolean hadMap = survivors.stream().anyMatch(Survivor::hadMap);
     if (hadMap) {
-      partitions.add(system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM), ""));
+      partitions.add(
+          system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM), "", Set.of()));
     }
     boolean isNeeded = hadMap && !system.hasMajority();
     RangeChoice ranges = new RangeChoice(old, bestLogs(), newest.lineage());
+    Set<PartitionId> damaged = damaged();
     SortedMap<PartitionId, RecoveredMap.Founding> founders = new TreeMap<>();
     for (PartitionId partition : ranges.partitions()) {
       LogChoice choice = choice(partition);
       PlannedPartition planned =
-          choice.planned(newest.node(), accepted.contains(partition), ranges.change(partition));
+          choice.planned(
+              newest.node(),
+              accepted.contains(partition),
+              ranges.change(partition),
+              ranges.lostChildren(partition, damaged));
       partitions.add(planned);
       founders.put(partition, ranges.founding(partition, new NodeId(planned.node())));
       isNeeded |= !choice.hasMajority();
@@ -111,6 +118,16 @@ final class RecoveryPlanner {
         .map(PartitionId::new)
         .forEach(id -> choice(id).log().ifPresent(log -> best.put(id, log)));
     return best;
+  }
+
+  /** Lists the partitions of which the newest cluster has left a damaged replica. */
+  private Set<PartitionId> damaged() {
+    return survivors.stream()
+        .flatMap(each -> each.logs().stream())
+        .filter(log -> log.partition() > 0 && log.cluster().equals(newest.cluster()))
+        .filter(log -> !log.isCopy() && !log.damage().isEmpty())
+        .map(log -> new PartitionId(log.partition()))
+        .collect(Collectors.toSet());
   }
 
   /** Lists the nodes of a map, and those that have joined after it. */
@@ -171,7 +188,7 @@ final class RecoveryPlanner {
       }
       if (!each.cluster().equals(newest.cluster())) {
         warnings.add(
-            "node %s has not run in cluster %s: its logs count only where that cluster has left none"
+            "node %s has not run in cluster %s: its logs count only where that cluster has left none, or only an unfinished copy"
                 .formatted(each.node(), newest.cluster()));
       }
     }

@@ -66,7 +66,9 @@ final class Survey {
       addRestoredWithoutJournal(files, cluster);
     }
     ClusterMap map = map();
-    addSeeds(files, map);
+    for (NodeRecord cluster : history.ranIn()) {
+      addSeeds(files, cluster, map);
+    }
     copies = new SourceCopies(files, history);
     survivor =
         new Survivor(
@@ -105,17 +107,20 @@ final class Survey {
   }
 
   /** Until its first start, the child of a split has only the snapshot that its parent wrote. */
-  private void addSeeds(NodeFiles files, ClusterMap map) throws IOException {
-    String cluster = history.cluster().clusterId();
+  private void addSeeds(NodeFiles files, NodeRecord record, ClusterMap map) throws IOException {
+    String cluster = record.clusterId();
+    boolean isNewest = record.equals(history.cluster());
     Set<StoredReplica> children = new TreeSet<>();
     for (SurvivingLog log : logs.keySet()) {
-      log.keys()
-          .splits()
-          .forEach(split -> children.add(new StoredReplica(split.child(), log.replica())));
+      if (log.cluster().equals(cluster)) {
+        log.keys()
+            .splits()
+            .forEach(split -> children.add(new StoredReplica(split.child(), log.replica())));
+      }
     }
     for (MappedPartition partition : map.partitions().all()) {
       MappedReplica here = partition.replicaOn(new NodeId(node));
-      if (here != null && partition.genesis().origin().isPresent()) {
+      if (isNewest && here != null && partition.genesis().origin().isPresent()) {
         children.add(new StoredReplica(partition.id().value(), here.id().value()));
       }
     }
@@ -126,9 +131,9 @@ final class Survey {
       UsableLog log =
           UsableLog.of(
               files.read(OfflineStore.spec(cluster, child.partition(), child.replica())), false);
-      boolean hadJournal = notes.laterBegun().orElse(List.of()).contains(child);
+      boolean hadJournal = isNewest && notes.laterBegun().orElse(List.of()).contains(child);
       if (log.last().index() > 0) {
-        logs.put(describe(history.cluster(), log, hadJournal ? log.damage() : ""), log);
+        logs.put(describe(record, log, hadJournal ? log.damage() : ""), log);
       }
     }
   }

@@ -44,7 +44,8 @@ record SurvivingLog(
 
   /**
    * Orders logs as an election does, by the term of the last entry and then by its index. Logs from
-   * before an earlier recovery count least: their terms say nothing about later ones.
+   * before an earlier recovery count least: their terms say nothing about later ones, unless these
+   * are unfinished copies of them ({@link LogChoice}).
    */
   static Comparator<SurvivingLog> order(List<String> lineage) {
     return Comparator.comparingInt((SurvivingLog log) -> lineage.indexOf(log.cluster()))

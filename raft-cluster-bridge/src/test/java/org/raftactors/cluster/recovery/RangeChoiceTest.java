@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,58 @@ class RangeChoiceTest {
     assertThat(recovered(ONE).all()).extracting(MappedPartition::id).containsExactly(P1);
     survives(P2, 2, false, HIGH);
     assertThat(recovered(ONE).at(10).id()).isEqualTo(P2);
+  }
+
+  @Test
+  void earlierSplits_areUndone_asFarAsNoLaterLogHoldsTheirKeys() {
+    HeldKeys.Split first = new HeldKeys.Split(2, 2, new PositionRange(20, -1));
+    HeldKeys.Split second = new HeldKeys.Split(3, 3, new PositionRange(10, 19));
+    survives(P1, 3, false, LOW, first, second);
+    assertThat(recovered(ONE).all()).extracting(MappedPartition::id).containsExactly(P1);
+
+    PartitionId grandchild = new PartitionId(4);
+    survives(grandchild, 3, false, new PositionRange(30, -1));
+
+    assertThat(recovered(ONE).at(29).id()).isEqualTo(P1);
+    assertThat(recovered(ONE).at(30).id()).isEqualTo(grandchild);
+  }
+
+  @Test
+  void sealedParent_takesTheKeysOfItsChildBack() {
+    survives(P1, 3, true, LOW, new HeldKeys.Split(2, 2, HIGH));
+
+    assertThat(recovered(ONE).all()).extracting(MappedPartition::id).containsExactly(P1);
+  }
+
+  @Test
+  void child_countsAsLost_onceItIsKnownToHaveServed() {
+    survives(P1, 2, false, LOW, new HeldKeys.Split(2, 2, HIGH));
+    RangeChoice unknown = new RangeChoice(ONE, logs, List.of("c"));
+    assertThat(unknown.lostChildren(P1, Set.of())).isEmpty();
+    assertThat(unknown.lostChildren(P1, Set.of(P2))).containsExactly(P2);
+
+    assertThat(new RangeChoice(split(), logs, List.of("c")).lostChildren(P1, Set.of()))
+        .containsExactly(P2);
+  }
+
+  @Test
+  void oldLogOfAChild_keepsItsKeys_despiteAnUnfinishedCopyOfItsParent() {
+    survives(P2, 2, false, HIGH);
+    logs.put(
+        P1,
+        new SurvivingLog(
+            "d", 1, 2, 1, new LogPosition(2, 1), 0, 2, List.of(), "", HeldKeys.INITIAL));
+
+    assertThat(new RangeChoice(split(), logs, List.of("c", "d")).founding(P2, NODE).range())
+        .contains(HIGH);
+  }
+
+  /** The map after a closed split of p1. */
+  private static ClusterMap split() {
+    SortedMap<PartitionId, RecoveredMap.Founding> both = new TreeMap<>();
+    both.put(P1, new RecoveredMap.Founding(NODE, Optional.of(LOW), 2));
+    both.put(P2, new RecoveredMap.Founding(NODE, Optional.of(HIGH), 2));
+    return RecoveredMap.of(ONE, ONE.nodes(), both, 2);
   }
 
   @Test

@@ -213,6 +213,47 @@ class RecoveryPlannerTest {
     assertThat(planned.accepted()).isFalse();
   }
 
+  /** A survivor of the recovery that made cluster d of cluster c. */
+  private static Survivor recovered(String node, SurvivingLog... logs) {
+    return new Survivor(
+        node,
+        "s-" + node,
+        List.of("c", "d"),
+        List.of("d"),
+        "",
+        List.of(),
+        false,
+        List.of(logs),
+        RecoveryFiles.encode(MAP));
+  }
+
+  /** The replica that grows back from the first replica of a recovered partition. */
+  private static SurvivingLog growing(long index, long term) {
+    return log("d", 1, 2, index, term, List.of(List.of(1L)));
+  }
+
+  @Test
+  void oldLog_wins_overAnUnfinishedCopyOfIt() throws IOException {
+    PlannedPartition own = first(recovered("n2", log(2, 60, 3), growing(1, 1)));
+    assertThat(own.cluster()).isEqualTo("c");
+    assertThat(own.lastIndex()).isEqualTo(60);
+    assertThat(own.loss()).isEqualTo(Loss.PARTIAL);
+
+    PlannedPartition leftOut = first(survivor("n3", log(3, 60, 3)), recovered("n2", growing(1, 1)));
+    assertThat(leftOut.node()).isEqualTo("n3");
+  }
+
+  @Test
+  void newLog_wins_onceItHasMoreThanTheOldOne() throws IOException {
+    PlannedPartition unfinished = first(recovered("n2", log(2, 60, 3), growing(70, 3)));
+    assertThat(unfinished.cluster()).isEqualTo("d");
+    assertThat(unfinished.loss()).isEqualTo(Loss.PARTIAL);
+
+    PlannedPartition finished = first(recovered("n2", log(2, 60, 3), growing(50, 4)));
+    assertThat(finished.cluster()).isEqualTo("d");
+    assertThat(finished.loss()).isEqualTo(Loss.POSSIBLE);
+  }
+
   @Test
   void newestMap_counts_withoutItsOpenMovesAndWithLaterPartitions() throws IOException {
     ClusterMap tuned = Planner.after(MAP, new SystemCommand.PutSetting(0, "app.x", "y"));
