@@ -2,7 +2,8 @@ package org.raftactors;
 
 /**
  * Reason for a rejection. A rejected request has not happened and never will, so it is safe to try
- * again.
+ * again. This enum never grows: {@link Rejection#cause()} is more precise, and tells whether a
+ * retry can help.
  */
 public enum RejectReason {
   /** The replica does not lead its partition; the rejection names the leader if it is known. */
@@ -28,8 +29,8 @@ public enum RejectReason {
   TOO_LARGE,
   /**
    * The request cannot be served now: leadership is being handed over, storage stalls, the replica
-   * has stopped, or it is further behind than a stale read allows. Or the state machine has thrown
-   * at the query, as the replica's log says; then the time to wait is a day.
+   * has stopped, or it is further behind than a stale read allows. Some causes do not pass, such as
+   * a query at which the state machine has thrown: see {@link Rejection#retryCanHelp()}.
    */
   UNAVAILABLE
 }

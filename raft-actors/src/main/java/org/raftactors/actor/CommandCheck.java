@@ -135,8 +135,9 @@ final class CommandCheck {
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       log.error(
-          "{} refuses a command of {} bytes from {}, which its codec cannot read. A newer release"
-              + " may have written it: upgrade this node",
+          "{} refuses a command of {} bytes from {}, which its codec cannot read. The sender is a"
+              + " client of another application, or of a newer version of this application. In the"
+              + " latter case, upgrade this node",
           label,
           length,
           from,

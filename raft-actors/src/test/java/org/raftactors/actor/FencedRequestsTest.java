@@ -39,6 +39,8 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
 import org.raftactors.StateMachine;
@@ -132,6 +134,13 @@ class FencedRequestsTest {
     return answer instanceof ProposalResult.Rejected || answer instanceof ReadResult.Rejected;
   }
 
+  private static boolean isRejectedForGood(Object answer) {
+    assertThat(answer).isInstanceOf(Rejection.class);
+    Rejection rejection = (Rejection) answer;
+    return rejection.cause().equals(RejectCause.GENERATION_REQUIRED)
+        && rejection.retryAfter().toHours() >= 1;
+  }
+
   private static Request change(long expected, @Nullable Attachment attachment) {
     return to -> new Reshape(expected, expected + 1, Optional.ofNullable(attachment), to.narrow());
   }
@@ -186,7 +195,9 @@ class FencedRequestsTest {
           .map(this::ask)
           .containsOnly(new WrongGeneration(P1, 0, other, 2, false));
     }
-    assertThat(allKinds(0, before)).allMatch(request -> isRejected(answer(send(request))));
+    for (Request unfenced : allKinds(0, before)) {
+      TestPartition.await(() -> isRejectedForGood(answer(send(unfenced))));
+    }
     assertThat(partition.ledger(R1).applied()).hasSize(1);
     assertThat(((WrongGeneration) ask(plain(1))).isBehind()).isFalse();
     assertThat(((WrongGeneration) ask(plain(3))).isBehind()).isTrue();

@@ -43,6 +43,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.membership.Fence;
@@ -161,14 +162,88 @@ class FollowingTest implements Routes, HostedGate {
   }
 
   @Test
+  void readByPartitionId_isRejected_whenTheRangeChanges() {
+    var read = client.read(WHOLE, new byte[1], ReadLevel.LINEARIZABLE, EVER);
+    next(first, Read.class);
+    publish(range(1, 3, 0, -1)); // a merge that was called off
+    assertThat(next(first, Read.class).generation()).isEqualTo(3);
+
+    publish(range(1, 4, 0, Long.MAX_VALUE), range(2, 4, Long.MIN_VALUE, -1));
+
+    assertThat(causeOf(read)).isEqualTo(RejectCause.RANGE_CHANGED);
+    assertThat(causeOf(client.read(WHOLE, new byte[1], ReadLevel.LINEARIZABLE, EVER)))
+        .isEqualTo(RejectCause.RANGE_CHANGED);
+  }
+
+  @Test
+  void requestsWithoutAGeneration_waitForTheNewMap() {
+    Rejection forGood =
+        ProposalResult.Rejected.of(RejectCause.GENERATION_REQUIRED, Duration.ofDays(1));
+    var proposal = propose(1);
+    ProposeBatch unfenced = next(first, ProposeBatch.class);
+    publish(PARENT, CHILD);
+    answer(unfenced, forGood.asProposalResult());
+
+    answer(next(second, ProposeBatch.class), committed(new byte[0]));
+    assertThat(proposal).succeedsWithin(LONG).isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  @Test
+  void partedBatchWithAnId_isDeniedOnlyByTheTable() {
+    publish(PARENT, CHILD);
+    HostedSender sender = client.sender(this, false);
+
+    var unknownToTheTable = partedBatch(sender);
+    answer(next(second, ProposeHosted.class), Outcome.of(Outcome.Kind.ABSENT));
+    assertThat(unknownToTheTable)
+        .succeedsWithin(LONG)
+        .isEqualTo(new HostedEnd.Apart(CHILD.id(), PARENT.id()));
+
+    var notLookedUp = partedBatch(sender);
+    ProposalResult<byte[]> noSpace = Rejections.of(RejectCause.NO_SPACE);
+    ProposeHosted question = next(second, ProposeHosted.class);
+    question.replyTo().tell(new HostedResult(question.id(), 0, List.of(noSpace)));
+    assertThat(notLookedUp).succeedsWithin(LONG).isEqualTo(new HostedEnd.Unanswered(noSpace));
+  }
+
+  @Test
+  void partedBatchWithAnId_isNotDenied_atItsDeadlineOrAStop() {
+    publish(PARENT, CHILD);
+    HostedSender sender = client.sender(this, false);
+    var unused = partedBatch(sender);
+    next(second, ProposeHosted.class); // never answered, so the next ones are never sent
+
+    var late = partedBatch(sender, Duration.ofMillis(1));
+    assertThat(late).succeedsWithin(LONG).isEqualTo(new HostedEnd.Unanswered(Rejections.NO_ANSWER));
+    var stopped = partedBatch(sender);
+    client.close();
+    assertThat(stopped)
+        .succeedsWithin(LONG)
+        .isEqualTo(new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
+  }
+
+  private CompletionStage<HostedEnd> partedBatch(HostedSender sender) {
+    return partedBatch(sender, EVER);
+  }
+
+  private CompletionStage<HostedEnd> partedBatch(HostedSender sender, Duration within) {
+    HostedEntry entry =
+        new HostedEntry.Once(UPPER, new Id(1, 1), 0, 1000, Body.of(Command.of(new byte[1])));
+    return client.submit(
+        sender, new HostedScope(null, List.of(lowerKey())), keys -> entry, 1, within);
+  }
+
+  private static String lowerKey() {
+    return IntStream.range(0, 99)
+        .mapToObj(i -> "k" + i)
+        .filter(key -> KEYS.position(key) >= 0)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
   void partedBatch_failsOnlyIfItHasNoRecord() {
-    String lower =
-        IntStream.range(0, 99)
-            .mapToObj(i -> "k" + i)
-            .filter(key -> KEYS.position(key) >= 0)
-            .findFirst()
-            .orElseThrow();
-    var batch = sentInASession(new HostedScope(null, List.of(lower)), first);
+    var batch = sentInASession(new HostedScope(null, List.of(lowerKey())), first);
     publish(PARENT, CHILD);
 
     ProposeHosted question = next(second, ProposeHosted.class);

@@ -1,0 +1,254 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.Tally.committed;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
+import org.raftactors.Codecs;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.Token;
+import org.slf4j.LoggerFactory;
+
+/** The causes with which a node's client rejects, and what its log says about them. */
+class RejectCausesTest {
+  private static final Duration SHORT = Duration.ofMillis(300);
+  private static final String SECRET = "secret";
+
+  private final Logger logger =
+      (Logger) LoggerFactory.getLogger("org.raftactors.cluster.client.Rejections");
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  @BeforeEach
+  void listen() {
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(log);
+  }
+
+  @Test
+  void manual_listsEveryCause() throws IOException {
+    String page = Files.readString(Path.of("../src-docs/requests.md"));
+    Stream<String> rows =
+        page.substring(page.indexOf("| Code | Reason |"), page.indexOf("## Reads"))
+            .lines()
+            .filter(line -> line.startsWith("| `"))
+            .map(line -> String.join("|", List.of(line.split("\\|")).subList(1, 4)).strip());
+
+    assertThat(rows)
+        .containsExactlyInAnyOrderElementsOf(
+            RejectCause.known().stream()
+                .map(
+                    cause ->
+                        "`%s` | `%s` | %s"
+                            .formatted(cause, cause.reason(), cause.retryCanHelp() ? "yes" : "no"))
+                .toList());
+  }
+
+  @Test
+  void nodeThatWasNotStarted_saysSo(@TempDir Path directory) {
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(), "node-test", NodeConfigs.of("n1", Ports.roster("n1"), directory));
+    try {
+      RaftClient<String, String, String> client = RaftNode.get(system).client(Register.APPLICATION);
+
+      assertThat(
+              List.<CompletionStage<?>>of(
+                  client.propose("a", "a=1", SHORT),
+                  client.propose("a", "a=2", SHORT),
+                  client.propose("a", "a=3", RequestId.of("id"), SHORT),
+                  client.read("a", "a", ReadLevel.LINEARIZABLE, SHORT)))
+          .map(RejectCausesTest::cause)
+          .containsOnly(RejectCause.NODE_NOT_STARTED);
+      assertThat(warnings()).singleElement().asString().contains("RaftNode.start");
+    } finally {
+      ActorTestKit.shutdown(system, LONG);
+    }
+  }
+
+  @Test
+  void mistakesOfAProgram_areToldApart_withoutItsData(@TempDir Path directory) {
+    RaftClient<String, String, String> client;
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      TestCluster.Running node =
+          cluster.up("n1", application("ours:"), "raft-actors.partition.max-entry-bytes = 4KiB");
+      cluster.awaitReady();
+      client = node.client();
+      Token token = tokenOf(node);
+      RaftClient<String, String, String> other = node.node().client(application("theirs:"));
+      ReadLevel future =
+          ReadLevel.atLeast(new Token(token.partition(), 1, token.term(), token.index() + 1000));
+      String large = SECRET.repeat(1000);
+
+      assertThat(cause(other.propose("a", SECRET, LONG))).isEqualTo(RejectCause.COMMAND_UNREADABLE);
+      assertThat(cause(other.propose("a", SECRET, RequestId.of("id"), LONG)))
+          .isEqualTo(RejectCause.COMMAND_UNREADABLE);
+      awaitCause(
+          () -> other.read("a", SECRET, ReadLevel.LINEARIZABLE, SHORT),
+          RejectCause.QUERY_UNREADABLE);
+      assertThat(cause(client.read("a", SECRET, ReadLevel.LINEARIZABLE, LONG)))
+          .isEqualTo(RejectCause.QUERY_FAILED);
+      assertThat(cause(client.read("a", "a", future, LONG))).isEqualTo(RejectCause.FOREIGN_TOKEN);
+      assertThat(cause(client.propose("a", large))).isEqualTo(RejectCause.COMMAND_TOO_LARGE);
+      assertThat(cause(client.read("a", large, ReadLevel.LINEARIZABLE)))
+          .isEqualTo(RejectCause.QUERY_TOO_LARGE);
+    }
+    assertThat(cause(client.propose("a", "a"))).isEqualTo(RejectCause.NODE_STOPPED);
+    assertThat(warnings())
+        .noneMatch(line -> line.contains(SECRET))
+        .anyMatch(
+            line -> line.contains("command-unreadable") && line.contains("another application"))
+        .anyMatch(
+            line -> line.contains("6005 bytes") && line.contains("max-entry-bytes allows 4096"));
+  }
+
+  @Test
+  void idlePartition_serves_whileRequestsWaitForAFailedOne(@TempDir Path directory) {
+    PartitionId failed = new PartitionId(2);
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      TestCluster.Running node = cluster.up("n1", "raft-actors.node.client.max-in-flight = 40");
+      cluster.awaitReady();
+      RaftClient<String, String, String> client = node.client();
+      String bad = key(node.node(), failed);
+      String good = key(node.node(), new PartitionId(1));
+      committed(client.propose(good, good + "=1", RequestId.of("first"), LONG));
+      done(client.propose(bad, "no equals sign, so that apply throws", LONG));
+      await()
+          .atMost(LONG)
+          .until(() -> cluster.status("n1", failed).state() == PartitionStatus.State.FAILED);
+      awaitCause(() -> client.propose(bad, "a=1", SHORT), RejectCause.REPLICA_FAILED);
+      awaitCause(
+          () -> client.propose(bad, "a=1", RequestId.of("id"), SHORT), RejectCause.REPLICA_FAILED);
+      awaitCause(
+          () -> client.read(bad, "a", ReadLevel.LINEARIZABLE, SHORT), RejectCause.REPLICA_FAILED);
+
+      for (int i = 0; i < 20; i++) {
+        var unusedWrite = client.propose(bad, "a=1", LONG);
+        var unusedWithId = client.propose(bad, "a=1", RequestId.of("id" + i), LONG);
+        var unusedInSession = client.session().propose(bad, "a=1", LONG);
+        var unusedRead = client.read(bad, "a", ReadLevel.LINEARIZABLE, LONG);
+      }
+
+      assertThat(cause(client.propose(bad, "a=1"))).isEqualTo(RejectCause.PARTITION_BACKLOG);
+      committed(client.propose(good, good + "=2", LONG));
+      committed(client.propose(good, good + "=3", RequestId.of("third"), LONG));
+      assertThat(done(client.read(good, good, ReadLevel.LINEARIZABLE, LONG)))
+          .isInstanceOf(ReadResult.Answered.class);
+    }
+  }
+
+  private static Token tokenOf(TestCluster.Running node) {
+    return ((ReadResult.Answered<String>)
+            done(node.client().read("a", "a", ReadLevel.LINEARIZABLE, LONG)))
+        .token();
+  }
+
+  /** On a busy machine, a short deadline can pass before the first answer of the replica. */
+  private static void awaitCause(Supplier<CompletionStage<?>> request, RejectCause expected) {
+    await().atMost(LONG).untilAsserted(() -> assertThat(cause(request.get())).isEqualTo(expected));
+  }
+
+  private static RejectCause cause(CompletionStage<?> outcome) {
+    Object result = done(outcome);
+    assertThat(result).isInstanceOf(Rejection.class);
+    return ((Rejection) result).cause();
+  }
+
+  private List<String> warnings() {
+    return log.list.stream()
+        .filter(event -> event.getLevel().equals(Level.WARN))
+        .map(ILoggingEvent::getFormattedMessage)
+        .toList();
+  }
+
+  private static String key(RaftNode node, PartitionId partition) {
+    return IntStream.range(0, 100)
+        .mapToObj(i -> "key" + i)
+        .filter(key -> node.partitionFor(key).equals(partition))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** An application that reads only texts with its own prefix, and whose query can throw. */
+  private static RaftApplication<String, String, String> application(String prefix) {
+    Codec<String> codec =
+        new Codec<>() {
+          @Override
+          public byte[] encode(String value) {
+            return (prefix + value).getBytes(StandardCharsets.UTF_8);
+          }
+
+          @Override
+          public String decode(byte[] bytes, int offset, int length) {
+            String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
+            if (!text.startsWith(prefix)) {
+              throw new IllegalArgumentException("cannot read " + text);
+            }
+            return text.substring(prefix.length());
+          }
+        };
+    return RaftApplication.of(new Codecs<>(codec, codec, codec), partition -> new Echo());
+  }
+
+  private static final class Echo implements StateMachine<String, String, String> {
+    @Override
+    public String apply(ApplyContext context, String command) {
+      return command;
+    }
+
+    @Override
+    public String query(String query) {
+      if (query.equals(SECRET)) {
+        throw new IllegalStateException("no " + query);
+      }
+      return query;
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(SnapshotReader in) {}
+  }
+}
