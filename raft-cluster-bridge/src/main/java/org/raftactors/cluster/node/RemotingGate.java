@@ -167,7 +167,8 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
     }
 
     private void refuse(String reason) {
-      log.warn("an incoming connection of remoting is closed: {}", reason);
+      log.about(reason.replaceAll("\\d", ""))
+          .warn("an incoming connection of remoting is closed: {}", reason);
       failStage(new IOException(reason));
     }
 
