@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
 import org.slf4j.Logger;
@@ -37,7 +39,11 @@ public final class NodeTls {
   private static final Logger logger = LoggerFactory.getLogger(Security.class);
 
   private record Credentials(
-      Identity identity, Trust trust, X509Certificate firstToExpire, SSLContext forClients) {}
+      Identity identity,
+      Trust trust,
+      X509Certificate firstToExpire,
+      SSLContext forClients,
+      List<String> unread) {}
 
   private final InstantSource clock;
   private final Refusals refusals;
@@ -63,6 +69,15 @@ public final class NodeTls {
   }
 
   private Credentials parse(List<TextFile> read, @Nullable Credentials previous) {
+    List<TextFile> allButKey = new ArrayList<>(read);
+    allButKey.remove(1);
+    List<String> unread = allButKey.stream().flatMap(file -> Pem.unread(file).stream()).toList();
+    // Only a change is refused: release 0.2.0 starts with such a file, and renews the others.
+    for (String problem : unread) {
+      if (previous != null && !previous.unread().contains(problem)) {
+        throw new IllegalArgumentException(problem);
+      }
+    }
     Identity identity = new Identity(read.get(0), read.get(1));
     Trust trust = new Trust(read.get(2), read.size() > 3 ? read.get(3) : null, identity.chain());
     X509Certificate firstToExpire =
@@ -78,7 +93,20 @@ public final class NodeTls {
         throw read.get(0).bad(e.detail());
       }
     }
-    return new Credentials(identity, trust, firstToExpire, identity.context());
+    return new Credentials(identity, trust, firstToExpire, identity.context(), unread);
+  }
+
+  /** Tells of content of the files that may not have the intended effect. */
+  void logDoubts() {
+    files.get().unread().forEach(problem -> logger.warn("{}", problem));
+    for (X500Principal issuer : files.get().trust().unknownListIssuers()) {
+      logger.warn(
+          "{} has a list of '{}', which is neither in {} nor in this node's chain. The list applies"
+              + " only to nodes that show this CA in their chains, as during a change of the CA",
+          CRL,
+          issuer,
+          CA);
+    }
   }
 
   /**
@@ -150,16 +178,31 @@ public final class NodeTls {
     return files.get().firstToExpire().getNotAfter().toInstant();
   }
 
+  Duration lifetime() {
+    return lifetime(files.get().firstToExpire());
+  }
+
+  private static Duration lifetime(X509Certificate certificate) {
+    return Duration.between(
+        certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+  }
+
   SSLContext forClients() {
     return files.get().forClients();
   }
 
   List<String> problems() {
-    return Stream.concat(ownProblem.stream(), files.problem().stream()).toList();
+    return Stream.of(ownProblem.stream(), files.problem().stream(), files.get().unread().stream())
+        .flatMap(each -> each)
+        .toList();
   }
 
   void refresh() {
+    Trust before = files.get().trust();
     files.refresh();
+    if (files.get().trust() != before) {
+      logDoubts();
+    }
     for (PeerEngine engine : engines.toArray(new PeerEngine[0])) {
       if (!engine.checkAgain()) {
         engines.remove(engine);
@@ -184,8 +227,7 @@ public final class NodeTls {
   /** Warns of a certificate from the last tenth of its life on. */
   static Optional<String> renewalDue(X509Certificate certificate, Instant now) {
     Instant expiry = certificate.getNotAfter().toInstant();
-    Duration life = Duration.between(certificate.getNotBefore().toInstant(), expiry);
-    return now.isAfter(expiry.minus(life.dividedBy(10)))
+    return now.isAfter(expiry.minus(lifetime(certificate).dividedBy(10)))
         ? Optional.of(NodeNames.describe(certificate) + " expires at " + expiry + ": renew it")
         : Optional.empty();
   }

@@ -42,6 +42,7 @@ public final class Security implements Extension {
             "TLS is on, with {}, valid until {}",
             NodeNames.describe(made.tls.certificate()),
             made.tls.expiry());
+        made.tls.logDoubts();
         made.keepRefreshing();
       }
       return made;
@@ -156,6 +157,16 @@ public final class Security implements Extension {
         refusals.counts());
   }
 
+  /**
+   * Returns the whole period of validity of the certificate whose end {@link
+   * SecurityStatus#certificateExpiry} tells. The node warns in the last tenth of this period.
+   *
+   * @return empty without TLS
+   */
+  public Optional<Duration> certificateLifetime() {
+    return tls().map(NodeTls::lifetime);
+  }
+
   /** {@return TLS between nodes; empty if it is not configured} */
   public Optional<NodeTls> tls() {
     return Optional.ofNullable(tls);
@@ -191,6 +202,7 @@ public final class Security implements Extension {
     } catch (RefusedCertificateException e) {
       throw files.get(0).bad(e.detail());
     }
+    Pem.unread(files.get(0)).ifPresent(problem -> logger.warn("{}", problem));
     return new Https(identity.certificate(), identity.context());
   }
 

@@ -1,7 +1,6 @@
 package org.raftactors.security;
 
 import java.security.GeneralSecurityException;
-import java.security.PublicKey;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateParsingException;
@@ -13,7 +12,6 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,48 +28,58 @@ import org.jspecify.annotations.Nullable;
  */
 final class Trust {
 
-  private record Revocations(X509CRL list, PublicKey signer) {}
-
   private static final List<String> SERVER_AND_CLIENT =
       List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
   private final String source;
   private final List<X509Certificate> authorities;
-  private final List<Revocations> revocations = new ArrayList<>();
+  private final List<X509Certificate> knownIssuers;
+  private final List<X509CRL> revocations;
 
   /**
-   * Reads the files.
+   * Reads the files. A list may belong to an intermediate CA that only the chains of other nodes
+   * contain, as during a change of the CA. But a list in the name of a trusted CA must be its own.
    *
-   * @param ownChain has the intermediate CAs that may sign lists, too
+   * @param ownChain has the intermediate CAs that this node knows
    */
   Trust(TextFile ca, @Nullable TextFile crl, List<X509Certificate> ownChain) {
     source = ca.path();
     authorities = Pem.certificates(ca);
-    if (crl == null) {
-      return;
+    knownIssuers = Stream.concat(authorities.stream(), ownChain.stream().skip(1)).toList();
+    revocations = crl == null ? List.of() : Pem.revocationLists(crl);
+    for (X500Principal issuer : unknownListIssuers()) {
+      if (crl != null
+          && authorities.stream().anyMatch(each -> each.getSubjectX500Principal().equals(issuer))) {
+        throw crl.bad("the list of '%s' is signed by no CA in %s".formatted(issuer, source));
+      }
     }
-    for (X509CRL list : Pem.revocationLists(crl)) {
-      PublicKey signer =
-          Stream.concat(authorities.stream(), ownChain.stream().skip(1))
-              .map(X509Certificate::getPublicKey)
-              .filter(key -> verifies(() -> list.verify(key)))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      crl.bad(
-                          "the list of '%s' is signed by no CA in %s"
-                              .formatted(list.getIssuerX500Principal(), source)));
-      revocations.add(new Revocations(list, signer));
-    }
+  }
+
+  /** Returns the issuers of the lists that neither a trusted CA nor one of this node has signed. */
+  List<X500Principal> unknownListIssuers() {
+    return revocations.stream()
+        .filter(
+            list ->
+                knownIssuers.stream()
+                    .noneMatch(ca -> verifies(() -> list.verify(ca.getPublicKey()))))
+        .map(X509CRL::getIssuerX500Principal)
+        .toList();
+  }
+
+  /** Compares keys, because a new CA may have the name and the serial numbers of an old CA. */
+  private boolean haveOneSigner(X509CRL list, X509Certificate listed, List<X509Certificate> path) {
+    return Stream.concat(path.stream(), knownIssuers.stream())
+        .map(X509Certificate::getPublicKey)
+        .anyMatch(key -> verifies(() -> listed.verify(key)) && verifies(() -> list.verify(key)));
   }
 
   /** Checks all but the names of a chain, which begins with the certificate of a node. */
   void check(List<X509Certificate> chain, Instant now) throws RefusedCertificateException {
     checkValidity(chain.get(0), now);
-    for (X509Certificate each : path(chain, now)) {
-      for (Revocations of : revocations) {
-        // A new CA may have the name and the serial numbers of an old one.
-        if (of.list().isRevoked(each) && verifies(() -> each.verify(of.signer()))) {
+    List<X509Certificate> path = path(chain, now);
+    for (X509Certificate each : path) {
+      for (X509CRL list : revocations) {
+        if (list.isRevoked(each) && haveOneSigner(list, each, path)) {
           throw new RefusedCertificateException(RefusalReason.REVOKED, each, "is revoked");
         }
       }

@@ -247,4 +247,48 @@ class NodeTlsTest {
     assertThat(connects(n3, n1)).isTrue();
     assertThat(connects(n1, n3)).isTrue();
   }
+
+  @Test
+  void listOfAnIntermediateCa_staysInForce_whileTheCaIsChanged() throws Exception {
+    TestCa issuer = new TestCa(ca);
+    TestCa nextRoot = new TestCa();
+    TestCa nextIssuer = new TestCa(nextRoot); // with the same name and serial numbers
+    Issued revoked = issuer.issue("n4", 10);
+    Node sameSerial = new Node(directory, "n5", nextIssuer.issue("n5", 10), nextRoot);
+    sameSerial.write("ca", ca.certificate + nextRoot.certificate);
+    sameSerial.reload();
+    n1.install(issuer.issue("n1", 10));
+    n1.write("crl", issuer.revoke(revoked.serial()));
+    n1.write("ca", ca.certificate + nextRoot.certificate);
+    n1.reload();
+    Node old = new Node(directory, "n4", revoked, ca);
+    old.write("ca", ca.certificate + nextRoot.certificate);
+    old.reload();
+
+    n1.install(nextIssuer.issue("n1", 30));
+    n1.reload();
+    assertThat(n1.security.status().problems()).isEmpty();
+    assertThat(n1.security.certificateLifetime()).contains(Duration.ofDays(30));
+    assertThat(connects(sameSerial, n1)).isTrue();
+    assertThat(connects(old, n1)).isFalse();
+    assertThat(n1.refusals()).containsExactly("revoked");
+  }
+
+  @Test
+  void fileWithAnUnreadPart_isNotTaken() throws Exception {
+    String binary = "0\1\2\6";
+    assertKept("ca", ca.certificate + binary, "binary data, such as DER");
+    assertKept("crl", ca.revoke() + binary, "binary data, such as DER");
+  }
+
+  @Test
+  void nodeThatStartsWithAnUnreadPart_reportsItAndStillRenews() throws Exception {
+    n1.write("ca", ca.certificate + "0\1\2\6");
+    Security restarted = n1.start("n1");
+    n1.install(ca.issue("n1", 30));
+    restarted.refresh();
+    restarted.refresh();
+    assertThat(restarted.certificateLifetime()).contains(Duration.ofDays(30));
+    assertThat(restarted.status().problems()).singleElement().asString().contains("is not read");
+  }
 }

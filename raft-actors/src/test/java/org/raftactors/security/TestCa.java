@@ -51,14 +51,18 @@ public final class TestCa {
       install(issued);
       write("ca", trusted.certificate);
       write("crl", trusted.revoke());
+      security = start(id);
+    }
+
+    /** Reads the files as a new process would. */
+    Security start(String id) {
       Map<String, String> settings = new HashMap<>(Map.of("raft-actors.node.node-id", id));
       for (String file : List.of("certificate", "key", "ca", "crl")) {
         settings.put("raft-actors.security.tls." + file, directory.resolve(file).toString());
       }
-      security =
-          new Security(
-              ConfigFactory.parseMap(settings).withFallback(ConfigFactory.defaultReference()),
-              () -> now);
+      return new Security(
+          ConfigFactory.parseMap(settings).withFallback(ConfigFactory.defaultReference()),
+          () -> now);
     }
 
     void install(Issued issued) throws IOException {
