@@ -6,6 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.security.TextFile;
@@ -30,7 +31,10 @@ final class Tokens {
         continue;
       }
       Matcher line = LINE.matcher(text);
-      if (!line.matches()) {
+      Optional<String> odd = TextFile.oddCharacter(text.replaceAll("\\s", ""));
+      if (odd.isPresent()) {
+        throw file.bad("line " + number + " has " + odd.get() + ", but must be ASCII text");
+      } else if (!line.matches()) {
         throw file.bad(
             "line " + number + " must be a role (monitor, read, write or admin) and a token");
       } else if (!TOKEN.matcher(line.group(2)).matches()) {

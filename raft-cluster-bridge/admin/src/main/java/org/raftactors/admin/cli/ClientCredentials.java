@@ -1,18 +1,14 @@
 package org.raftactors.admin.cli;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
-import org.raftactors.security.Pem;
+import javax.net.ssl.TrustManager;
 import org.raftactors.security.TextFile;
 
 /**
@@ -36,7 +32,8 @@ public final class ClientCredentials {
   }
 
   /**
-   * Begins a client.
+   * Begins a client. It reads the file of CAs again for each new connection, so that a long run
+   * follows a change of the CA.
    *
    * @return one that trusts the named CAs only; those of the JVM, if none are named
    * @throws IllegalArgumentException if their file is bad
@@ -45,20 +42,12 @@ public final class ClientCredentials {
     if (variable(CA).isEmpty()) {
       return HttpClient.newBuilder();
     }
-    TextFile file = TextFile.read(CA, variable(CA));
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (X509Certificate ca : Pem.certificates(file)) {
-        store.setCertificateEntry("ca" + store.size(), ca);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(null, new TrustManager[] {new TrustedCas(CA, variable(CA))}, null);
       return HttpClient.newBuilder().sslContext(context);
-    } catch (GeneralSecurityException | IOException e) {
-      throw file.bad(e.toString());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM has no TLS", e);
     }
   }
 
@@ -77,7 +66,12 @@ public final class ClientCredentials {
       return request;
     }
     String token = source.equals(TOKEN) ? value : TextFile.read(source, value).text().strip();
-    if (!token.matches("\\p{Graph}+")) {
+    // Quotes are never part of a token, but the command echo of Windows writes them into the file.
+    token = token.replaceFirst("^([\"'])(.+)\\1$", "$2");
+    Optional<String> odd = TextFile.oddCharacter(token);
+    if (odd.isPresent()) {
+      throw new IllegalArgumentException(source + " has " + odd.get() + ", but a token is ASCII");
+    } else if (!token.matches("\\p{Graph}+")) {
       throw new IllegalArgumentException(source + " must hold one token, without its role");
     }
     return request.header("Authorization", "Bearer " + token);
@@ -91,7 +85,9 @@ public final class ClientCredentials {
    */
   public static Optional<String> distrust(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateException) {
+      if (cause instanceof TrustedCas.OutOfDateException) {
+        return Optional.of(String.valueOf(cause.getMessage()));
+      } else if (cause instanceof CertificateException) {
         return Optional.of(
             "its certificate is not accepted ("
                 + CA

@@ -42,4 +42,11 @@ class TokensTest {
         .hasMessageStartingWith("tokens = file: ")
         .hasMessageNotContaining("secret");
   }
+
+  @Test
+  void invisibleCharacter_isNamed_unlessItIsInAComment() {
+    assertThatThrownBy(() -> tokens("# Zürich\nread\u00a0" + SECRET))
+        .hasMessageContainingAll("line 2", "U+00A0 (NO-BREAK SPACE)")
+        .hasMessageNotContaining("secret");
+  }
 }
