@@ -58,6 +58,7 @@ spec:
             --tls-cert, /etc/kv/tls/tls.crt,
             --tls-key, /etc/kv/tls/tls.key,
             --tls-ca, /etc/kv/tls/ca.crt,
+            --tls-crl, /etc/kv/tls/ca.crl,
             --tokens, /etc/kv/tokens/tokens,
           ]
           envFrom:

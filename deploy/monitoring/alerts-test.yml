@@ -4,7 +4,7 @@ evaluation_interval: 1m
 tests:
   - interval: 1m
     input_series:
-      - {series: 'raft_state{state="leader"}', values: 1x20 0x40}
+      - {series: 'raft_has_leader', values: 1x20 0x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -22,8 +22,9 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'up', values: 1x20 0x40}
-      - {series: 'raft_leaders', values: 1x20}
+      - {series: 'up{instance="a"}', values: 1x20 0x40}
+      - {series: 'raft_leaders{instance="a"}', values: 1x20 stale}
+      - {series: 'raft_leaders{instance="b"}', values: 1x60}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -233,3 +234,73 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 58m
         exp_samples: [{labels: '{alertname="RaftPeersRefused"}', value: 1}]
+
+  # All scrapes fail, and the alerts outlast the series.
+  - interval: 1m
+    input_series:
+      - {series: 'up', values: 1x20 0x200}
+      - {series: 'raft_leaders', values: 1x20 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 200m
+        exp_samples:
+          - {labels: '{alertname="RaftClusterDown"}', value: 1}
+          - {labels: '{alertname="RaftNodeNotScraped"}', value: 1}
+
+  # The targets of one cluster leave service discovery.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_leaders{job="a"}', values: 1x20 stale}
+      - {series: 'raft_leaders{job="b"}', values: 1x200}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 200m
+        exp_samples:
+          - {labels: '{alertname="RaftClusterDown"}', value: 1}
+
+  # No scrape has ever succeeded.
+  - interval: 1m
+    input_series:
+      - {series: 'up', values: 0x60}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples:
+          - {labels: '{alertname="RaftNeverScraped"}', value: 1}
+
+  # The scrapes of one node have never succeeded, and those of another job are not ours.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="kv",instance="a"}', values: 0x60}
+      - {series: 'up{job="other"}', values: 0x60}
+      - {series: 'raft_leaders{job="kv",instance="b"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples:
+          - {labels: '{alertname="RaftNodeNotScraped"}', value: 1}
+
+  # Only the scrape of the leader fails.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader{node="n1"}', values: 1x20 stale}
+      - {series: 'raft_has_leader{node="n2"}', values: 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 58m, exp_samples: []}
+
+  # A certificate of 30 days has 4 days left, and then 2. A node without TLS is never due.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_certificate_lifetime_seconds{node="n1"}', values: 2592000x60}
+      - {series: 'raft_certificate_remaining_seconds{node="n1"}', values: 345600x20 172800x40}
+      - {series: 'raft_certificate_lifetime_seconds{node="n2"}', values: NaN NaN}
+      - {series: 'raft_certificate_remaining_seconds{node="n2"}', values: NaN NaN}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 1m, exp_samples: []}
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples:
+          - {labels: '{alertname="RaftCertificateExpires"}', value: 1}

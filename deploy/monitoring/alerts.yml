@@ -3,8 +3,28 @@
 groups:
   - name: raft-actors
     rules:
+      # A series ends when its scrape fails, so no other critical rule can fire for such a cluster.
+      - alert: RaftClusterDown
+        expr: count by (job) (last_over_time(raft_leaders[7d])) unless count by (job) (raft_leaders)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            No node of {{ $labels.job }} answers scrapes, so see whether the processes run, and whether their
+            certificate has expired.
+
+      - alert: RaftNeverScraped
+        expr: count(up == 0) unless count(last_over_time(raft_leaders[7d]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            No node of any cluster has answered a scrape for a week, or ever, so read the errors on the targets page
+            of Prometheus.
+
+      # The followers are asked, too, because the leader's scrape may fail while it leads.
       - alert: RaftNoLeader
-        expr: max by (job, partition) (raft_state{state="leader"}) == 0
+        expr: max by (job, partition) (raft_has_leader) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -21,7 +41,7 @@ groups:
             A replica on {{ $labels.node }} knows no leader, and `kv-admin explain` tells which and why.
 
       - alert: RaftNodeNotScraped
-        expr: up == 0 and on (job, instance) last_over_time(raft_leaders[1h])
+        expr: up == 0 and on (job) last_over_time(raft_leaders[7d])
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -202,13 +222,16 @@ groups:
             A leader on {{ $labels.node }} has found a wall clock far from the others, and its log names the one to
             correct.
 
+      # Nodes of release 0.2.0 export no lifetime, and get a tenth of 90 days.
       - alert: RaftCertificateExpires
-        expr: raft_certificate_remaining_seconds < 14 * 86400
+        expr: >-
+          raft_certificate_remaining_seconds < raft_certificate_lifetime_seconds / 10
+          or (raft_certificate_remaining_seconds < 9 * 86400 unless raft_certificate_lifetime_seconds)
         labels: {severity: warning}
         annotations:
           summary: >-
-            The certificate of {{ $labels.node }} expires within two weeks, so replace its files, which needs no
-            restart.
+            The certificate of {{ $labels.node }} or of its CA has {{ $value | humanizeDuration }} left, so replace its
+            files, which needs no restart.
 
       - alert: RaftPeersRefused
         expr: increase(raft_security_refusals_total{reason=~"expired|foreign|revoked|wrong-name"}[5m]) > 0

@@ -98,6 +98,12 @@ class DeploymentsTest {
   }
 
   @Test
+  void deployments_nameARevocationList_fromTheFirstStart() throws Exception {
+    assertThat(pod("kv-0", Map.of()).output()).contains("--tls-crl\n/etc/kv/tls/ca.crl\n");
+    assertThat(Files.readString(UNIT)).contains("--tls-crl /etc/kv/ca.crl ");
+  }
+
+  @Test
   void unit_passesTheCheckOfSystemd() throws Exception {
     Programs.require("systemd-analyze");
     Path installed =

@@ -57,6 +57,11 @@ final class NodeMeters {
         "raft.certificate.remaining",
         "Time until the node's certificate expires; NaN without TLS",
         () -> security.status().certificateExpiry().map(NodeMeters::nanosUntil).orElse(Double.NaN));
+    meters.time(
+        "raft.certificate.lifetime",
+        "Whole period of validity of the node's certificate; NaN without TLS",
+        () ->
+            security.certificateLifetime().map(life -> life.toSeconds() * 1e9).orElse(Double.NaN));
     for (String reason : security.status().refusalCounts().keySet()) {
       meters.counter(
           "raft.security.refusals",
