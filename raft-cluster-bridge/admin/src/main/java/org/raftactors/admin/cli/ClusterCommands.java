@@ -96,6 +96,7 @@ final class ClusterCommands {
    * @param done the result in words
    */
   boolean change(String request, String done) throws InterruptedException {
+    boolean inDoubt = false;
     for (String address : nodes) {
       try (NodeClient.Answer answer = client.post(address, "/cluster/" + request)) {
         String message = answer.message();
@@ -108,11 +109,19 @@ final class ClusterCommands {
           if (json) {
             output.say(message);
           }
-          return false;
+          break;
         }
+        // A proxy in between may fail after it has passed the request on.
+        inDoubt |= answer.status() >= 500 && !message.startsWith("{\"error\":\"refused\"");
       } catch (IOException e) {
         output.complain(address, e);
+        inDoubt |= !NodeClient.wasNotSent(e);
       }
+    }
+    if (inDoubt) {
+      output.complain(
+          "an attempt got no definite answer, so the change may have been made: 'nodes' shows"
+              + " whether it was");
     }
     return false;
   }

@@ -3,9 +3,7 @@ package org.raftactors.admin.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URLEncoder;
-import java.net.http.HttpConnectTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,11 +134,7 @@ final class Conversation {
           ? unknown(node, problem)
           : new Reply(answer.status(), body, problem);
     } catch (IOException e) {
-      boolean notSent =
-          e instanceof ConnectException
-              || e instanceof HttpConnectTimeoutException
-              || e instanceof NodeClient.CredentialsException;
-      return changes && !notSent
+      return changes && !NodeClient.wasNotSent(e)
           ? unknown(node, TextOutput.reason(e))
           : new Reply(0, MAPPER.missingNode(), TextOutput.reason(e));
     }

@@ -2,8 +2,10 @@ package org.raftactors.admin.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.admin.auth.BrowserGuard;
 
 /** Sends requests to the operators' routes of nodes, each request once. */
 final class NodeClient {
@@ -48,6 +51,13 @@ final class NodeClient {
     public void close() throws IOException {
       body.close();
     }
+  }
+
+  /** Tells whether a request that has failed in this way has certainly changed nothing. */
+  static boolean wasNotSent(IOException failure) {
+    return failure instanceof ConnectException
+        || failure instanceof HttpConnectTimeoutException
+        || failure instanceof CredentialsException;
   }
 
   Answer get(String node, String path) throws IOException, InterruptedException {
@@ -88,7 +98,9 @@ final class NodeClient {
         throw new CredentialsException(
             response.statusCode() == 401
                 ? "it needs a token that it knows, in RAFT_TOKEN or RAFT_TOKEN_FILE (401)"
-                : "the token lacks the role admin (403)");
+                : "the token lacks the role admin (403), or, if the node has no tokens, "
+                    + BrowserGuard.SETTING
+                    + " lacks this host name");
       }
       return new Answer(response.statusCode(), new StallGuard(response.body(), SILENCE));
     } catch (TimeoutException e) {

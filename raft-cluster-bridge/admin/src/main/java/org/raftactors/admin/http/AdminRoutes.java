@@ -8,8 +8,8 @@ import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.parameterOptional;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
-import static org.apache.pekko.http.javadsl.server.Directives.post;
 import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
+import static org.raftactors.admin.http.SameOrigin.post;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.InputStream;
@@ -23,9 +23,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.TimeoutAccess;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.StreamConverters;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * Routes for operators: a node's partitions, data, health and view of the cluster, a snapshot of a
  * replica, a backup, and the nodes and partitions of the cluster. They check no caller, the backup
  * holds all data, and nodes and partitions can be removed: serve them where only operators can
- * reach them, or behind a {@link org.raftactors.admin.auth.TokenGuard}.
+ * reach them, or behind a {@link org.raftactors.admin.auth.TokenGuard}. They refuse changes that a
+ * web page of another origin asks for; see {@link org.raftactors.admin.auth.BrowserGuard}.
  *
  * <p>Answers are JSON, but for the backup. Errors have the fields {@code error} and {@code message}
  * or {@code reason}; status 503 says that nothing was done, 504 that nobody knows.
@@ -51,6 +54,8 @@ public final class AdminRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
 
   private static final int BACKUP_CHUNK_BYTES = 64 << 10;
+
+  private static final HttpHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
 
   private final OperatedNode node;
 
@@ -263,6 +268,7 @@ public final class AdminRoutes {
     }
     return complete(
         HttpResponse.create()
+            .addHeader(NO_STORE)
             .withEntity(
                 HttpEntities.create(
                     ContentTypes.APPLICATION_OCTET_STREAM,
@@ -296,6 +302,7 @@ public final class AdminRoutes {
   static HttpResponse json(StatusCode status, JsonNode body) {
     return HttpResponse.create()
         .withStatus(status)
+        .addHeader(NO_STORE)
         .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body + "\n"));
   }
 }

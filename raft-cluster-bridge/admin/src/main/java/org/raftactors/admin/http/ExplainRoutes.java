@@ -10,17 +10,21 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.coding.Coder;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.raftactors.PartitionId;
 
 /** Routes that explain the cluster, or one partition. */
 record ExplainRoutes(OperatedNode node) {
+
+  /** A weight of {@code Accept-Encoding} that is above 0. */
+  private static final Pattern POSITIVE = Pattern.compile("\\s*+q=(1|0\\.0*+[1-9])[.0-9]*+\\s*+");
 
   Route create() {
     return concat(
@@ -50,23 +54,38 @@ record ExplainRoutes(OperatedNode node) {
                             .thenApply(
                                 explanation ->
                                     AdminRoutes.json(
-                                            StatusCodes.OK,
-                                            PartitionJson.complete(
-                                                ExplanationJson.of(
-                                                    explanation, partition.isPresent()),
-                                                node))
-                                        .addHeader(RawHeader.create("Cache-Control", "no-store")))
+                                        StatusCodes.OK,
+                                        PartitionJson.complete(
+                                            ExplanationJson.of(explanation, partition.isPresent()),
+                                            node)))
                             .exceptionally(ExplainRoutes::failed))));
   }
 
-  /** Pekko takes the first coder that a request allows, and one without the header allows all. */
+  /**
+   * Reads the header as text. Pekko's negotiation sees only a parsed header, which not every server
+   * provides, and without one it allows every coding.
+   */
   private static Route compressed(Supplier<Route> inner) {
     return optionalHeaderValueByName(
         "Accept-Encoding",
         accepted ->
-            accepted.isEmpty()
-                ? inner.get()
-                : encodeResponseWith(List.of(Coder.Gzip, Coder.NoCoding), inner));
+            accepted.filter(ExplainRoutes::allowsGzip).isPresent()
+                ? encodeResponseWith(List.of(Coder.Gzip, Coder.NoCoding), inner)
+                : inner.get());
+  }
+
+  private static boolean allowsGzip(String accepted) {
+    boolean allowsAny = false;
+    for (String coding : accepted.toLowerCase(Locale.ROOT).split(",", -1)) {
+      String[] nameAndWeight = coding.split(";", 2);
+      String name = nameAndWeight[0].strip();
+      boolean allowed = nameAndWeight.length == 1 || POSITIVE.matcher(nameAndWeight[1]).matches();
+      if (name.equals("gzip")) {
+        return allowed;
+      }
+      allowsAny |= name.equals("*") && allowed;
+    }
+    return allowsAny;
   }
 
   private static HttpResponse failed(Throwable failure) {

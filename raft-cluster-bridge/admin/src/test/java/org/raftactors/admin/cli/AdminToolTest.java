@@ -236,7 +236,12 @@ class AdminToolTest {
     assertThat(out()).contains("\"reason\":\"needed\"");
     fake.nextChange = new ClusterChange.Unknown("no answer in time");
     assertThat(admin("leave", "n2")).isEqualTo(1);
-    assertThat(err()).isEqualTo(("raft-admin: " + node + ": no answer in time\n").repeat(2));
+    assertThat(err())
+        .startsWith(("raft-admin: " + node + ": no answer in time\n").repeat(2))
+        .containsOnlyOnce("the change may have been made");
+    fake.nextChange = new ClusterChange.Refused(ClusterChange.Reason.OTHER, "not started");
+    assertThat(admin("leave", "n2")).isEqualTo(1);
+    assertThat(err()).isEqualTo(("raft-admin: " + node + ": not started\n").repeat(2));
   }
 
   @ParameterizedTest

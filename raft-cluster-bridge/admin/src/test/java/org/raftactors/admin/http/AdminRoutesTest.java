@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,9 +62,11 @@ class AdminRoutesTest {
     system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
-  private HttpResponse<byte[]> send(String method, String path) throws Exception {
+  private HttpResponse<byte[]> send(String method, String path, String... headers)
+      throws Exception {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path));
     return http.send(
-        HttpRequest.newBuilder(URI.create(address + path))
+        (headers.length == 0 ? request : request.headers(headers))
             .timeout(Duration.ofSeconds(60))
             .method(method, HttpRequest.BodyPublishers.noBody())
             .build(),
@@ -75,6 +78,54 @@ class AdminRoutesTest {
     assertThat(response.body()).asString(StandardCharsets.UTF_8).isEqualTo(body + "\n");
     assertThat(response.statusCode()).isEqualTo(status);
     assertThat(response.headers().firstValue("Content-Type")).contains("application/json");
+  }
+
+  @Test
+  void change_isRefused_ifAPageOfAnotherOriginAsks() throws Exception {
+    for (String path : List.of("/raft/scrub", "/raft/snapshot", "/cluster/leave?node=n2")) {
+      assertThat(send("POST", path, "Origin", "http://site.test").statusCode()).isEqualTo(403);
+    }
+    assertThat(send("POST", "/raft/scrub", "Origin", address).statusCode()).isEqualTo(202);
+    assertThat(
+            send("POST", "/raft/scrub", "Origin", "http://site.test", "Authorization", "Bearer t")
+                .statusCode())
+        .isEqualTo(202);
+    assertThat(send("POST", "/cluster/own-route", "Origin", "http://site.test").statusCode())
+        .as("a path of the application")
+        .isEqualTo(404);
+  }
+
+  /** The header arrives as text, as it does from a server that does not parse it. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          identity           | false
+          br                 | false
+          gzip;q=0           | false
+          *, gzip; q=0.000   | false
+          *;q=0              | false
+          gzip               | true
+          br, GZIP;q=0.01    | true
+          gzip;q=1.0, br;q=0 | true
+          *                  | true
+          """)
+  void explanation_isCompressed_ifTheClientAcceptsGzip(String accepted, boolean compressed)
+      throws Exception {
+    var request =
+        org.apache.pekko.http.javadsl.model.HttpRequest.GET("/cluster/explain")
+            .addHeader(RawHeader.create("Accept-Encoding", accepted));
+    var response = AdminRoutes.of(node).handler(system).apply(request).toCompletableFuture().get();
+    assertThat(response.getHeader("Content-Encoding").isPresent()).isEqualTo(compressed);
+  }
+
+  @Test
+  void answers_forbidCaching() throws Exception {
+    for (String path : List.of("/health/ready", "/raft/backup", "/cluster/explain")) {
+      assertThat(send("GET", path).headers().allValues("Cache-Control"))
+          .containsExactly("no-store");
+    }
   }
 
   /** Programs read these fields: there may be more of them, but none changes or goes. */
