@@ -107,7 +107,7 @@ final class Increments {
       answers.add(
           new Answer(
               request.id(), reply.json().path("value").asLong(), token, reply.body().strip()));
-    } else if (status == 504 || status == Reply.NO_ANSWER) {
+    } else if (status == 410 || status == 504 || status == Reply.NO_ANSWER) {
       inDoubt.incrementAndGet();
     } else if (status != 503 && status != Reply.NOT_SENT && !Calls.isIncomplete(reply)) {
       findings.violation(node + " answered increment " + request.id() + " with " + reply);

@@ -63,7 +63,7 @@ final class Requests {
               ? placed(reply, new RegisterOutput.Value(null), 0)
               : without(Sample.Outcome.WRONG);
       case 503 -> without(Sample.Outcome.REFUSED);
-      case 504 -> without(Sample.Outcome.UNKNOWN);
+      case 410, 504 -> without(Sample.Outcome.UNKNOWN);
       case Reply.NO_ANSWER -> without(Sample.Outcome.LOST);
       case Reply.NOT_SENT -> without(Sample.Outcome.NOT_SENT);
       default -> without(Sample.Outcome.WRONG);

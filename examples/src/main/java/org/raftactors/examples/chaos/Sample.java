@@ -18,7 +18,7 @@ record Sample(int node, String what, long began, long ended, Outcome outcome) {
     REFUSED,
     /** Nobody listened. */
     NOT_SENT,
-    /** 504: nobody knows. */
+    /** 504 or 410: the result is not known. */
     UNKNOWN,
     /** The connection broke before an answer came. */
     LOST,

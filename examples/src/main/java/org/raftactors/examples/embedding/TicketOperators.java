@@ -4,6 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
+import org.raftactors.admin.auth.BrowserGuard;
 import org.raftactors.admin.http.AdminRoutes;
 
 /** Lets operators ask a node over HTTP. */
@@ -22,7 +23,7 @@ public final class TicketOperators {
     // #operators
     return Http.get(system)
         .newServerAt("127.0.0.1", port)
-        .bind(AdminRoutes.of(system).orElse(AdminRoutes.page()));
+        .bind(new BrowserGuard(system).guard(AdminRoutes.of(system).orElse(AdminRoutes.page())));
     // #operators
   }
 }

@@ -17,19 +17,33 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.Token;
+import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.UpgradeRequiredException;
 
 /**
- * Outcomes as HTTP responses. The one rule that matters: 503 says that the request never happened
- * and never will, 504 that nobody knows.
+ * Outcomes as HTTP responses. 503 says that the request never happened and never will, 504 that
+ * nobody knows, and 410 that a write was applied although its result is lost.
  */
 final class Answers {
 
   private static final Duration UPGRADE_RETRY = Duration.ofSeconds(5);
+
+  /** The answer to a request for which the HTTP server has no memory at present. */
+  static final HttpResponse NO_MEMORY =
+      unavailable(
+          explained(
+              rejection(word(RejectReason.OVERLOADED)),
+              "http-memory-full",
+              "Other clients are using the memory that this node has for large requests and"
+                  + " answers.",
+              true),
+          Duration.ofSeconds(1));
 
   private Answers() {}
 
@@ -81,15 +95,32 @@ final class Answers {
         StatusCodes.GATEWAY_TIMEOUT, object().put("error", "unknown").put("reason", reason));
   }
 
-  static HttpResponse rejected(RejectReason reason, Duration retryAfter) {
-    if (reason == RejectReason.TOO_LARGE) {
-      return tooLarge("the command is larger than raft-actors.partition.max-entry-bytes");
-    }
-    return unavailable(rejection(word(reason)), retryAfter);
+  /** Passes a rejection on, with its precise cause and whether a retry can help. */
+  static HttpResponse rejected(Rejection rejection) {
+    boolean isTooLarge = rejection.reason() == RejectReason.TOO_LARGE;
+    ObjectNode body =
+        explained(
+            isTooLarge ? object().put("error", "too-large") : rejection(word(rejection.reason())),
+            rejection.cause().code(),
+            rejection.detail(),
+            rejection.retryCanHelp());
+    return isTooLarge
+        ? json(StatusCodes.CONTENT_TOO_LARGE, body)
+        : unavailable(body, rejection.retryAfter());
+  }
+
+  /** Returns a rejection by the service itself. */
+  static HttpResponse rejected(RejectCause cause, String detail) {
+    return rejected(ProposalResult.Rejected.of(cause, detail, Optional.empty(), Duration.ZERO));
   }
 
   private static ObjectNode rejection(String reason) {
     return object().put("error", "rejected").put("reason", reason);
+  }
+
+  private static ObjectNode explained(
+      ObjectNode body, String cause, String message, boolean retryCanHelp) {
+    return body.put("cause", cause).put("message", message).put("retryCanHelp", retryCanHelp);
   }
 
   /** The header has whole seconds. It is never 0, which would make clients spin. */
@@ -112,10 +143,18 @@ final class Answers {
     if (cause instanceof UpgradeRequiredException) {
       return Optional.of(
           unavailable(
-              rejection("upgrade-required").put("message", cause.getMessage()), UPGRADE_RETRY));
+              explained(
+                  rejection("upgrade-required"),
+                  "upgrade-required",
+                  String.valueOf(cause.getMessage()),
+                  true),
+              UPGRADE_RETRY));
     }
     return cause instanceof SessionExpiredException
-        ? Optional.of(rejected(RejectReason.UNAVAILABLE, Duration.ZERO))
+        ? Optional.of(
+            rejected(
+                RejectCause.SESSION_EXPIRED,
+                "The node's session has expired. The next request opens a new session."))
         : Optional.empty();
   }
 
@@ -130,12 +169,26 @@ final class Answers {
       return ofCommitted(committed.result(), committed.token());
     }
     if (outcome instanceof ProposalResult.Rejected<KvResult> rejected) {
-      return rejected(rejected.reason(), rejected.retryAfter());
+      return rejected(rejected);
     }
-    return unknown(word(((ProposalResult.Unknown<KvResult>) outcome).reason()));
+    UnknownReason reason = ((ProposalResult.Unknown<KvResult>) outcome).reason();
+    return reason == UnknownReason.RESULT_LOST ? resultLost() : unknown(word(reason));
   }
 
-  private static HttpResponse ofCommitted(KvResult result, Token token) {
+  /** Not 504, which clients retry, and not 200, since the result may have been a refusal. */
+  private static HttpResponse resultLost() {
+    return json(
+        StatusCodes.GONE,
+        object()
+            .put("error", "applied")
+            .put("reason", word(UnknownReason.RESULT_LOST))
+            .put(
+                "message",
+                "the write was applied, but its result is lost: do not send it again, and read the"
+                    + " key to see its state"));
+  }
+
+  static HttpResponse ofCommitted(KvResult result, Token token) {
     ObjectNode body = object();
     if (result instanceof KvResult.Added added) {
       body.put("value", added.value()).put("version", added.version());
@@ -174,17 +227,24 @@ final class Answers {
         && rejected.reason() == RejectReason.TOO_LARGE
         && level instanceof ReadLevel.Stale stale
         && stale.token().isPresent()) {
-      return error(
+      String message =
+          rejected.cause().equals(RejectCause.TOKEN_UNSUPPORTED)
+              ? rejected.detail()
+              : "token " + stale.token().get().asText() + " is not in the history of its partition";
+      return json(
           StatusCodes.BAD_REQUEST,
-          "unknown-token",
-          "token " + stale.token().get().asText() + " is not in the history of its partition");
+          explained(
+              object().put("error", "unknown-token"),
+              rejected.cause().code(),
+              message,
+              rejected.retryCanHelp()));
     }
     return ofRead(outcome);
   }
 
   private static HttpResponse ofRead(ReadResult<KvResult> outcome) {
     if (outcome instanceof ReadResult.Rejected<KvResult> rejected) {
-      return rejected(rejected.reason(), rejected.retryAfter());
+      return rejected(rejected);
     }
     ReadResult.Answered<KvResult> answered = (ReadResult.Answered<KvResult>) outcome;
     if (answered.result() instanceof KvResult.Found found) {
@@ -219,7 +279,7 @@ final class Answers {
     return ofRead(outcome);
   }
 
-  private static HttpResponse withToken(HttpResponse response, Token token) {
+  static HttpResponse withToken(HttpResponse response, Token token) {
     return response.addHeader(RawHeader.create("Raft-Token", token.asText()));
   }
 

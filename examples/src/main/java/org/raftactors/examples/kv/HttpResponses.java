@@ -6,6 +6,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -53,7 +55,9 @@ final class HttpResponses {
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body.asByteBuffer()));
       setHeaders(whole.headers(), request, response, isLast);
-      whole.headers().set("Content-Length", body.length());
+      if (!status.equals(HttpResponseStatus.NOT_MODIFIED)) { // there it is the value's length
+        whole.headers().set("Content-Length", body.length());
+      }
       return written(client.writeAndFlush(whole));
     }
     var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
@@ -88,6 +92,10 @@ final class HttpResponses {
       HttpHeaders headers, HttpRequest request, HttpResponse response, boolean isLast) {
     for (HttpHeader header : response.getHeaders()) {
       headers.add(header.name(), header.value());
+    }
+    if (!headers.contains(HttpHeaderNames.CACHE_CONTROL)) {
+      // Otherwise a cache may answer a linearizable read with an old 200 or 404.
+      headers.set("Cache-Control", HttpHeaderValues.NO_STORE);
     }
     if (!server.isEmpty()) {
       headers.set("Server", server);

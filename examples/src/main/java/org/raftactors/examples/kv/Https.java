@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -70,6 +71,20 @@ final class Https extends ChannelInboundHandlerAdapter {
 
   void secure(Channel client) {
     client.pipeline().addFirst(new SslHandler(engines.get(), handshakes), this);
+  }
+
+  /**
+   * Closes a connection at once if the client gives up during the handshake. The TLS handler would
+   * hold it for seconds, to send a notice that nobody reads.
+   */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    SslHandler tls = context.pipeline().get(SslHandler.class);
+    if (event instanceof ChannelInputShutdownEvent && !tls.handshakeFuture().isSuccess()) {
+      var unused = context.pipeline().context(tls).close();
+    } else {
+      context.fireUserEventTriggered(event);
+    }
   }
 
   @Override

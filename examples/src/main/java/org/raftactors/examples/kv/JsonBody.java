@@ -21,6 +21,8 @@ final class JsonBody {
   private static final JsonMapper STRICT =
       JsonMapper.builder(
               JsonFactory.builder()
+                  // Jackson would keep thousands of names for later bodies, whatever their length.
+                  .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                   .streamReadConstraints(
                       StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
                   .build())

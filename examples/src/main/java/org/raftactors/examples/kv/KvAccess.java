@@ -5,41 +5,34 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.auth.Access;
+import org.raftactors.admin.auth.BrowserGuard;
 import org.raftactors.admin.auth.TokenGuard;
 
 /**
- * Checks the token of each request. A refused one goes on as one that cannot be decoded: so it is
- * answered in its turn, as the last of its connection, and no stranger's body takes memory.
+ * Checks the token of each request. A server without tokens instead keeps foreign web pages away. A
+ * refused request goes on with a {@link RefusedException}.
  */
 @ChannelHandler.Sharable
 final class KvAccess extends ChannelInboundHandlerAdapter {
 
-  /** The mark of a refused request. */
-  static final class RefusedException extends Exception {
-    final HttpResponse response;
+  private final @Nullable TokenGuard tokens;
 
-    RefusedException(HttpResponse response) {
-      super(null, null, false, false);
-      this.response = response;
-    }
-  }
+  /** Only for loopback: elsewhere, clients may know the node by any name. */
+  private final @Nullable BrowserGuard hostNames;
 
-  private final TokenGuard guard;
-
-  private KvAccess(ActorSystem<?> system) {
-    guard = new TokenGuard(system, KvAccess::needed);
-  }
-
-  /** Returns nothing if no tokens are configured. */
-  static Optional<KvAccess> of(ActorSystem<?> system) {
-    return system.settings().config().getString(TokenGuard.SETTING).isEmpty()
-        ? Optional.empty()
-        : Optional.of(new KvAccess(system));
+  KvAccess(ActorSystem<?> system, InetSocketAddress listensAt) {
+    boolean hasTokens = !system.settings().config().getString(TokenGuard.SETTING).isEmpty();
+    boolean isLoopback = !listensAt.isUnresolved() && listensAt.getAddress().isLoopbackAddress();
+    tokens = hasTokens ? new TokenGuard(system, KvAccess::needed) : null;
+    hostNames = !hasTokens && isLoopback ? new BrowserGuard(system) : null;
   }
 
   private static Access needed(String method, String path) {
@@ -52,12 +45,23 @@ final class KvAccess extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object part) {
     if (part instanceof HttpRequest head && head.decoderResult().isSuccess()) {
-      String authorization = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-      guard
-          .refusal(head.method().name(), head.uri(), authorization)
+      refusal(head)
           .map(response -> DecoderResult.failure(new RefusedException(response)))
           .ifPresent(head::setDecoderResult);
     }
     context.fireChannelRead(part);
+  }
+
+  private Optional<HttpResponse> refusal(HttpRequest head) {
+    String method = head.method().name();
+    HttpHeaders headers = head.headers();
+    if (tokens != null) {
+      return tokens.refusal(method, head.uri(), headers.get(HttpHeaderNames.AUTHORIZATION, ""));
+    }
+    Optional<HttpResponse> refusal =
+        BrowserGuard.otherOrigin(method, name -> headers.get(name, ""));
+    return refusal.isPresent() || hostNames == null
+        ? refusal
+        : hostNames.foreignHost(headers.get(HttpHeaderNames.HOST, ""));
   }
 }

@@ -45,7 +45,7 @@ final class KvClient {
       LEVEL is --lease, --at-least TOKEN or --stale; without it, a read is linearizable.
 
       Before the command:
-        --id ID         the Idempotency-Key of a write: repeated with the same ID within ten minutes,
+        --id ID         the Idempotency-Key of a write: retried with the same ID within five minutes,
                         it is applied once. Without a definite answer, the next node is asked
         --show-token    writes the Raft-Token of the answer to stderr, for --at-least
 
@@ -54,9 +54,12 @@ final class KvClient {
       RAFT_CA names a PEM file with the CAs of https:// nodes. RAFT_TOKEN is the token, or
       RAFT_TOKEN_FILE names a file with it.
 
+      A rejection goes to stderr as JSON: "cause" and "message" tell why, and "retryCanHelp" tells
+      whether the same request can succeed later.
+
       Exit status: 0 done, 1 absent or not swapped, 2 bad command line or refused input or token,
       3 it did not happen and never will (status: not every node answered),
-      4 nobody knows whether it happened.
+      4 nobody knows whether it happened, 5 it was applied, but its result is lost: do not retry.
       """;
 
   private static final int DONE = 0;
@@ -64,8 +67,18 @@ final class KvClient {
   private static final int BAD = 2;
   private static final int REJECTED = 3;
   private static final int UNKNOWN = 4;
+  private static final int RESULT_LOST = 5;
 
-  private static final Reply NOBODY = Reply.of(503, "rejected", "no node can be reached");
+  /** No further node is asked after this time, which is well within the life of an id. */
+  private static final Duration RETRY_WITHIN = Duration.ofMinutes(4);
+
+  private static final Reply NOBODY =
+      Reply.of(
+          503,
+          Reply.error("rejected", "no node can be reached")
+              .put("cause", "no-node-reached")
+              .put("message", "No node in KV_NODES has accepted a connection.")
+              .put("retryCanHelp", true));
 
   private final ClientCredentials credentials = new ClientCredentials(System.getenv());
   private final ObjectMapper json = new ObjectMapper();
@@ -214,14 +227,7 @@ final class KvClient {
 
   /** Prints an answer that is text: to stdout if it is a good one, else to stderr. */
   private int print(Reply reply) {
-    int status =
-        switch (reply.status()) {
-          case 200 -> DONE;
-          case 404 -> reply.text().startsWith("{\"error\":\"absent\"") ? NOT_SO : BAD;
-          case 503 -> REJECTED;
-          case 400, 401, 403, 405, 409, 413, 422 -> BAD;
-          default -> UNKNOWN;
-        };
+    int status = reply.exitStatus();
     (status == DONE ? out : err).println(reply.text());
     return status;
   }
@@ -238,6 +244,7 @@ final class KvClient {
   private Reply send(HttpClient http, String path, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     Reply last = NOBODY;
+    long began = System.nanoTime();
     for (String node : nodes) {
       HttpRequest.Builder request =
           credentials.request(URI.create(node + path)).timeout(Duration.ofSeconds(60));
@@ -246,12 +253,14 @@ final class KvClient {
       if (reply == null) {
         continue;
       }
-      if (id.isEmpty() || reply.status() == 200 || reply.status() == 409) {
+      int status = reply.exitStatus();
+      if (id.isEmpty() || status == DONE || status == RESULT_LOST || reply.status() == 409) {
         return reply;
       }
       // A refusal speaks for one attempt: an earlier one stays in doubt.
-      last = last.status() == 504 ? last : reply;
-      if (reply.status() != 503 && reply.status() != 504) {
+      last = last.exitStatus() == UNKNOWN ? last : reply;
+      if ((status != REJECTED && status != UNKNOWN)
+          || System.nanoTime() - began > RETRY_WITHIN.toNanos()) {
         break;
       }
     }
@@ -269,7 +278,11 @@ final class KvClient {
             .firstValue("Raft-Token")
             .ifPresent(token -> err.println("Raft-Token: " + token));
       }
-      return new Reply(response.statusCode(), response.body());
+      Reply reply = new Reply(response.statusCode(), response.body());
+      // A proxy also answers 503 when it loses the connection after it has passed a write on.
+      return reply.status() == 503 && !reply.isError("rejected") && !request.method().equals("GET")
+          ? Reply.of(504, "unknown", node + " answered 503, but not as a node: " + reply.text())
+          : reply;
     } catch (ConnectException | HttpConnectTimeoutException e) {
       err.println(node + " cannot be reached");
     } catch (IOException e) {
@@ -292,13 +305,34 @@ final class KvClient {
     }
 
     static Reply of(int status, String error, String reason) {
-      ObjectNode body = JsonNodeFactory.instance.objectNode();
-      return new Reply(
-          status,
-          body.put("error", error)
-              .put("reason", reason)
-              .toString()
-              .getBytes(StandardCharsets.UTF_8));
+      return of(status, error(error, reason));
+    }
+
+    static Reply of(int status, ObjectNode body) {
+      return new Reply(status, ByteString.fromString(body.toString()));
+    }
+
+    static ObjectNode error(String error, String reason) {
+      return JsonNodeFactory.instance.objectNode().put("error", error).put("reason", reason);
+    }
+
+    int exitStatus() {
+      // Release 0.2.0 and older report a lost result with 504.
+      if ((status == 410 || status == 504) && text().contains("\"reason\":\"result-lost\"")) {
+        return RESULT_LOST;
+      }
+      return switch (status) {
+        case 200 -> DONE;
+        case 404 -> isError("absent") ? NOT_SO : BAD;
+        case 503 -> REJECTED;
+        case 400, 401, 403, 405, 409, 413, 422, 431 -> BAD;
+        default -> UNKNOWN;
+      };
+    }
+
+    /** Tells whether this is a node's own answer with that value of {@code error}. */
+    boolean isError(String error) {
+      return text().startsWith("{\"error\":\"" + error + "\"");
     }
 
     byte[] body() {

@@ -22,14 +22,13 @@ import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +40,9 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
 
-  private static final HttpResponse OVERLOADED =
-      Answers.rejected(RejectReason.OVERLOADED, Duration.ofSeconds(1));
+  /** Takes the place of an answered request, whose headers an idle connection must not keep. */
+  private static final HttpRequest NO_REQUEST =
+      new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
 
   /** Part of a body after which its time-out begins again. */
   private static final int BYTES_PER_TIMEOUT = 1 << 20;
@@ -72,7 +72,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final ConnectionTimer timer = new ConnectionTimer();
 
   private Phase phase = Phase.IDLE;
-  private HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
+  private HttpRequest request = NO_REQUEST;
   private ByteBuf body = Unpooled.EMPTY_BUFFER;
   private boolean isLast;
   private boolean stopping;
@@ -147,14 +147,23 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     respondAfter(
         context,
         millis,
-        () -> memory.competes() ? OVERLOADED : incomplete("it took longer than " + millis + " ms"));
+        () ->
+            memory.competes()
+                ? Answers.NO_MEMORY
+                : incomplete("it took longer than " + millis + " ms"));
   }
 
-  /** The largest body that a route reads. */
+  /**
+   * The largest body that a route reads. Only POST and PUT may draw on the budget: no route reads
+   * the body of another method, and all requests that need no token have another method.
+   */
   private long maxBodyBytes() {
-    return request.method().equals(HttpMethod.POST)
-        ? limits.maxCompareAndSetBytes()
-        : limits.maxValueBytes();
+    if (request.method().equals(HttpMethod.POST)) {
+      return limits.maxCompareAndSetBytes();
+    }
+    return request.method().equals(HttpMethod.PUT)
+        ? limits.maxValueBytes()
+        : BodyBudget.SMALL_BYTES;
   }
 
   private void receive(ChannelHandlerContext context, HttpContent part) {
@@ -165,7 +174,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else if (length > maxBodyBytes()) {
       refuse(context, length);
     } else if (!memory.hasRoomFor(length)) {
-      respondLast(context, OVERLOADED);
+      respondLast(context, Answers.NO_MEMORY);
     } else {
       if (length / BYTES_PER_TIMEOUT > body.readableBytes() / BYTES_PER_TIMEOUT) {
         awaitBody(context);
@@ -205,7 +214,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Refuses a read whose value there is no room for. A write must be told its outcome. */
   private HttpResponse withinBudget(HttpResponse response) {
     return !memory.hasRoomFor(bytesOf(response)) && isRead() && request.uri().startsWith("/kv/")
-        ? OVERLOADED
+        ? Answers.NO_MEMORY
         : response;
   }
 
@@ -216,7 +225,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The answer if there is none in time: only reads have certainly changed nothing. */
   private HttpResponse timedOut() {
     return isRead()
-        ? Answers.rejected(RejectReason.UNAVAILABLE, Duration.ZERO)
+        ? Answers.rejected(RejectCause.NO_ANSWER, "The read has got no answer in time.")
         : Answers.unknown("timed-out");
   }
 
@@ -255,6 +264,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void responded(ChannelHandlerContext context, @Nullable Throwable failure) {
     memory.hold(0);
+    request = NO_REQUEST;
     phase = isLast ? Phase.DISCARDING : Phase.IDLE;
     if (failure != null) {
       inputEnded = true; // the client has gone, or must see that its response is incomplete
@@ -293,7 +303,8 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof IdleStateEvent) {
+    if (event instanceof IdleStateEvent
+        || (event == RequestHeads.Late.HEAD && phase == Phase.IDLE)) {
       close(context);
     } else if (event instanceof ChannelInputShutdownEvent) {
       inputEnded = true;
@@ -307,7 +318,11 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
         closeAfter(context, KvServer.LAST_ANSWERS.toMillis());
       }
     } else if (event == Stop.DEADLINE) {
-      respondLast(context, settings.getTerminationDeadlineExceededResponse());
+      respondLast(
+          context,
+          phase == Phase.RECEIVING || isRead() // nothing was proposed
+              ? Answers.rejected(RejectCause.NODE_STOPPED, RejectCause.NODE_STOPPED.description())
+              : settings.getTerminationDeadlineExceededResponse());
     }
     closeIfDone(context);
   }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param maxKeyBytes longest key, in bytes of UTF-8
  * @param maxValueBytes longest value, in bytes
  * @param maxStaleness greatest lag of a replica that serves a stale read, unless the read names one
- * @param bodyTimeout longest time for each MiB of the body of a request to arrive
+ * @param bodyTimeout longest time for the head of a request to arrive, and for each MiB of its body
  * @param requestTimeout longest time for a whole request, retries included
  */
 record KvLimits(

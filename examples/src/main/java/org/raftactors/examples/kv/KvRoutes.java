@@ -1,6 +1,5 @@
 package org.raftactors.examples.kv;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +16,8 @@ import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
-import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
@@ -112,17 +109,24 @@ final class KvRoutes extends AllDirectives {
   }
 
   private Route write(String key, KvCommand command) {
-    return checked(
-        key,
-        () ->
-            extractRequest(
-                request -> completeWithFuture(write(command, idempotencyKeys(request)))));
+    return checked(key, () -> extractRequest(request -> write(command, request)));
   }
 
-  private static List<String> idempotencyKeys(HttpRequest request) {
+  private Route write(KvCommand command, HttpRequest request) {
+    Conditions conditions = Conditions.of(name -> headers(request, name));
+    return conditions
+        .refusal(command)
+        .<Route>map(this::complete)
+        .orElseGet(
+            () ->
+                completeWithFuture(
+                    write(command, conditions, headers(request, IdempotencyKey.HEADER))));
+  }
+
+  private static List<String> headers(HttpRequest request, String name) {
     List<String> values = new ArrayList<>();
     for (HttpHeader header : request.getHeaders()) {
-      if (header.name().equalsIgnoreCase(IdempotencyKey.HEADER)) {
+      if (header.name().equalsIgnoreCase(name)) {
         values.add(header.value());
       }
     }
@@ -130,28 +134,26 @@ final class KvRoutes extends AllDirectives {
   }
 
   /**
-   * Has a command applied; its key and value are within the limits.
+   * Has a write applied; its key and value are within the limits.
    *
+   * @param conditions which have not refused the write
    * @param idempotencyKeys the values of the request's headers of that name
    */
-  CompletionStage<HttpResponse> write(KvCommand command, List<String> idempotencyKeys) {
-    if (idempotencyKeys.isEmpty()) {
-      return backend.propose(command).handle(KvRoutes::written);
-    }
+  CompletionStage<HttpResponse> write(
+      KvCommand write, Conditions conditions, List<String> idempotencyKeys) {
+    KvCommand command = conditions.command(write);
     RequestId id;
     try {
-      id = IdempotencyKey.parse(idempotencyKeys).idOf(command);
+      id = idempotencyKeys.isEmpty() ? null : IdempotencyKey.parse(idempotencyKeys).idOf(command);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.completedStage(Answers.bad(e));
     }
-    return backend.propose(command, id).handle(KvRoutes::written);
+    return (id == null ? backend.propose(command) : backend.propose(command, id))
+        .handle(
+            (outcome, failure) -> failure == null ? conditions.answer(outcome) : failed(failure));
   }
 
-  private static HttpResponse written(
-      ProposalResult<KvResult> outcome, @Nullable Throwable failure) {
-    if (failure == null) {
-      return Answers.ofProposal(outcome);
-    }
+  private static HttpResponse failed(Throwable failure) {
     return Answers.ofRefusal(failure)
         .orElseGet(
             () -> {
@@ -161,12 +163,15 @@ final class KvRoutes extends AllDirectives {
   }
 
   private Route read(String key) {
-    return checked(key, () -> parameterList(parameters -> read(key, parameters)));
+    return checked(
+        key, () -> extractRequest(request -> parameterList(given -> read(key, given, request))));
   }
 
-  private Route read(String key, List<Map.Entry<String, String>> parameters) {
+  private Route read(String key, List<Map.Entry<String, String>> parameters, HttpRequest request) {
+    Conditions conditions = Conditions.of(name -> headers(request, name));
     try {
-      return completeWithFuture(read(key, ReadLevels.parse(parameters, limits.maxStaleness())));
+      ReadLevel level = ReadLevels.parse(parameters, limits.maxStaleness());
+      return completeWithFuture(read(key, level).thenApply(conditions::answer));
     } catch (IllegalArgumentException e) {
       return complete(Answers.bad(e));
     }
@@ -186,7 +191,8 @@ final class KvRoutes extends AllDirectives {
             return response.apply(value);
           }
           LOG.warn("A read failed without an outcome", failure);
-          return Answers.rejected(RejectReason.UNAVAILABLE, Duration.ZERO);
+          return Answers.rejected(
+              RejectCause.UNAVAILABLE, "The read has failed. The node's log has the stack trace.");
         });
   }
 

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -18,9 +19,8 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -64,7 +64,8 @@ final class KvServer {
           1, (ThreadFactory) this::newThread, NioIoHandler.newFactory());
   private final EventLoop loop = threads.next();
   private final ChannelGroup connections = new DefaultChannelGroup(loop);
-  private final BodyBudget budget = BodyBudget.ofHeap();
+  private final BodyBudget bodies = BodyBudget.ofHeap(BodyBudget.SMALL_BYTES);
+  private final BodyBudget heads = BodyBudget.ofHeap(RequestHeads.SMALL_BYTES);
   private final int maxConnections;
   private final Optional<Https> https;
   private final Channel socket;
@@ -86,16 +87,14 @@ final class KvServer {
     maxConnections = settings.getMaxConnections();
     var unused = system.getWhenTerminated().thenRun(this::endThread);
     PekkoRoutes routes = new PekkoRoutes(system, settings, new KvRoutes(backend, limits), limits);
-    Optional<KvAccess> access = KvAccess.of(system);
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    KvAccess access = new KvAccess(system, address);
     https = Https.of(system);
     if (https.isEmpty()) {
       Security.get(system).checkPlainText("HTTP", host);
     }
     HttpResponses responses = new HttpResponses(system, settings);
-    HttpDecoderConfig decoding =
-        new HttpDecoderConfig()
-            .setMaxInitialLineLength(settings.getParserSettings().getMaxUriLength() + LINE_ROOM)
-            .setMaxHeaderSize(MAX_HEADERS_BYTES);
+    HttpDecoderConfig decoding = decoding(settings);
     ChannelFuture binding =
         new ServerBootstrap()
             .group(threads)
@@ -113,24 +112,28 @@ final class KvServer {
                   @Override
                   protected void initChannel(Channel client) {
                     long idle = millis(settings.getTimeouts().idleTimeout());
-                    client
-                        .pipeline()
-                        .addLast(
-                            new IdleStateHandler(true, 0, 0, idle, MILLISECONDS),
-                            new HttpServerCodec(decoding, MAX_READ_BYTES),
-                            new FlowControlHandler());
-                    access.ifPresent(client.pipeline()::addLast);
-                    client
-                        .pipeline()
-                        .addLast(new KvConnection(limits, settings, routes, responses, budget));
+                    ChannelPipeline pipeline = client.pipeline();
+                    pipeline.addLast(new IdleStateHandler(true, 0, 0, idle, MILLISECONDS));
+                    new RequestHeads(heads, limits.bodyTimeout())
+                        .addTo(pipeline, decoding, MAX_READ_BYTES);
+                    pipeline.addLast(
+                        access, new KvConnection(limits, settings, routes, responses, bodies));
                     https.ifPresent(tls -> tls.secure(client));
                   }
                 })
-            .bind(host, port);
+            .bind(address);
     binding.get();
     socket = binding.channel();
     socket.closeFuture().addListener(closed -> failUnlessEnding());
     stopWith(system);
+  }
+
+  private static HttpDecoderConfig decoding(ServerSettings settings) {
+    return new HttpDecoderConfig()
+        .setMaxInitialLineLength(settings.getParserSettings().getMaxUriLength() + LINE_ROOM)
+        .setMaxHeaderSize(MAX_HEADERS_BYTES)
+        .setHeadersFactory(new LimitedHeaders(DefaultHttpHeadersFactory.headersFactory()))
+        .setTrailersFactory(new LimitedHeaders(DefaultHttpHeadersFactory.trailersFactory()));
   }
 
   private Thread newThread(Runnable eventLoop) {

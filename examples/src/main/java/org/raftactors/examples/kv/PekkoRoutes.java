@@ -43,6 +43,10 @@ final class PekkoRoutes {
   private final org.apache.pekko.actor.ActorSystem system;
   private final ServerSettings settings;
   private final SingleKeys singleKeys;
+
+  /** Stands in for the {@code Host} header, which HTTP/1.0 does not require. */
+  private final org.apache.pekko.http.scaladsl.model.headers.Host defaultHost;
+
   private final ParsingErrorHandler malformed;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
 
@@ -53,6 +57,10 @@ final class PekkoRoutes {
       KvLimits limits) {
     this.system = system.classicSystem();
     this.settings = (ServerSettings) settings;
+    this.defaultHost =
+        this.settings.defaultHostHeader().isEmpty()
+            ? org.apache.pekko.http.scaladsl.model.headers.Host.apply("localhost")
+            : this.settings.defaultHostHeader();
     this.malformed = this.settings.parsingErrorHandlerInstance(this.system);
     this.routes = routes.create().handler(system);
     this.singleKeys = new SingleKeys(routes, limits);
@@ -68,7 +76,7 @@ final class PekkoRoutes {
   CompletionStage<HttpResponse> answer(
       io.netty.handler.codec.http.HttpRequest head, ByteString body, long length) {
     Throwable failure = head.decoderResult().cause();
-    if (failure instanceof KvAccess.RefusedException refusal) {
+    if (failure instanceof RefusedException refusal) {
       return CompletableFuture.completedStage(refusal.response);
     }
     int maxUriLength = settings.parserSettings().maxUriLength();
@@ -153,7 +161,7 @@ final class PekkoRoutes {
       ByteString body,
       long length) {
     List<HttpHeader> headers = new ArrayList<>();
-    // The routes read no other header, and to parse one can take Pekko HTTP seconds.
+    // The routes read all other headers as text: to parse one can take Pekko HTTP seconds.
     head.headers()
         .forEach(
             header ->
@@ -182,7 +190,7 @@ final class PekkoRoutes {
                 ParserInput.apply(head.uri()),
                 StandardCharsets.UTF_8,
                 settings.parserSettings().uriParsingMode()))
-        .withEffectiveUri(false, settings.defaultHostHeader());
+        .withEffectiveUri(false, defaultHost);
   }
 
   private CompletionStage<HttpResponse> refused(StatusCode status, String problem) {

@@ -43,6 +43,7 @@ final class SingleKeys {
     if (!target.matches()
         || target.group(1).length() > limits.maxKeyBytes()
         || !request.protocolVersion().equals(HttpVersion.HTTP_1_1)
+        || Conditions.areIn(request.headers())
         || !HOST.matcher(request.headers().get(HttpHeaderNames.HOST, "")).matches()) {
       return null;
     }
@@ -56,6 +57,6 @@ final class SingleKeys {
   }
 
   private CompletionStage<HttpResponse> write(HttpRequest request, KvCommand command) {
-    return routes.write(command, request.headers().getAll(IDEMPOTENCY_KEY));
+    return routes.write(command, Conditions.NONE, request.headers().getAll(IDEMPOTENCY_KEY));
   }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class BodyBudgetTest {
 
-  private final BodyBudget budget = new BodyBudget(100_000);
+  private final BodyBudget budget = new BodyBudget(100_000, BodyBudget.SMALL_BYTES);
   private final BodyBudget.Share one = budget.newShare();
   private final BodyBudget.Share other = budget.newShare();
 

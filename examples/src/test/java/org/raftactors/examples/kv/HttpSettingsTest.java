@@ -10,6 +10,9 @@ import scala.concurrent.duration.Duration.Infinite;
 
 class HttpSettingsTest {
 
+  /** Size that the JVM reports for the default of {@code kv-node}, 1 GiB. */
+  private static final long HEAP = 910 << 20;
+
   private static ServerSettings configured(String more) {
     return ServerSettings.create(
         ConfigFactory.parseString(more).withFallback(ConfigFactory.load()).resolve());
@@ -22,7 +25,7 @@ class HttpSettingsTest {
   @Test
   void server_waitsLongerThanTheService() {
     ServerSettings settings =
-        HttpSettings.of(configured(""), limits(Duration.ofMinutes(5)), 100_000);
+        HttpSettings.of(configured(""), limits(Duration.ofMinutes(5)), 100_000, HEAP);
     assertThat(settings.getTimeouts().requestTimeout().toSeconds()).isEqualTo(315);
     assertThat(settings.getTimeouts().idleTimeout().toSeconds()).isEqualTo(320);
   }
@@ -33,7 +36,8 @@ class HttpSettingsTest {
         HttpSettings.of(
             configured("pekko.http.server { request-timeout = infinite, idle-timeout = 10m }"),
             limits(Duration.ofSeconds(1)),
-            100_000);
+            100_000,
+            HEAP);
     assertThat(settings.getTimeouts().requestTimeout()).isInstanceOf(Infinite.class);
     assertThat(settings.getTimeouts().idleTimeout().toMinutes()).isEqualTo(10);
   }
@@ -41,8 +45,16 @@ class HttpSettingsTest {
   @Test
   void clients_takeAtMostHalfOfTheFileDescriptors() {
     KvLimits limits = limits(Duration.ofSeconds(1));
-    assertThat(HttpSettings.of(configured(""), limits, 320).getMaxConnections()).isEqualTo(160);
-    assertThat(HttpSettings.of(configured(""), limits, 1 << 20).getMaxConnections())
+    assertThat(HttpSettings.of(configured(""), limits, 320, HEAP).getMaxConnections())
+        .isEqualTo(160);
+    assertThat(HttpSettings.of(configured(""), limits, 1 << 20, HEAP).getMaxConnections())
         .isEqualTo(4096);
+  }
+
+  @Test
+  void smallHeap_allowsFewerConnections() {
+    KvLimits limits = limits(Duration.ofSeconds(1));
+    assertThat(HttpSettings.of(configured(""), limits, 1 << 20, 96 << 20).getMaxConnections())
+        .isEqualTo(512);
   }
 }

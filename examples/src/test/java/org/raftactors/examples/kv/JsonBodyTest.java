@@ -1,5 +1,6 @@
 package org.raftactors.examples.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.Set;
@@ -16,5 +17,14 @@ class JsonBodyTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JsonBody.parse(body, Set.of("update")))
         .withMessageContaining("must be a flat object");
+  }
+
+  /** A parser that keeps the names of fields for later bodies returns the same object again. */
+  @Test
+  void nameOfAField_isNotKeptForLaterBodies() {
+    ByteString body = ByteString.fromString("{\"update\":1}");
+
+    assertThat(JsonBody.parse(body, Set.of("update")).fieldNames().next())
+        .isNotSameAs(JsonBody.parse(body, Set.of("update")).fieldNames().next());
   }
 }

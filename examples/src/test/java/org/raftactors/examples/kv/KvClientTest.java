@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,6 +106,7 @@ class KvClientTest {
             new ProposalResult.Rejected<>(
                 RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO));
     assertThat(kv("put", "a", "1")).isEqualTo(3);
+    assertThat(err()).contains("\"cause\":\"unavailable\"", "\"retryCanHelp\":true");
     backend.nextProposal =
         CompletableFuture.completedFuture(new ProposalResult.Unknown<>(UnknownReason.STOPPED));
     assertThat(kv("put", "a", "1")).isEqualTo(4);
@@ -143,6 +146,49 @@ class KvClientTest {
             new ProposalResult.Rejected<>(
                 RejectReason.NOT_LEADER, Optional.empty(), Duration.ZERO));
     assertThat(kv("--id", "order 8", "add", "a", "1")).isEqualTo(4);
+  }
+
+  @Test
+  void appliedWrite_endsWithItsOwnStatus_whenItsResultIsLost() throws Exception {
+    backend.nextProposal =
+        CompletableFuture.completedFuture(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
+    assertThat(kv("add", "a", "1")).isEqualTo(5);
+
+    String node = nodes.get(1);
+    String inDoubt = answering(504, "{\"error\":\"unknown\",\"reason\":\"timed-out\"}");
+    assertThat(kv(List.of(inDoubt, node, node), "", "--id", "7", "add", "a", "1")).isEqualTo(5);
+    assertThat(backend.ids).hasSize(1);
+
+    String released = answering(504, "{\"error\":\"unknown\",\"reason\":\"result-lost\"}");
+    assertThat(kv(List.of(released), "", "cas", "a", "1", "2")).isEqualTo(5);
+  }
+
+  @Test
+  void write_staysUnknown_afterTheErrorOfAProxy() throws Exception {
+    backend.nextProposal =
+        CompletableFuture.completedFuture(
+            new ProposalResult.Rejected<>(
+                RejectReason.UNAVAILABLE, Optional.empty(), Duration.ZERO));
+    for (int status : List.of(410, 502, 503)) {
+      String proxy = answering(status, "the connection to the node has ended");
+      assertThat(kv(List.of(proxy), "", "add", "a", "1")).isEqualTo(4);
+      assertThat(kv(List.of(proxy, nodes.get(1)), "", "--id", "7", "add", "a", "1")).isEqualTo(4);
+    }
+    assertThat(backend.ids).hasSize(3);
+    assertThat(kv(List.of(answering(503, "no node is up")), "", "get", "a")).isEqualTo(3);
+  }
+
+  /** Returns the address of a server that gives the same answer to every request. */
+  private String answering(int status, String body) {
+    HttpResponse answer = HttpResponse.create().withStatus(status).withEntity(body);
+    return "http://127.0.0.1:"
+        + Http.get(system)
+            .newServerAt("127.0.0.1", 0)
+            .bindSync(request -> answer)
+            .toCompletableFuture()
+            .join()
+            .localAddress()
+            .getPort();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -33,7 +34,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 
@@ -306,7 +309,7 @@ class KvRoutesTest {
     HttpResponse<byte[]> rejected = put("/kv/a", "x");
     assertThat(rejected.statusCode()).isEqualTo(503);
     assertThat(header(rejected, "Retry-After")).isEqualTo("1");
-    assertThat(json(rejected).toString())
+    assertThat(releasedFields(rejected))
         .isEqualTo("{\"error\":\"rejected\",\"reason\":\"not-leader\",\"retryAfterMs\":150}");
 
     backend.nextProposal =
@@ -327,6 +330,25 @@ class KvRoutesTest {
   }
 
   @Test
+  void rejection_namesItsCauseAndWhetherARetryCanHelp() throws Exception {
+    for (RejectCause cause : RejectCause.known()) {
+      Rejection rejection =
+          ProposalResult.Rejected.of(cause, "The detail.", Optional.empty(), Duration.ZERO);
+      backend.nextProposal = CompletableFuture.completedFuture(rejection.asProposalResult());
+      backend.nextRead = CompletableFuture.completedFuture(rejection.asReadResult());
+      for (JsonNode body : List.of(json(put("/kv/a", "x")), json(get("/kv/a")))) {
+        assertThat(body.path("cause").asText()).isEqualTo(cause.code());
+        assertThat(body.path("message").asText()).isEqualTo("The detail.");
+        assertThat(body.get("retryCanHelp").booleanValue()).isEqualTo(cause.retryCanHelp());
+      }
+    }
+  }
+
+  private static String releasedFields(HttpResponse<byte[]> rejection) throws Exception {
+    return ((ObjectNode) json(rejection)).retain("error", "reason", "retryAfterMs").toString();
+  }
+
+  @Test
   void missingAnswer_is504ForAWriteAnd503ForARead() throws Exception {
     backend.nextProposal = new CompletableFuture<>();
     HttpResponse<byte[]> write = put("/kv/a", "x");
@@ -340,7 +362,7 @@ class KvRoutesTest {
         CompletableFuture.completedFuture(
             new ReadResult.Rejected<>(
                 RejectReason.RESTORING, Optional.empty(), Duration.ofMillis(9)));
-    assertThat(json(get("/kv/a")).toString())
+    assertThat(releasedFields(get("/kv/a")))
         .isEqualTo("{\"error\":\"rejected\",\"reason\":\"restoring\",\"retryAfterMs\":9}");
   }
 

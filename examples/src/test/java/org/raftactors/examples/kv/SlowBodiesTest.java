@@ -30,7 +30,7 @@ class SlowBodiesTest {
           ConfigFactory.parseString("pekko.actor.provider = local")
               .withFallback(ConfigFactory.load()));
 
-  private final BodyBudget budget = new BodyBudget(64 << 20);
+  private final BodyBudget budget = new BodyBudget(64 << 20, BodyBudget.SMALL_BYTES);
 
   @AfterAll
   static void stop() {

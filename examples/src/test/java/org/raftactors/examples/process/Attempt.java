@@ -18,7 +18,7 @@ record Attempt(String key, String value, Outcome outcome, long partition, long i
     ACKNOWLEDGED,
     /** 503: never happened, never will. */
     REJECTED,
-    /** 504, or the node died: nobody knows. */
+    /** 504 or 410, or the node died: the result is not known. */
     UNKNOWN,
     /** Nobody listened. */
     NOT_SENT
@@ -36,7 +36,7 @@ record Attempt(String key, String value, Outcome outcome, long partition, long i
               reply.json().get("index").asLong(),
               said);
       case 503 -> new Attempt(key, value, Outcome.REJECTED, 0, 0, said);
-      case 504, Reply.NO_ANSWER -> new Attempt(key, value, Outcome.UNKNOWN, 0, 0, said);
+      case 410, 504, Reply.NO_ANSWER -> new Attempt(key, value, Outcome.UNKNOWN, 0, 0, said);
       case Reply.NOT_SENT -> new Attempt(key, value, Outcome.NOT_SENT, 0, 0, said);
       default -> throw new IllegalStateException("an answer that no write may get: " + reply);
     };
