@@ -72,7 +72,7 @@ class UpgradeIT {
       load.awaitProgress(cluster.nodes(), 10);
       attempts = load.stop();
     }
-    System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts));
+    System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts, adds));
     for (NodeProcess node : cluster.nodes()) {
       assertThat(node.output().lines().filter(line -> line.contains(" ERROR "))).isEmpty();
     }

@@ -26,6 +26,15 @@ final class Verdict {
    * @return number of writes by outcome, for a person to read
    */
   static Map<String, Long> check(TestCluster cluster, List<Attempt> attempts) {
+    return check(cluster, attempts, 0);
+  }
+
+  /**
+   * The same for a test that has written more than its workload has.
+   *
+   * @param others number of further commands, each of which must have been applied exactly once
+   */
+  static Map<String, Long> check(TestCluster cluster, List<Attempt> attempts, int others) {
     Set<String> places = new HashSet<>();
     for (Attempt attempt : attempts) {
       if (attempt.outcome() == Attempt.Outcome.ACKNOWLEDGED) {
@@ -44,7 +53,7 @@ final class Verdict {
     long commands = digests.stream().mapToLong(digest -> digest.get("commands").asLong()).sum();
     assertThat(commands)
         .as("commands in all partitions, %s, against keys written", digests)
-        .isEqualTo(applied);
+        .isEqualTo(applied + others);
     return attempts.stream()
         .collect(Collectors.groupingBy(Verdict::summary, TreeMap::new, Collectors.counting()));
   }
