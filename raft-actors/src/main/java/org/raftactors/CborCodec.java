@@ -45,6 +45,14 @@ public final class CborCodec<T> implements Codec<T> {
     this.migration = migration;
   }
 
+  private CborCodec(CborCodec<T> other, ObjectReader reader) {
+    this.type = other.type;
+    this.mapper = other.mapper;
+    this.writer = other.writer;
+    this.reader = reader;
+    this.migration = other.migration;
+  }
+
   /**
    * A codec for one class.
    *
@@ -87,6 +95,20 @@ public final class CborCodec<T> implements Codec<T> {
   public static <T> CborCodec<T> evolving(Class<T> type, JacksonMigration migration) {
     CborVersion.check(migration.currentVersion());
     return new CborCodec<>(type, CborMappers.withOffsets(), migration);
+  }
+
+  /**
+   * The same codec, except that it refuses a value which lacks a constructor parameter other than
+   * an {@code Optional}. Without this, a missing number is read as 0 with a warning, and a missing
+   * object as null, so a field that is added later changes the meaning of old commands.
+   *
+   * <p>{@link #evolving(Class)} does not write null fields, so its strict form refuses them, too.
+   * Use it for a log that has such commands only together with a migration.
+   *
+   * @return a codec that writes the same bytes
+   */
+  public CborCodec<T> strict() {
+    return new CborCodec<>(this, CborMissingFields.strict(reader));
   }
 
   @Override

@@ -66,6 +66,7 @@ final class CborMappers {
             .build();
     return CBORMapper.builder(CBORFactory.builder().streamReadConstraints(limits).build())
         .addModules(new ParameterNamesModule(), new Jdk8Module(), new JavaTimeModule())
+        .addModule(CborMissingFields.module())
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }
