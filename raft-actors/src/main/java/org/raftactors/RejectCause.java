@@ -54,6 +54,14 @@ public final class RejectCause {
           RejectReason.OVERLOADED,
           "The partition has reached its limit of request ids, tickets, timers or sessions.");
 
+  /** A node of the partition has used up raft-actors.tables.memory. */
+  public static final RejectCause TABLE_BUDGET_FULL =
+      passing(
+          "table-budget-full",
+          RejectReason.OVERLOADED,
+          "A node of the partition has used up raft-actors.tables.memory, its memory for request"
+              + " ids, tickets, timers and sessions.");
+
   /** The replica's node is sending too many large answers to have room for another. */
   public static final RejectCause LARGE_ANSWERS_BUSY =
       passing(

@@ -66,6 +66,16 @@ public interface ReplicaLookup {
   }
 
   /**
+   * Tells whether the replica may write entries that releases before 0.3.0 cannot read. Asked as
+   * {@link #find} is.
+   *
+   * @return true once no replica can run an older release any more
+   */
+  default boolean admitsThirdReleaseEntries() {
+    return false;
+  }
+
+  /**
    * Tells whether the snapshot at {@link ReplicaSpec#beginning()} held request ids, tickets or
    * timers. Asked at a start, on any thread.
    *

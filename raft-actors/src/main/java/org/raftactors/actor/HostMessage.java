@@ -1,9 +1,11 @@
 package org.raftactors.actor;
 
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.reshape.SourceStaged;
@@ -83,6 +85,14 @@ sealed interface HostMessage {
    * @param decision as its proposer sent it
    */
   record Complete(long number, HostedEntry.Decide decision) implements HostMessage {}
+
+  /**
+   * Look requests up in the table, and answer with {@link ShellMessage.Known}.
+   *
+   * @param number goes with the answer
+   * @param requests requests that would add to the table unless it knows them
+   */
+  record FindKnown(long number, List<Envelope> requests) implements HostMessage {}
 
   /**
    * Answer with {@link ShellMessage.Due}.

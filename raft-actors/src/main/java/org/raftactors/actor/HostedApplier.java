@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
@@ -11,6 +12,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.snapshot.HostedState;
 
 /**
@@ -29,6 +31,7 @@ final class HostedApplier<C, R> {
   private final UnansweredRequests.Progress progress;
   private final ReplicaLookup lookup;
   private final ResultBudget.Share memory;
+  private final TableBudget.Share rows;
   private HostedState state;
   private boolean changed = true;
   private boolean lookupTold;
@@ -39,18 +42,20 @@ final class HostedApplier<C, R> {
       CommandCalls<C, R> calls,
       HostAnswers<?, R> answers,
       UnansweredRequests.Progress progress,
-      ResultBudget budget) {
+      ActorSystem<?> system) {
     this.calls = calls;
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
     this.state = start.hosted();
-    this.memory = budget.join();
+    this.memory = ResultBudget.get(system).join();
+    this.rows = TableBudget.get(system).join();
     publish();
   }
 
   void stop() {
     memory.leave();
+    rows.leave();
   }
 
   private void trimResults() {
@@ -82,8 +87,10 @@ final class HostedApplier<C, R> {
   void publish() {
     trimResults();
     if (changed) {
-      changed = false;
-      progress.hosted(state.progress());
+      HostedProgress present = state.progress();
+      changed = present.usage().bytes() > 0; // any entry may let a row expire
+      rows.hold(present.usage());
+      progress.hosted(present);
       if (!lookupTold && state.isUsed()) {
         lookupTold = true;
         lookup.holdsHostedState();

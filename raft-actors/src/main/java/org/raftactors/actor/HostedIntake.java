@@ -11,6 +11,7 @@ import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
@@ -27,6 +28,7 @@ final class HostedIntake {
   private final Answers answers;
   private final ProposalIntake plain;
   private final TicketCommits commits;
+  private final TableAdmission admission;
   private final CommandCheck check;
 
   /** Null while no session writes here. */
@@ -40,13 +42,15 @@ final class HostedIntake {
       RaftCore core,
       Answers answers,
       ProposalIntake plain,
-      TicketCommits commits) {
+      TicketCommits commits,
+      TableAdmission admission) {
     this.blueprint = incarnation.blueprint();
     this.monitor = incarnation.monitor();
     this.core = core;
     this.answers = answers;
     this.plain = plain;
     this.commits = commits;
+    this.admission = admission;
     this.check = new CommandCheck(blueprint, monitor.failures());
   }
 
@@ -58,7 +62,7 @@ final class HostedIntake {
     if (plain.isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
       return;
     }
-    if (core.role() == Role.LEADER && !isAdmitted()) {
+    if (core.role() == Role.LEADER && !isAdmitted(blueprint)) {
       monitor
           .failures()
           .warn(
@@ -70,11 +74,25 @@ final class HostedIntake {
       Answers.rejectAll(
           batch, Answers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
     } else if (!plain.refusesForSpace(core, batch, now)) {
-      new Sorting(batch, now).run();
+      Sorting sorting = new Sorting(batch, admission.isFull(now), now);
+      for (int place = 0; place < batch.requests().size(); place++) {
+        sorting.sort(place);
+      }
+      sorting.finish();
     }
   }
 
-  private boolean isAdmitted() {
+  /** Goes on with the requests that have waited because of a full budget. */
+  void lookedUp(ShellMessage.Known known, long now) {
+    TableAdmission.Requests admitted = admission.answered(known, now);
+    if (admitted != null && !admitted.places().isEmpty()) {
+      Sorting sorting = new Sorting(admitted.batch(), false, now);
+      admitted.places().forEach(sorting::sort);
+      sorting.finish();
+    }
+  }
+
+  static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint) {
     return blueprint.settings().hostedEntries()
         || blueprint.environment().lookup().admitsHostedEntries();
   }
@@ -119,25 +137,35 @@ final class HostedIntake {
     private final long now;
     private final List<Proposal> proposals = new ArrayList<>();
     private final ProposalAnswers refusals = new ProposalAnswers();
+    private final List<Integer> toLookUp = new ArrayList<>();
+    private final boolean budgetIsFull;
+    private boolean refusesAll;
     private long bytes;
 
-    Sorting(ProposeHosted batch, long now) {
+    Sorting(ProposeHosted batch, boolean budgetIsFull, long now) {
       this.batch = batch;
+      this.budgetIsFull = budgetIsFull;
+      this.refusesAll = !core.latestFence().admits(batch.generation());
       this.now = now;
     }
 
-    void run() {
-      boolean refusesAll = !core.latestFence().admits(batch.generation());
-      for (int place = 0; place < batch.requests().size(); place++) {
-        Payload request = batch.requests().get(place);
-        if (check.isTooLarge(request)) {
-          refuse(place, Refusal.TOO_LARGE);
-        } else if (refusesAll || core.refuses(request.length(), proposals.size(), bytes, now)) {
-          refusesAll = true;
-          add(place, null); // the core tells why
-        } else {
-          lookAt(place, request);
-        }
+    void sort(int place) {
+      Payload request = batch.requests().get(place);
+      if (check.isTooLarge(request)) {
+        refuse(place, Refusal.TOO_LARGE);
+      } else if (refusesAll || core.refuses(request.length(), proposals.size(), bytes, now)) {
+        refusesAll = true;
+        add(place, null); // the core tells why
+      } else {
+        lookAt(place, request);
+      }
+    }
+
+    void finish() {
+      if (!toLookUp.isEmpty() && admission.canAsk(toLookUp.size())) {
+        admission.ask(new TableAdmission.Requests(batch, toLookUp));
+      } else {
+        toLookUp.forEach(place -> refuse(place, Refusal.OVERLOADED));
       }
       refusals.flush();
       core.proposeAll(proposals, now);
@@ -145,13 +173,17 @@ final class HostedIntake {
 
     private void lookAt(int place, Payload request) {
       HostedEntry entry = check.readHosted(request, batch.replyTo());
-      if (entry == null) {
+      if (entry == null || isQuiet(request, entry)) {
         refuse(
             place,
             request.isIntact() ? RejectCause.REQUEST_MALFORMED : RejectCause.COMMAND_DAMAGED,
             Duration.ZERO);
       } else if (refusesBatch(entry)) {
         refuse(place, RejectCause.BATCH_UNSUPPORTED, Duration.ZERO);
+      } else if (budgetIsFull && entry instanceof HostedEntry.Open) {
+        refusals.tell(new HostedRequest(batch, place, null), admission.refusal(now));
+      } else if (budgetIsFull && TableAdmission.mayAdd(entry)) {
+        toLookUp.add(place);
       } else if (entry instanceof HostedEntry.Decide decision && decision.commit()) {
         if (!commits.begin(new HostedRequest(batch, place, null), decision)) {
           refuse(place, Refusal.OVERLOADED);
@@ -166,6 +198,11 @@ final class HostedIntake {
       } else {
         addIfReadable(place, entry);
       }
+    }
+
+    /** Only a leader may say how long its partition was quiet. */
+    private static boolean isQuiet(Payload request, HostedEntry entry) {
+      return Envelope.isVersion2(request) && !Envelope.canBeOwned(entry);
     }
 
     private boolean addIfReadable(int place, HostedEntry entry) {

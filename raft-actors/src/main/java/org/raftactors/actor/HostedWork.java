@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.RaftCore;
@@ -19,6 +20,8 @@ final class HostedWork {
   private final TicketCommits commits;
   private final HostedIntake intake;
   private final TimerFiring timers;
+  private final TableAdmission admission;
+  private final QuietTime quiet;
 
   HostedWork(
       ActorContext<RaftPartition.Command> context,
@@ -26,12 +29,16 @@ final class HostedWork {
       RaftCore core,
       Answers answers,
       ProposalIntake plain,
+      Peers peers,
       UnansweredRequests unanswered) {
     this.core = core;
     this.answers = answers;
     this.host = unanswered.progress();
     this.commits = new TicketCommits(incarnation, core, answers);
-    this.intake = new HostedIntake(incarnation, core, answers, plain, commits);
+    this.admission =
+        new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
+    this.intake = new HostedIntake(incarnation, core, answers, plain, commits, admission);
+    this.quiet = new QuietTime(context, incarnation.blueprint(), core, admission);
     this.timers = new TimerFiring(context, incarnation, core);
   }
 
@@ -58,6 +65,10 @@ final class HostedWork {
       timers.found(due.timers());
     } else if (message instanceof ShellMessage.TimerTick) {
       timers.ticked();
+    } else if (message instanceof ShellMessage.Known known) {
+      intake.lookedUp(known, now);
+    } else if (message instanceof ShellMessage.QuietTick) {
+      quiet.ticked();
     } else {
       return false;
     }
@@ -68,13 +79,20 @@ final class HostedWork {
   void stepEnded(long now) {
     intake.stepEnded(now);
     timers.advance(progress().nextDueMillis(), now);
-    if (commits.areWaiting() && core.role() != Role.LEADER) {
-      commits.refuse(answers.rejected(Refusal.NOT_LEADER, core.leader(), 0));
+    quiet.advance(progress(), now);
+    if ((commits.areWaiting() || admission.areWaiting()) && core.role() != Role.LEADER) {
+      refuseWaiting(answers.rejected(Refusal.NOT_LEADER, core.leader(), 0));
     }
   }
 
   void stop() {
     timers.stop();
-    commits.refuse(answers.rejected(Refusal.STOPPED, null, 0));
+    quiet.stop();
+    refuseWaiting(answers.rejected(Refusal.STOPPED, null, 0));
+  }
+
+  private void refuseWaiting(ProposalResult<byte[]> rejection) {
+    commits.refuse(rejection);
+    admission.refuse(rejection);
   }
 }

@@ -97,6 +97,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     this.large = LargeMessages.get(context.getSystem());
     TailBudget.get(context.getSystem()); // a wrong setting is found here, not by each incarnation
     ResultBudget.get(context.getSystem());
+    TableBudget.get(context.getSystem());
     this.peers = new HashMap<>(peers);
     this.backoff = blueprint.settings().restartBackoffMin();
     this.monitor =

@@ -1,8 +1,10 @@
 package org.raftactors.actor;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
@@ -67,6 +69,11 @@ final class Peers {
 
     /** Level of its last answer, {@link #UNKNOWN} without any. */
     int level = UNKNOWN;
+
+    /** True if its last answer to a heartbeat said that its node's {@link TableBudget} is full. */
+    boolean tablesFull;
+
+    long acknowledgedAt;
   }
 
   /** For how many times the trusted time a link is used without a sign of remoting. */
@@ -74,11 +81,15 @@ final class Peers {
 
   private static final int UNKNOWN = -1;
 
+  /** Time for which a report of full tables counts. A dead follower must not stop new requests. */
+  private static final long FULL_TABLES_FOR = Duration.ofSeconds(15).toNanos();
+
   private final long group;
   private final ReplicaId self;
   private final ActorRef<RaftPartition.Command> selfDirect;
   private final long directFor;
   private final ReplicaLinks links;
+  private BooleanSupplier ownTablesFull = () -> false;
   private final Framing framing;
   private final ReplicaLookup lookup;
   private final @Nullable SleepWatch sleepWatch;
@@ -165,6 +176,21 @@ final class Peers {
     return peer(replica).level >= PeerMessage.HOSTED_LEVEL;
   }
 
+  /** Names the source of what answers to heartbeats say about the {@link TableBudget} here. */
+  void reportFullTablesBy(BooleanSupplier isFull) {
+    ownTablesFull = isFull;
+  }
+
+  /** True if a follower has recently reported that its node's {@link TableBudget} is full. */
+  boolean hasFullTables(long now) {
+    for (Peer peer : peers.values()) {
+      if (peer.tablesFull && now - peer.acknowledgedAt < FULL_TABLES_FOR) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static boolean canRead(Peer peer, RaftMessage message) {
     if (message instanceof SleepRequest) {
       return peer.level > 0; // its node may have been downgraded since its last hello
@@ -195,6 +221,11 @@ final class Peers {
     if (PeerMessage.tellsLevel(message.message())) {
       peer(message.from()).level = message.level();
     }
+    if (message.message() instanceof HeartbeatAck ack) {
+      Peer follower = peer(message.from());
+      follower.tablesFull = ack.tablesFull();
+      follower.acknowledgedAt = now;
+    }
     ActorRef<RaftPartition.Command> direct = message.direct();
     LinkAddress address = message.link();
     if (direct != null || address != null) {
@@ -213,7 +244,11 @@ final class Peers {
   }
 
   /** Sends, or drops if there is no way known: messages between replicas may always get lost. */
-  void send(ReplicaId to, RaftMessage message, long now) {
+  void send(ReplicaId to, RaftMessage content, long now) {
+    RaftMessage message =
+        content instanceof HeartbeatAck ack && ownTablesFull.getAsBoolean()
+            ? ack.withTablesFull()
+            : content;
     Peer peer = peer(to);
     locate(to, peer, !isFrequent(message));
     if (!canRead(peer, message)) {

@@ -107,7 +107,8 @@ final class RunningReplica<C, Q, R> {
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
     this.proposalIntake =
         new ProposalIntake(context.getSystem(), blueprint, answers, monitor, peers);
-    this.hosted = new HostedWork(context, incarnation, core, answers, proposalIntake, unanswered);
+    this.hosted =
+        new HostedWork(context, incarnation, core, answers, proposalIntake, peers, unanswered);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
     this.memberChanges = new MemberChanges(peers);
     this.logReaders =

@@ -187,4 +187,17 @@ sealed interface ShellMessage extends RaftPartition.Command {
   enum TimerTick implements ShellMessage {
     INSTANCE
   }
+
+  /**
+   * From the state machine's host: the requests that the table knows.
+   *
+   * @param number of the {@link HostMessage.FindKnown}
+   * @param known true for each request that the table knows
+   */
+  record Known(long number, List<Boolean> known) implements ShellMessage {}
+
+  /** Something in the table of a quiet partition may have expired. */
+  enum QuietTick implements ShellMessage {
+    INSTANCE
+  }
 }

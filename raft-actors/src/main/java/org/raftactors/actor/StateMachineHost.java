@@ -114,8 +114,7 @@ final class StateMachineHost<C, Q, R> {
     this.answers = new HostAnswers<>(blueprint, actor.getSystem(), progress);
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
     this.calls = new CommandCalls<>(blueprint, progress);
-    this.hosted =
-        new HostedApplier<>(start, calls, answers, progress, ResultBudget.get(actor.getSystem()));
+    this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
@@ -194,6 +193,8 @@ final class StateMachineHost<C, Q, R> {
       shell.tell(
           new ShellMessage.Completed(
               complete.number(), hosted.state().complete(complete.decision())));
+    } else if (message instanceof HostMessage.FindKnown find) {
+      shell.tell(new ShellMessage.Known(find.number(), hosted.state().knows(find.requests())));
     } else if (message instanceof HostMessage.FindDue find) {
       shell.tell(
           new ShellMessage.Due(

@@ -43,6 +43,7 @@ final class PeerMessageFormat {
   static final int VERSION = 2;
 
   private static final int STATELESS = 1;
+  private static final int TABLES_FULL = 2;
   private static final int FLAGS_BYTES = 1 + Integer.BYTES;
   private static final String WHAT = "message between replicas";
 
@@ -109,8 +110,9 @@ final class PeerMessageFormat {
 
   private static void writeAdditions(RaftMessage message, int level, ByteWriter out) {
     long promise = message instanceof HeartbeatAck ack ? ack.promiseNanos() : 0;
-    boolean stateless = message instanceof HeartbeatAck ack && ack.stateless();
-    boolean levelled = promise != 0 || stateless || (level != 0 && PeerMessage.tellsLevel(message));
+    int flags = message instanceof HeartbeatAck ack ? flagsOf(ack) : 0;
+    boolean levelled =
+        promise != 0 || flags != 0 || (level != 0 && PeerMessage.tellsLevel(message));
     long clock = clockOf(message);
     if (clock != 0 || levelled) {
       out.putLong(clock);
@@ -120,12 +122,12 @@ final class PeerMessageFormat {
       out.putByte(level);
       out.putHeaderChecksum();
     }
-    if (promise != 0 || stateless) {
+    if (promise != 0 || flags != 0) {
       out.putLong(promise);
       out.putHeaderChecksum();
     }
-    if (stateless) {
-      out.putByte(STATELESS);
+    if (flags != 0) {
+      out.putByte(flags);
       out.putHeaderChecksum();
     }
     if (message instanceof TimeoutNow word && word.lastIndex() != TimeoutNow.ANY_LOG) {
@@ -138,6 +140,10 @@ final class PeerMessageFormat {
       out.putByte(request.cautious() ? 1 : 0);
       out.putHeaderChecksum();
     }
+  }
+
+  private static int flagsOf(HeartbeatAck ack) {
+    return (ack.stateless() ? STATELESS : 0) | (ack.tablesFull() ? TABLES_FULL : 0);
   }
 
   private static long clockOf(RaftMessage message) {
@@ -291,10 +297,15 @@ final class PeerMessageFormat {
             : new TimeoutNow(message.term(), getIndex(in));
     in.checkHeader();
     if (whole instanceof HeartbeatAck ack && in.remaining() >= FLAGS_BYTES) {
-      boolean stateless = (in.getByte() & STATELESS) != 0;
+      int flags = in.getByte();
       in.checkHeader();
       return new HeartbeatAck(
-          ack.term(), ack.round(), ack.clockMillis(), ack.promiseNanos(), stateless);
+          ack.term(),
+          ack.round(),
+          ack.clockMillis(),
+          ack.promiseNanos(),
+          (flags & STATELESS) != 0,
+          (flags & TABLES_FULL) != 0);
     }
     return whole;
   }

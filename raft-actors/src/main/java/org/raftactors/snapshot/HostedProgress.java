@@ -2,7 +2,9 @@ package org.raftactors.snapshot;
 
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Expiry;
 import org.raftactors.core.hosted.Skipped;
+import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 
@@ -12,10 +14,14 @@ import org.raftactors.core.log.LogEntry;
  * @param skipped the hosted entries that had no effect
  * @param knownAfter the index above which that is complete
  * @param nextDueMillis log time of the next timer, {@link Long#MAX_VALUE} without one
+ * @param usage the size of the table
+ * @param expiry the time until something in the table expires
  */
-public record HostedProgress(Skipped skipped, long knownAfter, long nextDueMillis) {
+public record HostedProgress(
+    Skipped skipped, long knownAfter, long nextDueMillis, TableUsage usage, Expiry expiry) {
   /** Before anything is applied. */
-  public static final HostedProgress NONE = new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE);
+  public static final HostedProgress NONE =
+      new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE, TableUsage.NONE, Expiry.NONE);
 
   /**
    * Finds the commands that an entry gave to the state machine.

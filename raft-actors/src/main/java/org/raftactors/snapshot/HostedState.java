@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotView;
+import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedImage;
 import org.raftactors.core.hosted.HostedTable;
@@ -185,6 +186,16 @@ public final class HostedState {
   }
 
   /**
+   * Finds the requests that retry a recorded request, or cancel a pending timer.
+   *
+   * @param requests requests with an id, or for a ticket or a timer
+   * @return the answer for each
+   */
+  public List<Boolean> knows(List<Envelope> requests) {
+    return requests.stream().map(table::knows).toList();
+  }
+
+  /**
    * Makes the entries for the timers that are due at a time of the log, the earliest first.
    *
    * @param logMillis that time
@@ -198,7 +209,8 @@ public final class HostedState {
 
   /** {@return the part that other threads may see, as of now} */
   public HostedProgress progress() {
-    return new HostedProgress(table.skipped(), knownAfter, table.nextDueMillis());
+    return new HostedProgress(
+        table.skipped(), knownAfter, table.nextDueMillis(), table.usage(), table.expiry());
   }
 
   /**

@@ -240,12 +240,9 @@ public final class HostedTable {
     return state == null ? TableUsage.NONE : state.usage();
   }
 
-  /**
-   * {@return the time after the last entry at which a request id, a ticket or a closed lane may
-   * expire; {@link Long#MAX_VALUE} if there is none}
-   */
-  public long leftMillis() {
-    return state == null ? Long.MAX_VALUE : state.leftMillis();
+  /** {@return the time until something expires} */
+  public Expiry expiry() {
+    return state == null ? Expiry.NONE : state.expiry();
   }
 
   /**

@@ -31,6 +31,10 @@ final class Lanes {
     return byId.isEmpty();
   }
 
+  int openCount() {
+    return openCount;
+  }
+
   int size() {
     return byId.size();
   }

@@ -72,13 +72,25 @@ final class TableState {
         ticketCount,
         timers.pending.size(),
         lanes.size(),
-        rows * ROW_BYTES + commands + results.recordBytes());
+        rows * ROW_BYTES + commands + results.recordBytes(),
+        fullness(ticketCount));
   }
 
-  long leftMillis() {
-    return Math.min(
-        Math.min(ids.leftMillis(clock), lanes.leftMillis(clock)),
-        tickets.leftMillis(clock, lastEntryMillis));
+  private double fullness(long ticketCount) {
+    double commands = Math.max(tickets.open.bytes(), timers.pending.bytes());
+    double fullness = commands / HostedTable.MAX_DEFERRED_BYTES;
+    fullness = Math.max(fullness, (double) ids.size() / HostedTable.MAX_IDS);
+    fullness = Math.max(fullness, (double) ticketCount / HostedTable.MAX_TICKETS);
+    fullness = Math.max(fullness, (double) timers.pending.size() / HostedTable.MAX_TIMERS);
+    return Math.max(fullness, (double) lanes.openCount() / HostedTable.MAX_LANES);
+  }
+
+  Expiry expiry() {
+    long records = Math.min(ids.leftMillis(clock), tickets.settled.leftMillis(clock));
+    Deferred ticket = tickets.open.first();
+    return new Expiry(
+        Math.min(records, lanes.leftMillis(clock)),
+        ticket == null ? Expiry.NEVER : ticket.dueMillis() - lastEntryMillis);
   }
 
   /** Tells whether a request retries a known one, or cancels a pending timer. */

@@ -8,10 +8,12 @@ package org.raftactors.core.hosted;
  * @param timers pending timers
  * @param sessions lanes, with the closed lanes from before a split or merge
  * @param bytes an estimate of the heap that all these take, without the bytes of results
+ * @param fullness the highest ratio of a count or size to its limit in one partition
  */
-public record TableUsage(long ids, long tickets, long timers, long sessions, long bytes) {
+public record TableUsage(
+    long ids, long tickets, long timers, long sessions, long bytes, double fullness) {
   /** The usage of an empty table. */
-  public static final TableUsage NONE = new TableUsage(0, 0, 0, 0, 0);
+  public static final TableUsage NONE = new TableUsage(0, 0, 0, 0, 0, 0);
 
   /**
    * {@return the sum of both}
@@ -24,6 +26,7 @@ public record TableUsage(long ids, long tickets, long timers, long sessions, lon
         tickets + other.tickets,
         timers + other.timers,
         sessions + other.sessions,
-        bytes + other.bytes);
+        bytes + other.bytes,
+        Math.max(fullness, other.fullness));
   }
 }

@@ -80,13 +80,6 @@ final class Tickets {
     return open.get(key) != null || outcomeOf(key) != null;
   }
 
-  /** Returns the time until a ticket or an outcome expires, {@link Long#MAX_VALUE} without one. */
-  long leftMillis(long clock, long logMillis) {
-    Deferred first = open.first();
-    return Math.min(
-        settled.leftMillis(clock), first == null ? Long.MAX_VALUE : first.dueMillis() - logMillis);
-  }
-
   @Nullable Outcome outcomeOf(Key key) {
     return settled.find(key, Envelope.NO_OWNER, 0);
   }

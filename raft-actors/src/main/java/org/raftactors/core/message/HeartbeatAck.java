@@ -11,9 +11,16 @@ package org.raftactors.core.message;
  *     elect no other leader; 0 for no promise
  * @param stateless true while its state machine is starting, has lost its state, or has not applied
  *     the last change of the fence
+ * @param tablesFull true while its node has no room for more request ids, tickets, timers and
+ *     sessions. The protocol does not use this
  */
 public record HeartbeatAck(
-    long term, long round, long clockMillis, long promiseNanos, boolean stateless)
+    long term,
+    long round,
+    long clockMillis,
+    long promiseNanos,
+    boolean stateless,
+    boolean tablesFull)
     implements RaftMessage {
 
   /**
@@ -41,5 +48,24 @@ public record HeartbeatAck(
    */
   public HeartbeatAck(long term, long round, long clockMillis) {
     this(term, round, clockMillis, 0, false);
+  }
+
+  /**
+   * Of a follower whose node has room.
+   *
+   * @param term as the component of that name
+   * @param round as the component of that name
+   * @param clockMillis as the component of that name
+   * @param promiseNanos as the component of that name
+   * @param stateless as the component of that name
+   */
+  public HeartbeatAck(
+      long term, long round, long clockMillis, long promiseNanos, boolean stateless) {
+    this(term, round, clockMillis, promiseNanos, stateless, false);
+  }
+
+  /** {@return this answer, of a follower whose node has no room} */
+  public HeartbeatAck withTablesFull() {
+    return new HeartbeatAck(term, round, clockMillis, promiseNanos, stateless, true);
   }
 }

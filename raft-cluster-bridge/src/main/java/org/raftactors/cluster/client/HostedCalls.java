@@ -115,9 +115,18 @@ final class HostedCalls implements Listener<HostedCall> {
           rejected.reason() == RejectReason.TOO_LARGE
               ? obstacle
               : Retries.toReport(obstacle, rejected);
-      channel.refused(copy, !Retries.isWorthwhile(rejected));
+      channel.refused(copy, isOverBudget(rejected) || !Retries.isWorthwhile(rejected));
+      if (isOverBudget(rejected) && open.isEmpty()) {
+        return true; // a lane that could not be opened needs no other copy
+      }
     }
     return !copy.request().isOpen();
+  }
+
+  /** Tells whether a leader has refused a new request for longer than a call should wait. */
+  static boolean isOverBudget(ProposalResult<byte[]> result) {
+    return result instanceof Rejected<byte[]> rejected
+        && rejected.cause().equals(RejectCause.TABLE_BUDGET_FULL);
   }
 
   /** Ends the calls whose deadline has come. */

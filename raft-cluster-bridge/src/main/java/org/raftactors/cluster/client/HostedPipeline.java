@@ -140,6 +140,8 @@ final class HostedPipeline {
         }
         if (settled && results.get(i) instanceof ProposalResult.Committed<byte[]> committed) {
           served(batch.to, committed.token().term(), now);
+        } else if (settled && HostedCalls.isOverBudget(results.get(i))) {
+          served(batch.to, knownTerm, now); // only a leader says so, and retries must keep flowing
         } else if (!settled && current) {
           failed(results.get(i), now);
         }

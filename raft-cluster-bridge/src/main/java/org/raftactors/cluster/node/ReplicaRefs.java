@@ -113,6 +113,11 @@ public final class ReplicaRefs {
       }
 
       @Override
+      public boolean admitsThirdReleaseEntries() {
+        return state.map().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
+      }
+
+      @Override
       public boolean beganWithHostedState() {
         return state.releases().gate().wasRestoredHosted(partition);
       }

@@ -1,0 +1,131 @@
+package org.raftactors.actor;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.core.hosted.TableUsage;
+
+/**
+ * The heap that all replicas of an actor system, leaders and followers, have for request ids,
+ * tickets, timers and sessions. Leaders refuse new ones before the log when it is used up. The
+ * budget decides nothing about an entry that is in the log, so nodes may have different budgets.
+ * Thread-safe; nothing is durable.
+ */
+public final class TableBudget implements Extension {
+
+  private static final class Id extends ExtensionId<TableBudget> {
+    @Override
+    public TableBudget createExtension(ActorSystem<?> system) {
+      return new TableBudget(bytesOf(system.settings().config()));
+    }
+  }
+
+  /** The name of the setting. */
+  public static final String SETTING = "raft-actors.tables.memory";
+
+  private static final Id ID = new Id();
+  private static final int PART_OF_HEAP = 4;
+  private static final long LEAST_BYTES = 64 << 10;
+
+  /** The last part of the budget is kept for replicas that hold less than an equal share. */
+  private static final int RESERVED_PART = 10;
+
+  private final long bytes;
+  private final Set<Share> shares = ConcurrentHashMap.newKeySet();
+  private final AtomicLong usedBytes = new AtomicLong();
+  private final LongAdder refusals = new LongAdder();
+
+  TableBudget(long bytes) {
+    this.bytes = bytes;
+  }
+
+  static long bytesOf(Config config) {
+    if (config.getString(SETTING).equals("auto")) {
+      return Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+    } else if (config.getBytes(SETTING) < LEAST_BYTES) {
+      throw new ConfigException.BadValue(
+          config.getValue(SETTING).origin(),
+          SETTING,
+          "must be auto, or at least 64 KiB, and is " + config.getString(SETTING));
+    }
+    return config.getBytes(SETTING);
+  }
+
+  /**
+   * {@return the budget of an actor system}
+   *
+   * @param system the actor system
+   */
+  public static TableBudget get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** {@return the size of the budget} */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** {@return the estimated heap that the tables of all replicas take} */
+  public long usedBytes() {
+    return usedBytes.get();
+  }
+
+  /** {@return the sum of the tables of all replicas} */
+  public TableUsage usage() {
+    return shares.stream().map(share -> share.usage).reduce(TableUsage.NONE, TableUsage::plus);
+  }
+
+  /** {@return the highest ratio of a table to a limit of its partition} */
+  public double fullestPartition() {
+    return shares.stream().mapToDouble(share -> share.usage.fullness()).max().orElse(0);
+  }
+
+  /** {@return true if the budget has no room for some of the replicas} */
+  public boolean isFull() {
+    return shares.stream().anyMatch(share -> isFullFor(share.usage));
+  }
+
+  /** {@return the number of requests that leaders here have refused because of a full budget} */
+  public long refusals() {
+    return refusals.sum();
+  }
+
+  void refused() {
+    refusals.increment();
+  }
+
+  /** Tells whether a replica with such a table must take nothing new. */
+  boolean isFullFor(TableUsage own) {
+    long used = usedBytes.get();
+    return used >= bytes - bytes / RESERVED_PART
+        && (used >= bytes || own.bytes() * shares.size() >= bytes);
+  }
+
+  Share join() {
+    Share share = new Share();
+    shares.add(share);
+    return share;
+  }
+
+  /** The part of one replica. Written by the thread that applies its entries. */
+  final class Share {
+    private volatile TableUsage usage = TableUsage.NONE;
+
+    void hold(TableUsage now) {
+      usedBytes.addAndGet(now.bytes() - usage.bytes());
+      usage = now;
+    }
+
+    /** Gives all back. The last call. */
+    void leave() {
+      hold(TableUsage.NONE);
+      shares.remove(this);
+    }
+  }
+}

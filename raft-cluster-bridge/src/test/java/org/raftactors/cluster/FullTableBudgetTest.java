@@ -1,0 +1,60 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.actor.TableBudget;
+
+/** A node that only follows has too little memory for the request ids of its partitions. */
+class FullTableBudgetTest {
+  private static final Duration NEVER = Duration.ofHours(1);
+
+  private static boolean isRefused(ProposalResult<?> result) {
+    return result instanceof Rejection no && no.cause().equals(RejectCause.TABLE_BUDGET_FULL);
+  }
+
+  @Test
+  void leader_refusesNewRequests_whileAFollowerHasNoRoom(@TempDir Path directory) {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+      TestCluster.Running large = cluster.up("n1", Tally.APPLICATION);
+      TestCluster.Running small =
+          cluster.up("n2", Tally.APPLICATION, TableBudget.SETTING + " = 64 KiB");
+      cluster.awaitReady();
+      cluster.awaitIntroduced();
+      done(large.node().cluster().drain(new NodeId("n2")));
+      RaftClient<String, String, String> client = small.client();
+      ProposalResult<String> first = done(client.propose("key", "a", RequestId.of("first")));
+
+      done(client.setTimer("key", "large", Instant.now().plus(NEVER), "x".repeat(64 << 10)));
+
+      AtomicInteger ids = new AtomicInteger();
+      await()
+          .pollInterval(Duration.ofMillis(20))
+          .atMost(LONG)
+          .until(
+              () ->
+                  isRefused(
+                          done(
+                              client.propose(
+                                  "key", "a", RequestId.of("id" + ids.incrementAndGet()), NEVER)))
+                      && TableBudget.get(large.system()).refusals() > 0);
+
+      assertThat(TableBudget.get(large.system()).isFull()).isFalse();
+      assertThat(done(client.session().propose("key", "a", NEVER)))
+          .matches(FullTableBudgetTest::isRefused);
+      assertThat(done(client.propose("key", "a", RequestId.of("first")))).isEqualTo(first);
+      assertThat(done(client.propose("key", "a"))).isInstanceOf(ProposalResult.Committed.class);
+    }
+  }
+}
