@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.raftactors.PartitionId;
@@ -120,7 +119,6 @@ final class Backups {
             .filter(each -> each.id().equals(node))
             .findFirst()
             .orElseThrow();
-    return ActorRefResolver.get(system)
-        .resolveActorRef(addresses.of(place) + "/system/" + SnapshotLender.NAME);
+    return addresses.service(place, SnapshotLender.NAME);
   }
 }

@@ -16,7 +16,7 @@ class ArchitectureTest {
   private static final String PURE =
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
           + "|RecentRuns|FormationPolicy|ProposalPipeline|ReadPlan|BackOff|Roster"
-          + "|BalancePlanner|Pacing|Leaderships|Fitness"
+          + "|BalancePlanner|Pacing|Leaderships|Fitness|Strangers"
           + "|(system|placement)\\.(?!package-info).*)";
 
   @ArchTest

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -140,12 +139,9 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   private Behavior<Command> poll(boolean detailed) {
     agents.clear();
     if (isInCharge()) {
-      ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
       for (RosterNode node : addresses.nodes(state.map())) {
         if (isAsked(node.id())) {
-          agents.put(
-              node.id(),
-              resolver.resolveActorRef(addresses.of(node) + "/system/" + BalanceAgent.NAME));
+          agents.put(node.id(), addresses.service(node, BalanceAgent.NAME));
         }
       }
     }

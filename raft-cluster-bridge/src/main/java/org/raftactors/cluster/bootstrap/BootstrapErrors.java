@@ -208,12 +208,6 @@ final class BootstrapErrors {
             shown.clusterId());
   }
 
-  static String otherClusterThere(
-      NodeIdentity own, NodeRecord record, Greeting greeting, NodeRecord shown) {
-    return "node %s belongs to cluster %s, node %s to cluster %s: they ignore each other. The data directory of one of them is that of another cluster, or raft-actors.node.initial-nodes leads to one"
-        .formatted(greeting.from(), shown.clusterId(), own.node(), record.clusterId());
-  }
-
   static String refusedStore(
       NodeIdentity own, Greeting greeting, NodeRecord record, boolean active) {
     if (!active) {

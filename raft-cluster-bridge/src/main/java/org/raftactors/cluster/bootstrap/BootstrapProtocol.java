@@ -134,7 +134,7 @@ public final class BootstrapProtocol implements ClusterEntry {
     }
     String from = greeting.from();
     if (!isInitial(from) || from.equals(own.node())) {
-      if (record == null || !greeting.record().equals(Optional.of(record))) {
+      if (record == null || greeting.record().isEmpty()) {
         warn(from, BootstrapErrors.stranger(own, greeting));
       }
       return taken(); // one that has joined, which this node has not heard of yet
@@ -316,7 +316,7 @@ public final class BootstrapProtocol implements ClusterEntry {
     if (!mayBeActive || (greeting.confirmed() && !confirmed)) {
       refuse(BootstrapErrors.otherCluster(own, record, greeting, shown));
     } else {
-      warn(greeting.from(), BootstrapErrors.otherClusterThere(own, record, greeting, shown));
+      warn(greeting.from(), Strangers.meeting(greeting(), greeting));
     }
   }
 

@@ -23,4 +23,10 @@ public record Greeting(
     Optional<NodeRecord> record,
     boolean activated,
     boolean confirmed,
-    String origin) {}
+    String origin) {
+
+  /** Returns this greeting without its claim of a majority. */
+  public Greeting unconfirmed() {
+    return new Greeting(from, store, nodes, partitions, record, activated, false, origin);
+  }
+}

@@ -126,16 +126,15 @@ public final class JoinProtocol implements ClusterEntry {
   @Override
   public List<BootstrapOutput> heard(Greeting greeting, long now) {
     NodeRecord mine = record;
-    Optional<NodeRecord> shown = greeting.record();
-    return mine == null
-            || shown.isEmpty()
-            || shown.get().clusterId().equals(mine.clusterId())
-            || greeting.from().equals(own.node())
-        ? List.of()
-        : List.of(
-            new BootstrapOutput.Warn(
-                greeting.from(),
-                BootstrapErrors.otherClusterThere(own, mine, greeting, shown.get())));
+    String from = greeting.from();
+    if (mine == null || from.equals(own.node())) {
+      return List.of();
+    } else if (Strangers.isOfOtherCluster(greeting(), greeting)) {
+      return List.of(new BootstrapOutput.Warn(from, Strangers.meeting(greeting(), greeting)));
+    }
+    return greeting.record().isEmpty() && !mine.stores().containsKey(from)
+        ? List.of(new BootstrapOutput.Warn(from, BootstrapErrors.stranger(own, greeting)))
+        : List.of();
   }
 
   private List<BootstrapOutput> refuse(String reason) {

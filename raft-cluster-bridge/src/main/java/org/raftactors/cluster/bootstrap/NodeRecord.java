@@ -53,8 +53,8 @@ public record NodeRecord(
   }
 
   /**
-   * Returns the end of the names of this cluster's replicas. Requests of clients name no cluster,
-   * so those of an earlier one must find no actor.
+   * Returns the end of the names of this cluster's replicas. Requests of releases 0.1.0 and 0.2.0
+   * name no cluster, so those from the cluster before a recovery must find no actor.
    */
   public String nameSuffix() {
     return wasRecovered() ? "-" + clusterId : "";

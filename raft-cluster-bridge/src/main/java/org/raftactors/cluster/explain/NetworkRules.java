@@ -13,6 +13,11 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
       "Check firewalls, routes, names and certificates between these nodes. Each node opens its own"
           + " connections to the others.";
 
+  private static final String TWO_CLUSTERS =
+      "The two clusters have separate data, so make sure that each client uses the right one. Stop"
+          + " the node that should not be there, or give it an address that the other cluster does"
+          + " not use.";
+
   void apply() {
     NodeAnswer answer = survey.answer(node);
     if (answer.kind() == NodeAnswer.Kind.ONLY_HEARD) {
@@ -24,12 +29,16 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
           .at(node)
           .remedy(REPAIR);
     } else if (answer.kind() == NodeAnswer.Kind.OTHER_NODE) {
+      otherNode(answer);
+    } else if (answer.kind() == NodeAnswer.Kind.OTHER_CLUSTER) {
       findings
           .warning(
-              Code.NODE_UNREACHABLE,
-              "%s is not at %s: another node answers there".formatted(node, answer.address()))
+              Code.OTHER_CLUSTER,
+              "%s is not at %s: node %s of another cluster, %s, answers there"
+                  .formatted(
+                      node, answer.address(), answer.facts().node(), answer.facts().cluster()))
           .at(node)
-          .remedy("Correct raft-actors.node.initial-nodes, unless that node is replacing it.");
+          .remedy(TWO_CLUSTERS + " " + absentRemedy());
     } else if (answer.kind() == NodeAnswer.Kind.SILENT) {
       silent(answer);
     }
@@ -44,6 +53,60 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
           .peer(node)
           .filter(peer -> !isRejected(peer))
           .ifPresent(peer -> seenBy(other.id(), peer));
+    }
+    answer.facts().belonging().ifPresent(own -> own.ignored().forEach(this::ignored));
+  }
+
+  private void otherNode(NodeAnswer answer) {
+    findings
+        .warning(
+            Code.NODE_UNREACHABLE,
+            "%s is not at %s: another node, %s, answers there"
+                .formatted(node, answer.address(), answer.facts().node()))
+        .at(node)
+        .remedy(absentRemedy());
+  }
+
+  /** Until the cluster exists, the settings are the only source of addresses. */
+  private String absentRemedy() {
+    return survey.map().version() < 0
+        ? "Correct the address of %s in raft-actors.node.initial-nodes.".formatted(node)
+        : ("If %1$s is gone for good, remove it with `leave %1$s`, or start a node with a new id"
+                + " that replaces it. Otherwise start %1$s with its own data at a free address:"
+                + " the other nodes follow it there.")
+            .formatted(node);
+  }
+
+  /** Reports a node that this node hears and does not listen to, unless another finding does. */
+  private void ignored(NodeFacts.Ignored other) {
+    if (other.cluster().isPresent()) {
+      boolean wasAsked =
+          survey.answers().values().stream()
+              .anyMatch(
+                  answer ->
+                      answer.kind() == NodeAnswer.Kind.OTHER_CLUSTER
+                          && answer.address().equals(other.address()));
+      if (!wasAsked) {
+        findings
+            .warning(
+                Code.OTHER_CLUSTER,
+                "%s hears another cluster at %s: %s"
+                    .formatted(node, other.address(), other.reason()))
+            .at(node)
+            .remedy(TWO_CLUSTERS);
+      }
+    } else if (survey.facts(node).peers().stream()
+        .noneMatch(peer -> peer.node().value().equals(other.node()) && isRejected(peer))) {
+      findings
+          .warning(
+              Code.NODE_IGNORED,
+              "%s hears a node %s at %s, but ignores it: %s"
+                  .formatted(node, other.node(), other.address(), other.reason()))
+          .at(node)
+          .remedy(
+              "Stop the process at that address, or start it with its own data and settings. To"
+                  + " add it to this cluster, give it a new id, an empty data directory and"
+                  + " raft-actors.node.join = on.");
     }
   }
 
@@ -100,12 +163,13 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
         .figure("silenceMillis", silence)
         .remedy(
             "Start it; if it ends again, its log says why. If it runs, check the network, and that"
-                + " its own settings name this address. If its disk is lost or damaged, start a"
-                + " node with a new id that replaces it.");
+                + " its own settings name this address. If it has moved, its"
+                + " raft-actors.node.initial-nodes must name a node at its present address. If its"
+                + " disk is lost or damaged, start a node with a new id that replaces it.");
   }
 
   private boolean isRejected(Peer peer) {
-    return !peer.objection().isEmpty() && (peer.absent() || !survey.answer(node).runs());
+    return !peer.objection().isEmpty() && (peer.absent() || !survey.answer(peer.node()).runs());
   }
 
   private void rejected(Peer peer) {

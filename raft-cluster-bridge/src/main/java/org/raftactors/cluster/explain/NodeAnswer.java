@@ -27,6 +27,8 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
     ONLY_HEARD,
     /** A node with another id answered at its address. */
     OTHER_NODE,
+    /** A node of another cluster answered at its address. */
+    OTHER_CLUSTER,
     /** Nothing came from it. */
     SILENT
   }
@@ -42,7 +44,10 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
   }
 
   boolean wasReached() {
-    return kind != Kind.SILENT && kind != Kind.ONLY_HEARD && kind != Kind.OTHER_NODE;
+    return kind != Kind.SILENT
+        && kind != Kind.ONLY_HEARD
+        && kind != Kind.OTHER_NODE
+        && kind != Kind.OTHER_CLUSTER;
   }
 
   boolean hasAnswered() {
@@ -55,7 +60,7 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
       case OLDER_RELEASE -> "older-release";
       case NOT_STARTED -> "starting";
       case BUSY -> "busy";
-      case ONLY_HEARD, OTHER_NODE, SILENT -> "unreachable";
+      case ONLY_HEARD, OTHER_NODE, OTHER_CLUSTER, SILENT -> "unreachable";
     };
   }
 }

@@ -17,6 +17,7 @@ import org.raftactors.cluster.NodeId;
  * @param replicas those that said how they are
  * @param events the last ones, the oldest first
  * @param placement empty unless it leads the system partition
+ * @param belonging empty from release 0.2.0
  */
 public record NodeFacts(
     NodeId node,
@@ -26,7 +27,25 @@ public record NodeFacts(
     Tls tls,
     List<ReplicaFacts> replicas,
     List<Event> events,
-    Optional<PlacementFacts> placement) {
+    Optional<PlacementFacts> placement,
+    Optional<Belonging> belonging) {
+
+  /**
+   * The cluster of the node, and the nodes that it does not listen to.
+   *
+   * @param cluster the id of its cluster; empty until it knows its cluster
+   */
+  public record Belonging(String cluster, List<Ignored> ignored) {}
+
+  /**
+   * A node that was heard recently, and is not listened to.
+   *
+   * @param node the id that it gives itself
+   * @param address its host and port
+   * @param cluster the id of its cluster, if that is another cluster
+   * @param reason the problem in words
+   */
+  public record Ignored(String node, String address, Optional<String> cluster, String reason) {}
 
   /**
    * The node as a whole.
@@ -122,7 +141,36 @@ public record NodeFacts(
   public static NodeFacts untold(NodeId node, List<ReplicaFacts> replicas) {
     Life life = new Life(false, false, "", false, -1, 0, 0);
     return new NodeFacts(
-        node, life, List.of(), Optional.empty(), Tls.NONE, replicas, List.of(), Optional.empty());
+        node,
+        life,
+        List.of(),
+        Optional.empty(),
+        Tls.NONE,
+        replicas,
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Returns all that a node tells another cluster: who it is. */
+  public static NodeFacts ofStranger(NodeId node, String cluster) {
+    Life life = new Life(false, false, "", false, -1, 0, 0);
+    Optional<Belonging> belonging = Optional.of(new Belonging(cluster, List.of()));
+    return new NodeFacts(
+        node,
+        life,
+        List.of(),
+        Optional.empty(),
+        Tls.NONE,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        belonging);
+  }
+
+  /** Returns the id of the node's cluster; empty if it has none yet, or does not tell. */
+  public String cluster() {
+    return belonging.map(Belonging::cluster).orElse("");
   }
 
   Optional<Peer> peer(NodeId other) {

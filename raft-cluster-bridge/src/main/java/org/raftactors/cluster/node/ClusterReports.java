@@ -152,7 +152,7 @@ public final class ClusterReports {
         || state.releases().isFirstRelease(node.id())) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    ActorRef<NodeCommand> actor = addresses.actor(addresses.locate(node));
+    ActorRef<NodeCommand> actor = addresses.service(node, Addresses.NODE);
     return AskPattern.<NodeCommand, Report>ask(
             actor,
             replyTo -> new ReportRequest(NodeCommand.VERSION, replyTo),

@@ -13,12 +13,16 @@ import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.BootstrapOutput;
 import org.raftactors.cluster.bootstrap.BootstrapProtocol;
 import org.raftactors.cluster.bootstrap.ClusterEntry;
+import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.JoinProtocol;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
+import org.raftactors.cluster.bootstrap.Strangers;
+import org.raftactors.cluster.rollback.KnownMark;
+import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.storage.PassingFailure;
@@ -45,6 +49,11 @@ final class Entering {
   private final ActorRef<RecordActor.Save> record;
   private final RecoveryFence fence;
   private ClusterEntry entry;
+  private final Duration foundingDelay;
+
+  /** True while a node that is to found a cluster alone listens for an existing one. */
+  private boolean listening;
+
   private int unwritten;
   private int asked;
   private String lastAnswer = "";
@@ -67,6 +76,7 @@ final class Entering {
             setup.restoration().origin(),
             setup.restoration().problem(),
             settings.expected());
+    this.foundingDelay = NodeSettings.foundingDelay(context.getSystem().settings().config());
     this.fence = new RecoveryFence(identity);
     this.entry = new BootstrapProtocol(identity, presence, () -> UUID.randomUUID().toString());
     ActorRef<NodeCommand> self = context.getSelf();
@@ -110,8 +120,46 @@ final class Entering {
                 || events.get(0) instanceof RecordEvent.Recovered;
     if (joins) {
       entry = new JoinProtocol(identity);
+    } else if (events.isEmpty() && Strangers.foundsAlone(identity) && !foundingDelay.isZero()) {
+      listening = true;
+      context.getLog().info("node {}: {}", settings.self(), waitsFor(0));
+      context.scheduleOnce(foundingDelay, context.getSelf(), new NodeCommand.FoundingDue());
+      return List.of();
     }
     return entry.start(events);
+  }
+
+  /** No cluster has claimed this node during the founding delay. */
+  List<BootstrapOutput> found(boolean stopping) {
+    listening = false;
+    return stopping ? List.of() : entry.start(List.of());
+  }
+
+  /** Takes in the greeting of a hello, which may come from another cluster. */
+  List<BootstrapOutput> heard(NodeCommand.Hello hello, long now) {
+    Greeting own = entry.greeting();
+    Greeting other = hello.greeting();
+    if (hello.version() != NodeCommand.VERSION
+        || !hello.to().equals(identity.node())
+        || RecoveryFence.isOutsider(own, other)) {
+      return List.of();
+    }
+    boolean isFounder = entry.isInitial(identity.node()) && !entry.isInitial(other.from());
+    if (isFounder && (own.record().isEmpty() || setup.state().map().nodes().size() == 1)) {
+      Optional<String> store = hello.stores().flatMap(StoreNews::known).map(KnownMark::store);
+      Optional<String> claim = Strangers.claim(identity, own, other, store);
+      if (claim.isPresent()) {
+        return List.of(new BootstrapOutput.Refuse(claim.get()));
+      }
+    }
+    return entry.heard(other, now);
+  }
+
+  /** Tells whether a greeting comes with the store that the cluster knows its sender by. */
+  boolean isOwnStoreOf(Greeting greeting) {
+    MappedNode known = setup.state().map().named(greeting.from());
+    return entry.isOwnStoreOf(greeting)
+        || (known != null && known.store().equals(greeting.store()));
   }
 
   private void noteRemoval(RecordEvent event) {
@@ -288,6 +336,10 @@ final class Entering {
 
   /** The reason why the replicas have not started, empty if it is just a matter of time. */
   String waitsFor(long now) {
+    if (listening) {
+      return "it has no data, and listens for raft-actors.node.founding-delay = %d ms before it creates a cluster, in case an existing cluster knows this node"
+          .formatted(foundingDelay.toMillis());
+    }
     String reason = entry.waitsFor(now);
     if (reason.isEmpty() || !entry.isSeeking()) {
       return reason;

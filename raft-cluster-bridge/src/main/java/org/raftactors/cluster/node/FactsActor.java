@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.explain.FactsFormat;
+import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.node.FactsMessage.Part;
 import org.raftactors.cluster.node.FactsMessage.Request;
 import org.raftactors.monitoring.ThrottledLog;
@@ -106,7 +107,11 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   }
 
   private Behavior<Command> onRequest(Request request) {
-    if (request.look() != 0) {
+    String cluster = own.state().clusterId();
+    if (!cluster.isEmpty() && !request.cluster().orElse(cluster).equals(cluster)) {
+      NodeFacts identity = NodeFacts.ofStranger(own.state().presence().self(), cluster);
+      answer(request, 0, FactsFormat.write(identity));
+    } else if (request.look() != 0) {
       answer(request, request.look(), kept.getOrDefault(request.look(), List.of()));
     } else if (waiting.size() < MOST_WAITING) {
       Optional<PartitionId> partition = request.partition();

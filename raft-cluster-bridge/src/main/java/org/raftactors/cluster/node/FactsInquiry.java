@@ -104,12 +104,31 @@ record FactsInquiry(
                       - Math.max(sent, Math.min(first.clockMillis(), System.currentTimeMillis()));
               return rest(actor, first, new ArrayList<>(List.of(first.bytes())))
                   .thenApplyAsync(FactsFormat::read, system.executionContext())
-                  .thenApply(
-                      facts ->
-                          facts.node().equals(node.id())
-                              ? new NodeAnswer(Kind.TOLD, address(), facts, ahead)
-                              : without(Kind.OTHER_NODE));
+                  .thenApply(facts -> answer(facts, ahead));
             });
+  }
+
+  /** The facts of any other node than the one that was asked for must not enter a diagnosis. */
+  private NodeAnswer answer(NodeFacts facts, long clockAhead) {
+    String theirs = facts.belonging().isPresent() ? facts.cluster() : strangerThere().orElse("");
+    boolean isStranger = !theirs.isEmpty() && !cluster().orElse(theirs).equals(theirs);
+    if (isStranger || !facts.node().equals(node.id())) {
+      Kind kind = isStranger ? Kind.OTHER_CLUSTER : Kind.OTHER_NODE;
+      return new NodeAnswer(kind, address(), NodeFacts.ofStranger(facts.node(), theirs), 0);
+    }
+    return new NodeAnswer(Kind.TOLD, address(), facts, clockAhead);
+  }
+
+  /** The facts of release 0.2.0 name no cluster, but the hellos from that address may have. */
+  private Optional<String> strangerThere() {
+    return state.presence().ignored().recent().stream()
+        .filter(each -> each.address().equals(address()) && !state.presence().isPresent(node.id()))
+        .flatMap(each -> each.cluster().stream())
+        .findFirst();
+  }
+
+  private Optional<String> cluster() {
+    return Optional.of(state.clusterId()).filter(id -> !id.isEmpty());
   }
 
   private CompletableFuture<List<byte[]>> rest(
@@ -128,7 +147,7 @@ record FactsInquiry(
   private CompletableFuture<Part> part(ActorRef<Request> actor, long look, int part) {
     return AskPattern.<Request, Part>ask(
             actor,
-            replyTo -> new Request(only, look, part, replyTo),
+            replyTo -> new Request(only, look, part, replyTo, cluster()),
             patience(),
             system.scheduler())
         .toCompletableFuture();

@@ -15,8 +15,14 @@ public sealed interface FactsMessage {
    * @param partition the only one to look at, beside the system partition; empty for all
    * @param look number from the first part; 0 asks for a new look
    * @param part counts from 0
+   * @param cluster of the sender, if it has one; a node of another cluster only says who it is
    */
-  record Request(Optional<PartitionId> partition, long look, int part, ActorRef<Part> replyTo)
+  record Request(
+      Optional<PartitionId> partition,
+      long look,
+      int part,
+      ActorRef<Part> replyTo,
+      Optional<String> cluster)
       implements FactsMessage, FactsActor.Command {}
 
   /**

@@ -14,6 +14,7 @@ import org.raftactors.cluster.bootstrap.ClusterEntry;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
+import org.raftactors.cluster.bootstrap.Strangers;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.node.NodeCommand.Hello;
 import org.raftactors.cluster.rollback.StoreNews;
@@ -45,9 +46,13 @@ final class Hellos {
 
   private record Last(long run, long number) {}
 
+  /** The hello that is being handled, which any objection is about, and this node's greeting. */
+  private record Latest(Hello hello, Greeting own) {}
+
   private final Logger log;
   private final String self;
   private final String replaces;
+  private final boolean joins;
   private final Addresses addresses;
   private final Supplier<ClusterMap> map;
   private final Presence presence;
@@ -55,12 +60,15 @@ final class Hellos {
   private final StoreTeller stores;
   private final Map<String, Other> others = new TreeMap<>();
   private @Nullable ClusterMap othersOf;
+  private long othersAsOf;
+  private final Following following;
   private final Map<String, Last> heard = new HashMap<>();
   private final ReplacedRuns replaced = new ReplacedRuns();
   private final Map<String, String> warned = new HashMap<>();
   private final long run;
   private long number;
   private long rounds;
+  private @Nullable Latest latest;
 
   /** Says what to tell a node, at an address, of stores, and which question that answers, or 0. */
   @FunctionalInterface
@@ -81,17 +89,21 @@ final class Hellos {
     this.stores = stores;
     this.self = settings.self().value();
     this.replaces = settings.join().replaces();
+    this.joins = settings.join().wanted();
     this.map = state::map;
     this.presence = state.presence();
     this.sleepers = state.sleepers();
+    this.following = new Following(log, addresses, state);
   }
 
   /** The other nodes by id, as of the present map. */
   @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
   private Map<String, Other> others() {
     ClusterMap present = map.get();
-    if (present != othersOf) {
+    long changes = addresses.sightings().changes();
+    if (present != othersOf || changes != othersAsOf) {
       othersOf = present;
+      othersAsOf = changes;
       others.clear();
       for (RosterNode node : addresses.nodes(present)) {
         if (!node.id().value().equals(self)) {
@@ -120,6 +132,10 @@ final class Hellos {
         .forEach(
             (to, other) ->
                 send(to, other.place(), addresses.actor(other.node()), greeting, view, null));
+    for (RosterNode guess : following.guesses()) {
+      String place = addresses.of(guess).toString();
+      send(guess.id().value(), place, addresses.actor(guess), greeting, view, null);
+    }
   }
 
   /** Answers where the hello came from, which need not be where the node should be. */
@@ -138,13 +154,39 @@ final class Hellos {
   }
 
   /**
-   * Shows the record of this recovered cluster to a node outside of it, which stops a node of the
-   * cluster before. Tells nothing else: neither a Pekko cluster to join, nor anything that lets its
-   * replicas start.
+   * Takes the first look at a hello. A node of this cluster is followed to its address, even if it
+   * has mistaken this node for another. A node of another cluster is reported and told so.
+   *
+   * @return false if the hello comes from outside, so that nothing else in it may be used
    */
-  void turnAway(Hello hello, Greeting greeting) {
+  boolean screen(Hello hello, Greeting own) {
+    Greeting other = hello.greeting();
+    latest = new Latest(hello, own);
+    if (RecoveryFence.isOutsider(own, other)) {
+      warn(other.from(), RecoveryFence.objection(own, other));
+      turnAway(hello, own);
+    } else if (Strangers.isOfOtherCluster(own, other)) {
+      warn(other.from(), Strangers.meeting(own, other));
+      // A node that is not confirmed gives way to a confirmed one. A chance meeting must not do
+      // that.
+      boolean expected = knows(other.from()) && hello.to().equals(self);
+      turnAway(hello, expected ? own : own.unconfirmed());
+    } else {
+      if (own.record().isPresent() && own.record().equals(other.record())) {
+        following.heard(hello);
+      }
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Shows the record of this cluster to a node outside of it. Both sides then know of the meeting,
+   * and a node of the cluster before a recovery stops. Tells nothing else: neither a Pekko cluster
+   * to join, nor anything that lets its replicas start.
+   */
+  private void turnAway(Hello hello, Greeting greeting) {
     String to = hello.greeting().from();
-    warn(to, RecoveryFence.objection(greeting, hello.greeting()));
     if (hello.answer()) {
       return;
     }
@@ -169,7 +211,8 @@ final class Hellos {
                         Optional.empty(),
                         Optional.empty(),
                         ClusterMap.NEWEST_LEVEL,
-                        Optional.empty())));
+                        Optional.empty(),
+                        Optional.of(Map.of()))));
   }
 
   /** Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. */
@@ -194,6 +237,11 @@ final class Hellos {
   /** Address that a hello came from, as it says; earlier versions do not. */
   String addressOf(Hello hello) {
     return hello.stores().map(StoreNews::address).orElse(place(hello.greeting().from()));
+  }
+
+  private String hostAndPort(Hello hello) {
+    String address = addressOf(hello);
+    return address.isEmpty() ? "an unknown address" : address.substring(address.indexOf('@') + 1);
   }
 
   private String place(String node) {
@@ -224,7 +272,8 @@ final class Hellos {
             damaged(),
             Optional.of(map.get().version()).filter(version -> version > 0),
             ClusterMap.NEWEST_LEVEL,
-            sleepers.numberFor(new NodeId(to))));
+            sleepers.numberFor(new NodeId(to)),
+            Optional.of(following.moved())));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */
@@ -250,10 +299,7 @@ final class Hellos {
     }
     if (!hello.to().equals(self)) {
       if (!hello.to().equals(replaces)) { // that one may have had this address
-        warn(
-            from,
-            "node %s takes node %s for node %s: raft-actors.node.initial-nodes there has a wrong address"
-                .formatted(from, self, hello.to()));
+        misaddressed(hello);
       }
       return false;
     }
@@ -283,9 +329,24 @@ final class Hellos {
       heard.put(from, new Last(hello.run(), hello.number()));
       if (hasItsStore) { // one that has lost its data is as good as silent
         presence.heard(new NodeId(from), hello.damaged().orElse(List.of()));
+        presence.ignored().accepted(from, hostAndPort(hello));
       }
     }
     return true;
+  }
+
+  /** A running cluster greets each of its nodes where it was last, even if another is there now. */
+  private void misaddressed(Hello hello) {
+    String from = hello.greeting().from();
+    Latest now = latest;
+    if (hello.greeting().activated() && now != null && (joins || now.own().activated())) {
+      String text = Strangers.addressTaken(self, from, hello.to());
+      if (isNews(from + ">" + hello.to(), text)) {
+        log.warn("{}", LogText.escape(text));
+      }
+    } else {
+      warn(from, Strangers.wrongAddress(self, from, hello.to()));
+    }
   }
 
   /**
@@ -305,14 +366,41 @@ final class Hellos {
         .anyMatch(each -> each.id().value().equals(node) && each.store().equals(store));
   }
 
-  /** Says what is wrong with another node: once, until it changes. */
+  /** Says what is wrong with another node: in the log once, and to whoever asks for facts. */
   void warn(String node, String text) {
-    presence.objected(node, text);
-    if (!text.equals(warned.put(node, text))) {
-      log.error("{}", LogText.escape(text));
+    Latest now = latest;
+    String address = "";
+    if (now != null && now.hello().greeting().from().equals(node)) {
+      Greeting other = now.hello().greeting();
+      address = hostAndPort(now.hello());
+      presence
+          .ignored()
+          .add(
+              node,
+              address,
+              other
+                  .record()
+                  .filter(any -> Strangers.isOfOtherCluster(now.own(), other))
+                  .map(NodeRecord::clusterId),
+              text);
     }
+    presence.objected(node, text);
+    if (isNews(node + "@" + address, text)) {
+      log.error(
+          "{}", LogText.escape(address.isEmpty() ? text : text + " (heard from " + address + ")"));
+    }
+  }
+
+  private boolean isNews(String subject, String text) {
     if (warned.size() > 100) {
       warned.clear(); // strangers with ever new names must not fill the memory
     }
+    return !text.equals(warned.put(subject, text));
+  }
+
+  /** A hello interval is over. */
+  void tick() {
+    presence.tick();
+    addresses.sightings().tick();
   }
 }

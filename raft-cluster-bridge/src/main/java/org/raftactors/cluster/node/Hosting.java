@@ -101,7 +101,7 @@ final class Hosting {
     ActorRef<NodeCommand> node = context.getSelf();
     this.children = new Children(state::map, () -> node.tell(new NodeCommand.ParentAdvanced()));
     this.merges = merges;
-    this.refs = refs;
+    this.refs = refs.forPeers();
     this.state = state;
     this.stored = state.stored();
   }

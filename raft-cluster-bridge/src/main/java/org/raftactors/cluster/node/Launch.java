@@ -88,7 +88,7 @@ final class Launch {
     if (cluster.wasRecovered()) {
       initial = RecoveredMap.initial(initial, cluster, start.founders());
     }
-    setup.addresses().nameReplicasWith(cluster.nameSuffix());
+    setup.addresses().belongsTo(cluster, settings.self());
     setup.state().releases().gate().restored(start.positions());
     setup.state().belongsTo(cluster.clusterId());
     setup.state().follow(initial);

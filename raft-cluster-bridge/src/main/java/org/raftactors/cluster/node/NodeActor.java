@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.bootstrap.BootstrapOutput;
 import org.raftactors.cluster.bootstrap.BootstrapProtocol;
 import org.raftactors.cluster.bootstrap.ClusterEntry;
-import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
@@ -128,6 +127,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(NodeCommand.Tick.class, tick -> onTick())
         .onMessage(NodeCommand.RecordLoaded.class, this::onRecordLoaded)
         .onMessage(NodeCommand.RecordWritten.class, written -> execute(entering.persisted(now())))
+        .onMessage(NodeCommand.FoundingDue.class, due -> execute(entering.found(stopping)))
         .onMessage(NodeCommand.NotesLoaded.class, this::onNotesLoaded)
         .onMessage(NodeCommand.NotesWritten.class, written -> onNotesWritten())
         .onMessage(NodeCommand.JournalsSeen.class, this::onJournalsSeen)
@@ -285,9 +285,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     } else if (RecoveryFence.isSuperseded(entry().greeting(), hello.greeting())) {
       hosting.stop();
       return execute(entering.fence().close(hello.greeting()));
-    } else if (RecoveryFence.isOutsider(entry().greeting(), hello.greeting())) {
-      hellos.turnAway(hello, entry().greeting());
-      return this;
+    } else if (!hellos.screen(hello, entry().greeting())) {
+      return execute(entering.heard(hello, now()));
     }
     String from = hello.greeting().from();
     boolean newRun = hellos.isNewRun(hello);
@@ -303,8 +302,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     }
     upkeep.heard(hello, hellos.addressOf(hello));
     boolean needed = newRun || hellos.needsAnswer(hello, entry(), joiner.view());
-    Behavior<NodeCommand> next = execute(entry().heard(hello.greeting(), now()));
-    if (next == this && isOwnStoreOf(hello.greeting())) {
+    Behavior<NodeCommand> next = execute(entering.heard(hello, now()));
+    if (next == this && entering.isOwnStoreOf(hello.greeting())) {
       next = recall(rollbackGuard.heard(hello, now()));
     }
     if (!hello.answer()
@@ -313,12 +312,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       hellos.answer(hello, entry().greeting(), joiner.view());
     }
     return next;
-  }
-
-  private boolean isOwnStoreOf(Greeting greeting) {
-    MappedNode known = setup.state().map().named(greeting.from());
-    return entry().isOwnStoreOf(greeting)
-        || (known != null && known.store().equals(greeting.store()));
   }
 
   private Behavior<NodeCommand> onJoinRequest(NodeCommand.JoinRequest request) {
@@ -353,7 +346,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> onTick() {
-    setup.state().presence().tick();
+    hellos.tick();
     if (!loaded || stopping) {
       return this;
     }

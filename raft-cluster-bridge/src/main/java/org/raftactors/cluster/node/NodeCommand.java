@@ -47,6 +47,9 @@ public sealed interface NodeCommand {
    * @param level the newest durable formats that the sender reads; 0 from releases below level 2
    * @param sleep fingerprint of the partitions that sleep at both ends; empty if none ever sleeps
    *     at the sender
+   * @param moved the addresses, by node id, at which the sender hears nodes that its map has
+   *     elsewhere. Releases 0.1.0 and 0.2.0 leave this out, which shows that they have no {@link
+   *     ClusterPath}
    */
   record Hello(
       int version,
@@ -60,7 +63,8 @@ public sealed interface NodeCommand {
       Optional<List<Long>> damaged,
       Optional<Long> map,
       int level,
-      Optional<Long> sleep)
+      Optional<Long> sleep,
+      Optional<Map<String, String>> moved)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -85,6 +89,7 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty(),
           0,
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -286,6 +291,9 @@ public sealed interface NodeCommand {
 
   /** The last notes take too long: stop without them. */
   record StopNow() implements NodeCommand {}
+
+  /** A node that is to found a cluster alone has listened for an existing one long enough. */
+  record FoundingDue() implements NodeCommand {}
 
   /** An event of the record is durable. */
   record RecordWritten() implements NodeCommand {}

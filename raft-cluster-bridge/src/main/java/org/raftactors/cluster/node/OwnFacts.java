@@ -75,7 +75,10 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
                     events(only),
                     Monitor.get(system).leads(ClusterMap.SYSTEM)
                         ? Optional.of(state.placement().facts())
-                        : Optional.empty()));
+                        : Optional.empty(),
+                    Optional.of(
+                        new NodeFacts.Belonging(
+                            state.clusterId(), state.presence().ignored().recent()))));
   }
 
   /**

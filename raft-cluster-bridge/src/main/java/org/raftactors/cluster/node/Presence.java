@@ -52,6 +52,7 @@ public final class Presence {
   private final Map<NodeId, Objection> objections = new ConcurrentHashMap<>();
   private final AtomicLong intervals = new AtomicLong();
   private final AtomicLong runs = new AtomicLong();
+  private final IgnoredNodes ignored = new IgnoredNodes(intervals::get);
   private volatile Set<NodeId> suspected = Set.of();
 
   Presence(NodeId self, Duration interval) {
@@ -142,6 +143,11 @@ public final class Presence {
     heard.keySet().stream()
         .filter(node -> node.value().equals(name))
         .forEach(node -> objections.put(node, new Objection(intervals.get(), text)));
+  }
+
+  /** The nodes that are heard, but not listened to. */
+  IgnoredNodes ignored() {
+    return ignored;
   }
 
   /** The recent objection to the last hello of a node; empty if there is none. */

@@ -25,28 +25,35 @@ import org.raftactors.reshape.ReshapeWatch;
  * References to the replicas on other nodes. Each is made when its partition is first asked for,
  * and forgotten with the map that it was made by: so nobody sends to where a replica was. They are
  * also made anew for each new process of a node: remoting drops all that is sent by a reference
- * whose node was stopped for an hour. For any thread.
+ * whose node was stopped for an hour. The same holds when the way to a node changes. For any
+ * thread.
  */
 public final class ReplicaRefs {
 
   private record Made(
       @Nullable ClusterMap map,
-      long runs,
+      long changes,
       Map<PartitionId, Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>>> partitions) {}
 
   private final NodeId self;
   private final Addresses addresses;
   private final NodeState state;
   private final Supplier<ClusterMap> maps;
+  private final boolean forPeers;
   private volatile Made made = new Made(null, 0, Map.of());
 
   /** References from one node, by the map that it goes by. */
   public ReplicaRefs(NodeId self, Addresses addresses, NodeState state) {
-    this(self, addresses, state, state::map);
+    this(self, addresses, state, state::map, false);
   }
 
   private ReplicaRefs(
-      NodeId self, Addresses addresses, NodeState state, Supplier<ClusterMap> maps) {
+      NodeId self,
+      Addresses addresses,
+      NodeState state,
+      Supplier<ClusterMap> maps,
+      boolean forPeers) {
+    this.forPeers = forPeers;
     this.maps = maps;
     this.self = self;
     this.addresses = addresses;
@@ -55,7 +62,12 @@ public final class ReplicaRefs {
 
   /** The references by other maps than the node's own. */
   ReplicaRefs goingBy(Supplier<ClusterMap> others) {
-    return new ReplicaRefs(self, addresses, state, others);
+    return new ReplicaRefs(self, addresses, state, others, forPeers);
+  }
+
+  /** The references for messages between replicas, see {@link Addresses#peer}. */
+  ReplicaRefs forPeers() {
+    return new ReplicaRefs(self, addresses, state, maps, true);
   }
 
   /** A replica on another node; empty if the map names none of this id. */
@@ -138,9 +150,9 @@ public final class ReplicaRefs {
   private Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> others(PartitionId partition) {
     ClusterMap map = maps.get();
     Made present = made;
-    long runs = state.presence().runs();
-    if (present.map() != map || present.runs() != runs) {
-      present = new Made(map, runs, new ConcurrentHashMap<>());
+    long changes = state.presence().runs() + addresses.sightings().changes();
+    if (present.map() != map || present.changes() != changes) {
+      present = new Made(map, changes, new ConcurrentHashMap<>());
       made = present;
     }
     Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> known =
@@ -160,7 +172,12 @@ public final class ReplicaRefs {
       for (MappedReplica replica : partition.replicas()) {
         MappedNode node = map.node(replica.node());
         if (node != null && !replica.node().equals(self)) {
-          others.put(replica.id(), Optional.of(addresses.replica(node, partition, replica.id())));
+          others.put(
+              replica.id(),
+              Optional.of(
+                  forPeers
+                      ? addresses.peer(node, partition, replica.id())
+                      : addresses.replica(node, partition, replica.id())));
         }
       }
     }

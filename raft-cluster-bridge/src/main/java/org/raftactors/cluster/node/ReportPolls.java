@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.PartitionId;
@@ -90,9 +89,8 @@ public record ReportPolls(ActorSystem<?> system, NodeState state, Addresses addr
 
   private CompletableFuture<Optional<NodeReport>> ask(
       MappedNode node, List<PartitionId> partitions, boolean outstanding) {
-    String path = addresses.of(addresses.locate(node)) + "/system/" + FactsActor.NAME;
     return AskPattern.<FactsMessage.Poll, FactsMessage.Polled>ask(
-            ActorRefResolver.get(system).resolveActorRef(path),
+            addresses.service(node, FactsActor.NAME),
             replyTo -> new FactsMessage.Poll(partitions, outstanding, replyTo),
             PATIENCE,
             system.scheduler())

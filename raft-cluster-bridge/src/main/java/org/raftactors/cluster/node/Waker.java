@@ -49,10 +49,10 @@ final class Waker {
     }
     List<Long> parts = sleepers.heard(sender.id(), hello.run(), hello.sleep());
     if (!parts.isEmpty()) {
-      Addresses addresses = setup.addresses();
       String self = setup.settings().self().value();
-      addresses
-          .actor(addresses.locate(sender))
+      setup
+          .addresses()
+          .<NodeCommand>service(sender, Addresses.NODE)
           .tell(new NodeCommand.SleepCheck(NodeCommand.VERSION, self, parts));
     }
     wakeSome();

@@ -60,6 +60,7 @@ public record NodeSettings(
           "eager-partitions",
           "background-starts-per-second",
           "bootstrap",
+          "founding-delay",
           "cluster-id",
           "join",
           "replaces",
@@ -101,6 +102,7 @@ public record NodeSettings(
             reader.text("replaces"),
             reader.duration("join-timeout", Duration.ofSeconds(1), Duration.ofDays(1)));
     checkRoster(reader, self, roster, join);
+    foundingDelay(config);
     Duration minute = Duration.ofMinutes(1);
     return new NodeSettings(
         self,
@@ -122,6 +124,12 @@ public record NodeSettings(
         reader.label("zone", 255),
         PlacementSettings.read(config),
         ReshapeSettings.read(config));
+  }
+
+  /** Reads the time for which a node that is to found a cluster alone listens first. */
+  public static Duration foundingDelay(Config config) {
+    return new ConfigReader(config, PATH)
+        .duration("founding-delay", Duration.ZERO, Duration.ofHours(1));
   }
 
   private static void checkRoster(

@@ -45,6 +45,7 @@ final class Scene {
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;
     Optional<PlacementFacts> placement = Optional.empty();
+    final List<NodeFacts.Ignored> ignored = new ArrayList<>();
     final Map<Integer, String> objections = new HashMap<>();
     final Map<Integer, Long> silenceMillis = new HashMap<>();
 
@@ -106,7 +107,15 @@ final class Scene {
         node.kind,
         "host:1",
         new NodeFacts(
-            id(number), node.life, peers, node.disk, node.tls, replicas, List.of(), node.placement),
+            id(number),
+            node.life,
+            peers,
+            node.disk,
+            node.tls,
+            replicas,
+            List.of(),
+            node.placement,
+            Optional.of(new NodeFacts.Belonging("c", node.ignored))),
         node.clockAheadMillis);
   }
 

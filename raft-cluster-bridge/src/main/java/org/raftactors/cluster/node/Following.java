@@ -1,0 +1,117 @@
+package org.raftactors.cluster.node;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.node.NodeCommand.Hello;
+import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.slf4j.Logger;
+
+/**
+ * Follows the other nodes of this cluster to new addresses, as part of the node's actor. This needs
+ * no majority, and nothing is durable: a node that has moved writes its address into the map itself
+ * once the system partition has a leader.
+ *
+ * <p>Only a node's own hello changes its address. What other nodes report about it is a hint, which
+ * makes this node send a hello there. So nodes that have all moved find each other if each of them
+ * knows the present address of one node that the others know, too.
+ */
+final class Following {
+
+  private final Logger log;
+  private final Addresses addresses;
+  private final NodeState state;
+  private final Sightings sightings;
+  private final Map<NodeId, RosterNode> hints = new HashMap<>();
+
+  Following(Logger log, Addresses addresses, NodeState state) {
+    this.log = log;
+    this.addresses = addresses;
+    this.state = state;
+    this.sightings = addresses.sightings();
+  }
+
+  /** Takes in a hello that shows the record of this cluster. */
+  void heard(Hello hello) {
+    NodeId from = sender(hello).orElse(null);
+    if (from == null) {
+      return;
+    }
+    MappedNode known = state.map().node(from);
+    RosterNode before = known == null ? null : addresses.locate(known);
+    Optional<RosterNode> place =
+        hello.stores().flatMap(news -> addresses.nodeAt(from, news.address()));
+    sightings.heard(from, place, hello.moved().isPresent());
+    if (known != null && !addresses.locate(known).equals(before)) {
+      log.info("node {} is followed to its new address, {}", before, addresses.locate(known));
+    }
+    hello.moved().orElse(Map.of()).forEach(this::hint);
+  }
+
+  /** A node that the map lacks has just joined, and requests may already be routed to it. */
+  private Optional<NodeId> sender(Hello hello) {
+    NodeId from;
+    try {
+      from = new NodeId(hello.greeting().from());
+    } catch (IllegalArgumentException noNode) {
+      return Optional.empty();
+    }
+    MappedNode known = state.map().node(from);
+    boolean isMember =
+        known == null
+            || !state.isMapped()
+            || (known.standing() != NodeStanding.GONE
+                && known.store().equals(hello.greeting().store()));
+    boolean isOther =
+        hello.version() == NodeCommand.VERSION && !from.equals(state.presence().self());
+    return isMember && isOther ? Optional.of(from) : Optional.empty();
+  }
+
+  private void hint(String name, String address) {
+    MappedNode node = state.map().named(name);
+    if (node != null && address != null) {
+      addresses.nodeAt(node.id(), address).ifPresent(place -> hints.put(node.id(), place));
+    }
+  }
+
+  /** Returns the addresses at which this node hears nodes that the map has elsewhere, by id. */
+  Map<String, String> moved() {
+    Map<String, String> moved = new TreeMap<>();
+    for (MappedNode node : state.map().nodes()) {
+      if (sightings.isRecent(node.id())) {
+        sightings
+            .place(node.id())
+            .filter(place -> !place.equals(Addresses.mapped(node)))
+            .ifPresent(place -> moved.put(node.id().value(), addresses.of(place).toString()));
+      }
+    }
+    return moved;
+  }
+
+  /** Returns further addresses at which to greet the nodes that are not heard, for one round. */
+  List<RosterNode> guesses() {
+    List<RosterNode> guesses = new ArrayList<>();
+    for (MappedNode node : state.map().nodes()) {
+      NodeId id = node.id();
+      if (node.standing() != NodeStanding.GONE
+          && !id.equals(state.presence().self())
+          && !sightings.isRecent(id)) {
+        Stream<RosterNode> recorded =
+            state.presence().isPresent(id) ? Stream.empty() : addresses.recorded(node);
+        Stream.concat(Stream.ofNullable(hints.get(id)), recorded)
+            .filter(place -> !place.equals(addresses.locate(node)))
+            .distinct()
+            .forEach(guesses::add);
+      }
+    }
+    hints.clear();
+    return guesses;
+  }
+}

@@ -1,0 +1,79 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ReadLevel;
+
+/** Nodes come back at other addresses than the settings and the map of the other nodes have. */
+class NewAddressesTest {
+
+  private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";
+
+  @TempDir Path directory;
+
+  private static void startAroundTheFirst(TestCluster cluster) {
+    cluster.founder("n1", List.of("n1"), ONE_PARTITION);
+    cluster.join("n2", "", "n1");
+    cluster.join("n3", "", "n1");
+    cluster.awaitReady();
+  }
+
+  private static void awaitAllRunning(RaftNode node) {
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(done(node.cluster().explain()).nodes())
+                    .allMatch(each -> each.condition().equals("running")));
+  }
+
+  @Test
+  void grownCluster_serves_afterAllNodesHaveMoved() throws Exception {
+    try (TestCluster before = new TestCluster(directory, "n1", "n2", "n3")) {
+      startAroundTheFirst(before);
+      RaftCluster cluster = before.get("n1").node().cluster();
+      done(cluster.replicate(3));
+      await().atMost(LONG).until(() -> done(cluster.readiness(Set.of(new NodeId("n1")))).ready());
+      before.put("n1", "key", "moved");
+    }
+    try (TestCluster after = new TestCluster(directory, "n1", "n2", "n3")) {
+      startAroundTheFirst(after);
+      RaftNode n2 = after.get("n2").node();
+      awaitAllRunning(n2);
+      await().atMost(LONG).until(() -> n2.nodes().stream().allMatch(NodeStatus::reachable));
+      after.down("n1");
+
+      after.put("n2", "other", "written");
+      assertThat(after.read("n3", "key", ReadLevel.LINEARIZABLE)).isEqualTo("moved");
+      try (InputStream backup = n2.backup(LONG)) {
+        assertThat(backup.readAllBytes()).isNotEmpty();
+      }
+    }
+  }
+
+  @Test
+  void runningNode_follows_whileItsSettingsNameTheOldAddress() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
+        TestCluster moved =
+            new TestCluster(directory, List.of(cluster.roster.get(0), Ports.roster("n2").get(0)))) {
+      cluster.up("n1", ONE_PARTITION);
+      cluster.up("n2", ONE_PARTITION);
+      cluster.awaitReady();
+      cluster.down("n2");
+      moved.up("n2", ONE_PARTITION);
+
+      cluster.put("n1", "key", "followed");
+      awaitAllRunning(cluster.get("n1").node());
+      assertThat(moved.read("n2", "key", ReadLevel.LINEARIZABLE)).isEqualTo("followed");
+    }
+  }
+}
