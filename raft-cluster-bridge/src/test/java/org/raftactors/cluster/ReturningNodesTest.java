@@ -79,6 +79,30 @@ class ReturningNodesTest {
     }
   }
 
+  /** n1 does not know n4, and n4 cannot start without n1. */
+  @Test
+  void majority_starts_whenOneOfItsNodesMissedTheOthersJoin() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+      FIRST.forEach(id -> cluster.founder(id, FIRST));
+      cluster.awaitReady();
+      cluster.awaitIntroduced();
+      cluster.down("n1");
+      cluster.join("n4", "", "n3");
+      done(cluster.get("n4").started());
+      leave(cluster, "n3", "n2");
+      awaitGone(cluster, "n4", "n2");
+      cluster.put("n4", "a", "1");
+      List.of("n2", "n3", "n4").forEach(cluster::down);
+
+      cluster.join("n4", "", "n3");
+      cluster.founder("n1", FIRST);
+
+      cluster.all().forEach(each -> done(each.started()));
+      cluster.put("n4", "b", "2");
+      assertThat(cluster.read("n1", "a", ReadLevel.LINEARIZABLE)).isEqualTo("1");
+    }
+  }
+
   @Test
   void nodeThatMayNotLeaveYet_costsNoReplicas() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {

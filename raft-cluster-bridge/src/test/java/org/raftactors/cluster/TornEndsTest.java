@@ -62,7 +62,7 @@ class TornEndsTest {
     Files.write(log, bytes);
   }
 
-  /** A note on n3 of the write that is torn would have the others refused as rolled back. */
+  /** The write that is torn is to be the account, and not a late note of the start. */
   private static void awaitNotesWritten(TestCluster.Running node) {
     RocksDbStore store = RocksDbStores.get(node.system()).open();
     AtomicLong last = new AtomicLong(-1);

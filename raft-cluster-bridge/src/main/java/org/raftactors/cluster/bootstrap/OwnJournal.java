@@ -44,6 +44,14 @@ public abstract class OwnJournal<C, E, S> extends EventSourcedBehavior<C, E, S> 
 
   protected abstract void saved();
 
+  /**
+   * Tells whether other nodes will rely on an event. It then counts as saved only when the store's
+   * high-water mark covers it, so it cannot be the unreadable end that a power cut leaves.
+   */
+  protected boolean mustNotBeCutOff(E event) {
+    return true;
+  }
+
   /** Nothing could be loaded; the actor stops. */
   protected void unreadable(Throwable failure) {}
 
@@ -67,7 +75,9 @@ public abstract class OwnJournal<C, E, S> extends EventSourcedBehavior<C, E, S> 
   /** These events are few and small: they may use the last room on the disk, as votes do. */
   @Override
   public final Set<String> tagsFor(E event) {
-    return Set.of(RocksDbWriteHints.RESERVED);
+    return mustNotBeCutOff(event)
+        ? Set.of(RocksDbWriteHints.RESERVED, RocksDbWriteHints.MARKED)
+        : Set.of(RocksDbWriteHints.RESERVED);
   }
 
   @Override

@@ -58,10 +58,18 @@ final class Admissions {
    * A node asks to be taken in.
    *
    * @param cluster that this node belongs to
+   * @param running false while the replicas of this node wait for their start. It then takes no
+   *     node in, but tells members where the others are: its start may depend on their answers
    */
-  void asked(JoinRequest request, Optional<NodeRecord> cluster) {
-    if (cluster.isEmpty()) {
-      answer(request, null, null, "it has no cluster itself yet");
+  void asked(JoinRequest request, Optional<NodeRecord> cluster, boolean running) {
+    if (cluster.isEmpty() || !running) {
+      boolean mayTell =
+          cluster.isPresent()
+              && request.cluster().equals(cluster.map(NodeRecord::clusterId))
+              && setup.state().newerWhereabouts().isPresent();
+      if (!mayTell || !reply(request, cluster.orElseThrow())) {
+        answer(request, null, null, "it has no cluster itself yet");
+      }
     } else if (!request.cluster().map(cluster.get().clusterId()::equals).orElse(true)) {
       answer(request, null, null, "it belongs to another cluster, " + cluster.get().clusterId());
     } else if (!reply(request, cluster.get())) {
@@ -209,11 +217,15 @@ final class Admissions {
                 request.node(),
                 request.store(),
                 Optional.ofNullable(cluster),
-                Optional.ofNullable(cluster).map(any -> Whereabouts.of(setup.state().map())),
+                Optional.ofNullable(cluster).map(any -> whereabouts()),
                 false,
                 refusal != null,
                 text,
                 Optional.ofNullable(refusal).map(JoinRefusal::name)));
+  }
+
+  private Whereabouts whereabouts() {
+    return setup.state().newerWhereabouts().orElseGet(() -> Whereabouts.of(setup.state().map()));
   }
 
   private static RosterNode sender(JoinRequest request) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class Hellos {
   private final boolean joins;
   private final Addresses addresses;
   private final Supplier<ClusterMap> map;
+  private final LongSupplier newestVersion;
   private final Presence presence;
   private final Sleepers sleepers;
   private final StoreTeller stores;
@@ -91,6 +93,7 @@ final class Hellos {
     this.replaces = settings.join().replaces();
     this.joins = settings.join().wanted();
     this.map = state::map;
+    this.newestVersion = state::newestVersion;
     this.presence = state.presence();
     this.sleepers = state.sleepers();
     this.following = new Following(log, addresses, state);
@@ -270,7 +273,7 @@ final class Hellos {
             view,
             Optional.of(news),
             damaged(),
-            Optional.of(map.get().version()).filter(version -> version > 0),
+            Optional.of(newestVersion.getAsLong()).filter(version -> version > 0),
             ClusterMap.NEWEST_LEVEL,
             sleepers.numberFor(new NodeId(to)),
             Optional.of(following.moved())));

@@ -316,7 +316,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
 
   private Behavior<NodeCommand> onJoinRequest(NodeCommand.JoinRequest request) {
     if (loaded && !stopping && Admissions.isWellFormed(request)) {
-      admissions.asked(request, entry().greeting().record().filter(any -> hosting.isRunning()));
+      admissions.asked(request, entry().greeting().record(), hosting.isRunning());
     }
     return this;
   }

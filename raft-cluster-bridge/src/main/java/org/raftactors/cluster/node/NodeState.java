@@ -152,7 +152,7 @@ public final class NodeState {
     return now.map().partitions().at(now.keys().position(key));
   }
 
-  /** The nodes that hold replicas. */
+  /** The nodes that hold voters. */
   List<NodeId> holders() {
     return known.holders();
   }
@@ -245,6 +245,16 @@ public final class NodeState {
   /** The signs that the cluster has a newer map than this node. */
   public MapLag lag() {
     return lag;
+  }
+
+  /** Returns the whereabouts that this node has stored or was told, if its map is older. */
+  Optional<Whereabouts> newerWhereabouts() {
+    return whereabouts.filter(kept -> kept.version() > map().version());
+  }
+
+  /** Returns the version of the newest map whose nodes this node knows. */
+  long newestVersion() {
+    return newerWhereabouts().map(Whereabouts::version).orElse(map().version());
   }
 
   /** Goes by these from now on where the map is older, unless it knows newer ones. */

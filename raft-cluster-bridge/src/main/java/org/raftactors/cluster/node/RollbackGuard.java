@@ -22,6 +22,7 @@ import org.raftactors.cluster.rollback.Holdings;
 import org.raftactors.cluster.rollback.MemoryOutput;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.NotesActor;
+import org.raftactors.cluster.rollback.ReachedBatch;
 import org.raftactors.cluster.rollback.StoreMemory;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.rollback.StoreNews.OtherRun;
@@ -86,7 +87,7 @@ final class RollbackGuard {
             new OtherRun(run, setup.addresses().own()),
             patience(context.getSystem(), setup.settings().helloInterval()).toNanos(),
             presence,
-            setup.store()::syncedBatch);
+            new ReachedBatch(setup.store()::syncedBatch, setup.store()::mayLackItsEnd));
     String store =
         context.getSystem().settings().config().getString(NodePlugins.JOURNAL + ".store");
     this.cleanup = new RocksDbCleanup(context.getSystem(), store);

@@ -1,9 +1,7 @@
 package org.raftactors.cluster.rollback;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.Whereabouts;
 
 /**
@@ -37,11 +35,6 @@ public final class Holdings {
   /** The newest known nodes of the cluster; empty if it has always had the same. */
   public Optional<Whereabouts> whereabouts() {
     return whereabouts;
-  }
-
-  /** Names of the nodes that hold replicas, if others than the first ones may. */
-  Optional<List<String>> holders() {
-    return whereabouts.map(known -> known.holders().stream().map(NodeId::value).toList());
   }
 
   /**

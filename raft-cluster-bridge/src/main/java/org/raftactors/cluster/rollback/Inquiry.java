@@ -4,14 +4,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
+import org.raftactors.cluster.system.Whereabouts;
 
 /**
  * Answers of the other nodes to one question: how far do they know this store to have been? Only a
  * hello that was written after the question counts, so each names the one that it answers. Nothing
  * of it is durable: each run asks anew.
  *
- * <p>A majority has to answer, this node included, of the nodes that hold replicas. Whoever is
- * missing then is waited for a while: it may be the only one that knows.
+ * <p>A majority has to answer, this node included ({@link Quorums}). Whoever is missing then is
+ * waited for a while: it may be the only one that knows.
  */
 final class Inquiry {
 
@@ -19,7 +20,7 @@ final class Inquiry {
   static final long NONE = 0;
 
   private final String own;
-  private List<String> others;
+  private Quorums quorums;
   private final long patience;
   private final Set<String> answered = new HashSet<>();
   private long question;
@@ -34,16 +35,15 @@ final class Inquiry {
    */
   Inquiry(NodeIdentity own, long run, long patience) {
     this.own = own.node();
-    this.others = List.of();
-    among(own.nodes());
+    this.quorums = Quorums.of(own.node(), own.nodes());
     this.patience = patience;
     this.question = run | 1; // never NONE
   }
 
   /** Other nodes are asked from now on. */
-  void among(List<String> nodes) {
-    others = nodes.stream().filter(each -> !each.equals(own)).toList();
-    answered.retainAll(others);
+  void among(Whereabouts known) {
+    quorums = Quorums.of(own, known);
+    answered.removeIf(node -> !quorums.counts(node));
   }
 
   void begin(long now) {
@@ -67,7 +67,7 @@ final class Inquiry {
   }
 
   void count(String node) {
-    if (others.contains(node)) {
+    if (quorums.counts(node)) {
       answered.add(node);
     }
   }
@@ -80,15 +80,12 @@ final class Inquiry {
 
   /** True if enough nodes have answered, and the rest has had its time. */
   boolean isOver(long now) {
-    return answered.size() == others.size() || (hasMajority() && now - quietSince >= patience);
-  }
-
-  private boolean hasMajority() {
-    return answered.size() + 1 > (others.size() + 1) / 2;
+    return answered.containsAll(quorums.awaited())
+        || (quorums.isMajority(answered) && now - quietSince >= patience);
   }
 
   /** The nodes that have not answered, in order. */
   List<String> silent() {
-    return others.stream().filter(each -> !answered.contains(each)).toList();
+    return quorums.awaited().stream().filter(each -> !answered.contains(each)).toList();
   }
 }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.rollback;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -26,6 +27,8 @@ public final class NotesActor extends OwnJournal<NotesActor.Save, NodeNotes, Nod
 
   private final ActorContext<Save> context;
   private final LongConsumer saved;
+  private List<StoreStart> starts = List.of();
+  private boolean hasNewStart;
 
   private NotesActor(
       ActorContext<Save> context,
@@ -53,7 +56,15 @@ public final class NotesActor extends OwnJournal<NotesActor.Save, NodeNotes, Nod
 
   @Override
   protected NodeNotes eventOf(Save save) {
+    hasNewStart = !save.notes().starts().equals(starts);
+    starts = save.notes().starts();
     return save.notes();
+  }
+
+  /** Other nodes are told of starts, and would take a store that lacks one for an older copy. */
+  @Override
+  protected boolean mustNotBeCutOff(NodeNotes notes) {
+    return hasNewStart;
   }
 
   @Override

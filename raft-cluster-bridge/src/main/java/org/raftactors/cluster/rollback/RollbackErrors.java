@@ -61,7 +61,7 @@ final class RollbackErrors {
   }
 
   static String asking(List<String> silent) {
-    return "the replicas start once a majority of the nodes has said how far it knows this store to have been; not heard from: %s"
+    return "the replicas start once a majority of the nodes has said how far it knows this store to have been; not heard from: %s. Start these nodes, or make them reachable; if a majority is lost for good, use the command `recover`"
         .formatted(silent);
   }
 

@@ -105,7 +105,7 @@ public final class StoreMemory {
     }
     history = new StoreHistory(durable.starts());
     holdings.load(durable);
-    holdings.holders().ifPresent(inquiry::among);
+    holdings.whereabouts().ifPresent(inquiry::among);
     durable.known().forEach(each -> known.put(each.node(), each));
     forgotten = durable.forgotten();
     return forgotten.isEmpty() ? taken() : refused(forgotten);
@@ -119,7 +119,7 @@ public final class StoreMemory {
   /** The cluster of this node may have other nodes than before. */
   public void follow(Whereabouts newest) {
     urgent |= holdings.follow(newest);
-    holdings.holders().ifPresent(inquiry::among);
+    holdings.whereabouts().ifPresent(inquiry::among);
   }
 
   /**

@@ -15,7 +15,7 @@ import org.raftactors.cluster.settings.RosterNode;
  * @param version of the map
  * @param nodes by id, those that are gone among them
  * @param system the system partition
- * @param holders the nodes that hold replicas of other partitions, by id
+ * @param holders the nodes that hold voters of other partitions, by id
  * @param level of the cluster; 0 where an earlier release wrote this
  */
 public record Whereabouts(
@@ -39,13 +39,16 @@ public record Whereabouts(
   }
 
   /**
-   * The nodes that hold replicas, or are to hold some, by id. Those that leave do not count: a dead
-   * one that is being replaced would, beside its successor, and so be missed twice.
+   * The nodes that hold voters, by id. Learners do not count, and neither does a replica that an
+   * open move has added, which begins as a learner. Nodes that leave do not count: a dead one that
+   * is being replaced would, beside its successor, and so be missed twice.
    */
   public static List<NodeId> holders(ClusterMap map) {
     Set<NodeId> holders = new TreeSet<>();
     for (MappedPartition partition : map.partitions().all()) {
-      partition.replicas().forEach(replica -> holders.add(replica.node()));
+      partition.replicas().stream()
+          .filter(replica -> replica.role() != ReplicaRole.LEARNER && !isNew(partition, replica))
+          .forEach(replica -> holders.add(replica.node()));
     }
     holders.removeIf(
         holder -> {
@@ -53,6 +56,12 @@ public record Whereabouts(
           return node == null || node.standing() != NodeStanding.UP;
         });
     return List.copyOf(holders);
+  }
+
+  private static boolean isNew(MappedPartition partition, MappedReplica replica) {
+    return partition.move().isPresent()
+        && replica.id().value() == partition.lastReplica()
+        && !partition.genesis().voters().contains(replica.id());
   }
 
   /** The address of a node; empty if it never belonged to the cluster. */

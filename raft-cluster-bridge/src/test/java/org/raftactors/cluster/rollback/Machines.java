@@ -26,6 +26,7 @@ final class Machines {
   static final class Disk {
     final String store;
     long batch = 1;
+    boolean torn;
     NodeNotes notes = NodeNotes.NONE;
     Set<Long> promises = Set.of();
 
@@ -63,7 +64,7 @@ final class Machines {
               run,
               PATIENCE,
               PRESENCE,
-              () -> OptionalLong.of(disk.batch));
+              new ReachedBatch(() -> OptionalLong.of(disk.batch), () -> disk.torn));
       execute(memory.start(disk.notes, now));
       execute(memory.begin(now));
     }

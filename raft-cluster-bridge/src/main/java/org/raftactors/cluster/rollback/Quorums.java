@@ -1,0 +1,65 @@
+package org.raftactors.cluster.rollback;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Whereabouts;
+
+/**
+ * The other nodes that an {@link Inquiry} needs. A node cannot know the true voters before its
+ * replicas run, because they may be changing. So a majority of any of these groups is enough: the
+ * nodes that hold voters, the nodes that are up, and the nodes that are up or leaving. Each node
+ * remembers the stores of all others, whatever replicas it holds.
+ *
+ * @param awaited the nodes that are given some time, even when a majority has answered
+ * @param groups each without the asking node, which counts in all of them
+ */
+record Quorums(List<String> awaited, List<List<String>> groups) {
+
+  /** Returns the quorums of a cluster that has only its initial nodes. */
+  static Quorums of(String own, List<String> nodes) {
+    List<String> others = nodes.stream().filter(each -> !each.equals(own)).toList();
+    return new Quorums(others, List.of(others));
+  }
+
+  /** Returns the quorums of a cluster whose nodes may have changed. */
+  static Quorums of(String own, Whereabouts known) {
+    List<String> voters = others(own, known.holders());
+    List<String> up = others(own, known, standing -> standing == NodeStanding.UP);
+    List<String> upOrLeaving =
+        others(
+            own,
+            known,
+            standing -> standing == NodeStanding.UP || standing == NodeStanding.LEAVING);
+    // The only voter is a majority by itself, but it first listens to whoever else there is.
+    return new Quorums(voters.isEmpty() ? up : voters, List.of(voters, up, upOrLeaving));
+  }
+
+  private static List<String> others(String own, Whereabouts known, Predicate<NodeStanding> which) {
+    return others(
+        own,
+        known.nodes().stream()
+            .filter(node -> which.test(node.standing()))
+            .map(node -> node.id())
+            .toList());
+  }
+
+  private static List<String> others(String own, List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).filter(each -> !each.equals(own)).toList();
+  }
+
+  /** Tells whether the answer of a node counts. */
+  boolean counts(String node) {
+    return groups.stream().anyMatch(group -> group.contains(node));
+  }
+
+  /** Tells whether these nodes and the asking node are a majority of some group. */
+  boolean isMajority(Set<String> answered) {
+    return groups.stream()
+        .anyMatch(
+            group ->
+                group.stream().filter(answered::contains).count() + 1 > (group.size() + 1) / 2);
+  }
+}

@@ -1,0 +1,81 @@
+package org.raftactors.cluster.rollback;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.Whereabouts;
+
+/** A majority of the voters can start, whatever other nodes the cluster has. */
+class QuorumsTest {
+
+  private static final NodeId N4 = new NodeId("n4");
+  private static final ClusterMap THREE =
+      ClusterMap.initial(
+          new NodeRecord("c", 1, Map.of("n1", "s1", "n2", "s2", "n3", "s3"), ""),
+          Roster.parse("nodes", List.of("n1@a:1", "n2@b:1", "n3@c:1")));
+
+  private static ClusterMap withReplicaOnN4(ReplicaRole role) {
+    List<MappedNode> nodes = new ArrayList<>(THREE.nodes());
+    nodes.add(new MappedNode(N4, "s4", "d", 1, "", 1, true, NodeStanding.UP));
+    ClusterMap four = new ClusterMap(5, 1, nodes, THREE.partitions(), THREE.lastPartition());
+    ClusterMap moving =
+        Planner.after(
+            four,
+            new SystemCommand.Assign(
+                four.version(),
+                new PartitionId(1),
+                Optional.of(new SystemCommand.NewReplica(N4, role)),
+                Optional.empty()));
+    assertThat(moving.partitions().at(0).replicaOn(N4)).isNotNull();
+    return moving;
+  }
+
+  @Test
+  void twoOfThreeVoters_areAMajority_whileANodeWithoutAVoteIsDown() {
+    for (ReplicaRole role : List.of(ReplicaRole.LEARNER, ReplicaRole.VOTER)) {
+      Quorums quorums = Quorums.of("n1", Whereabouts.of(withReplicaOnN4(role)));
+
+      assertThat(quorums.isMajority(Set.of("n2"))).as("n4 is to be a %s", role).isTrue();
+      assertThat(quorums.isMajority(Set.of("n4"))).isFalse();
+      assertThat(quorums.isMajority(Set.of())).isFalse();
+    }
+  }
+
+  @Test
+  void leavingVoter_helpsToAMajority_whileItAnswers() {
+    MappedNode third = requireNonNull(THREE.node(new NodeId("n3")));
+    ClusterMap leaving =
+        Planner.after(
+            THREE, new SystemCommand.PutNode(0, third.as(NodeStanding.LEAVING), Optional.of(2)));
+    Quorums quorums = Quorums.of("n1", Whereabouts.of(leaving));
+
+    assertThat(quorums.isMajority(Set.of("n3"))).isTrue();
+    assertThat(quorums.isMajority(Set.of())).isFalse();
+  }
+
+  @Test
+  void onlyVoter_listensToTheOtherNodes_withoutNeedingThem() {
+    Quorums quorums =
+        Quorums.of(
+            "n1", new Whereabouts(1, THREE.nodes(), THREE.system(), List.of(new NodeId("n1"))));
+
+    assertThat(quorums.awaited()).containsExactly("n2", "n3");
+    assertThat(quorums.isMajority(Set.of())).isTrue();
+  }
+}
