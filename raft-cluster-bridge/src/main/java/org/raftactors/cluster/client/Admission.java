@@ -81,10 +81,10 @@ final class Admission {
       if (requests.getAndIncrement() == 0) {
         rate.filled(clock.getAsLong());
       }
-      bytes += size;
+      bytes += charge(size);
       Share share = shares.computeIfAbsent(partition, any -> new Share());
       share.requests++;
-      share.bytes += size;
+      share.bytes += charge(size);
       return true;
     }
   }
@@ -99,6 +99,11 @@ final class Admission {
         && share.bytes + size - reserve(maxBytes) <= maxBytes - bytes;
   }
 
+  /** A request that was admitted alone can exceed the bound, but must not use up the reserve. */
+  private long charge(int size) {
+    return Math.min(size, maxBytes);
+  }
+
   private static long reserve(long bound) {
     return Math.max(1, bound / RESERVE_DIVISOR);
   }
@@ -106,11 +111,11 @@ final class Admission {
   /** Notes that an admitted request has its outcome. */
   synchronized void release(PartitionId partition, int size) {
     Share share = Objects.requireNonNull(shares.get(partition));
-    share.bytes -= size;
+    share.bytes -= charge(size);
     if (--share.requests == 0) {
       shares.remove(partition);
     }
-    bytes -= size;
+    bytes -= charge(size);
     requests.decrementAndGet();
     rate.drained(1, clock.getAsLong());
   }

@@ -43,6 +43,13 @@ class AdmissionTest {
     assertThat(fill(HEALTHY, 1 << 14)).isEqualTo(8);
   }
 
+  @Test
+  void oversizedRequest_leavesTheReserveToOthers() {
+    assertThat(fill(STOPPED, 4 << 20)).isEqualTo(1);
+    assertThat(fill(HEALTHY, 4 << 20)).isZero();
+    assertThat(fill(HEALTHY, 1 << 14)).isEqualTo(8);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 10, 100})
   void manyStoppedPartitions_leaveRoom_withinTheReserve(int stopped) {
