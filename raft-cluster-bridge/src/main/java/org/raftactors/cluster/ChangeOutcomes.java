@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.node.MapChanges;
+import org.raftactors.cluster.node.NotChangedException;
 import org.raftactors.cluster.system.SystemAnswer;
 
 /** Answers of the system partition as applications get them. */
@@ -31,9 +32,14 @@ final class ChangeOutcomes {
             (answer, failure) ->
                 answer instanceof SystemAnswer.Refused refused
                     ? new ClusterChange.Refused(reason(refused.reason()), refused.text())
-                    : failure == null
-                        ? new ClusterChange.Accepted()
-                        : new ClusterChange.Unknown(Restoration.reason(failure)));
+                    : failure == null ? new ClusterChange.Accepted() : failed(failure));
+  }
+
+  private static ClusterChange failed(Throwable failure) {
+    String text = Restoration.reason(failure);
+    return Restoration.cause(failure) instanceof NotChangedException
+        ? new ClusterChange.Refused(ClusterChange.Reason.OTHER, text)
+        : new ClusterChange.Unknown(text);
   }
 
   static CompletionStage<ClusterChange> refused(ClusterChange.Reason reason, String text) {

@@ -17,7 +17,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.backup.NodeRestoration;
@@ -81,7 +80,7 @@ final class NodeLifecycle {
   private final Map<ClientEngine, Boolean> clients = new WeakHashMap<>();
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
-  private volatile @Nullable LogStore logStore;
+  private volatile @Nullable RocksDbLogStore logStore;
   private @Nullable ActorRef<NodeCommand> actor;
   private @Nullable CompletionStage<Done> handOver;
   private volatile @Nullable Restoration restoration;
@@ -197,8 +196,8 @@ final class NodeLifecycle {
   }
 
   /** Services of the store to a replica; it is open by the time that replicas start. */
-  LogStore logStore() {
-    LogStore known = logStore;
+  RocksDbLogStore logStore() {
+    RocksDbLogStore known = logStore;
     if (known == null) {
       known = new RocksDbLogStore(system, state::lost, missedEnd, state.standstill()::isRuledOut);
       logStore = known;
@@ -236,7 +235,8 @@ final class NodeLifecycle {
             addresses,
             spawner,
             (spec, lookup, follower) ->
-                SystemPartition.replica(partitionSettings, spec, logStore(), lookup, follower),
+                SystemPartition.replica(
+                    partitionSettings, spec, logStore().forSystemPartition(), lookup, follower),
             replica -> RaftPartition.end(system, partitionSettings, replica, logStore()),
             new Reshaping(
                 system,

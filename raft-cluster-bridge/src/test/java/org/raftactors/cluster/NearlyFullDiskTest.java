@@ -6,15 +6,19 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
-/** Votes and deletions may use the last room on a disk; what a node notes about itself, too. */
+/** Votes, the notes of a node about itself and changes of the map may use the reserve of a disk. */
 class NearlyFullDiskTest {
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final String ONE = "raft-actors.node.partitions = 1";
+
+  private static final NodeId N1 = new NodeId("n1");
 
   @TempDir Path directory;
 
@@ -51,10 +55,75 @@ class NearlyFullDiskTest {
     }
   }
 
+  @Test
+  void readiness_forbidsAStop_ifAnotherVoterHasAFullDisk() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+      cluster.up("n1", ONE);
+      cluster.up("n2", ONE);
+      cluster.up("n3", ONE, onlyTheReserve());
+      cluster.awaitReady("n1", "n2");
+      RaftCluster asked = cluster.get("n2").node().cluster();
+      await()
+          .atMost(TestCluster.LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(done(asked.readiness(Set.of(N1))).problems())
+                      .anyMatch(text -> text.matches("p1 .*n3 has a full disk.*")));
+    }
+  }
+
+  @Test
+  void newNode_takesOverTheData_whileWritesAreRejected() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+      restartAlone(cluster, floor(directory.toFile().getUsableSpace() / 2 * 3));
+      cluster.join("n2", "", "n1");
+      cluster.awaitReady("n2");
+      assertThat(done(cluster.get("n2").node().cluster().leave(N1)))
+          .isEqualTo(new ClusterChange.Accepted());
+      cluster.awaitMoved("n2", "n1", "n2");
+      assertThat(cluster.read("n2", "account", ReadLevel.LINEARIZABLE)).isEqualTo("100");
+    }
+  }
+
+  @Test
+  void changeOfTheCluster_isRefusedForTheDisk_whileOnlyTheReserveIsLeft() {
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      restartAlone(cluster, onlyTheReserve());
+      RaftCluster asked = cluster.get("n1").node().cluster();
+      CompletionStage<ClusterChange> put = asked.data().put("a", "b");
+      CompletionStage<PartitionChange> removed = asked.partitions().remove("orders");
+
+      assertThat(done(put))
+          .isInstanceOfSatisfying(
+              ClusterChange.Refused.class, no -> assertThat(no.text()).contains("min-free-disk"));
+      assertThat(done(removed))
+          .isInstanceOfSatisfying(
+              PartitionChange.Refused.class, no -> assertThat(no.text()).contains("min-free-disk"));
+      assertThat(done(asked.explain()).findings().toString())
+          .contains("p0 rejects changes of the cluster");
+    }
+  }
+
+  /** Makes n1 a cluster of one node with a value, and starts it again with another setting. */
+  private static void restartAlone(TestCluster cluster, String setting) {
+    cluster.founder("n1", List.of("n1"), ONE);
+    cluster.awaitReady();
+    cluster.awaitIntroduced();
+    cluster.put("n1", "account", "100");
+    ClusterPartitions partitions = cluster.get("n1").node().cluster().partitions();
+    done(partitions.create("orders").thenCompose(partitions::whenDone));
+    cluster.down("n1");
+    cluster.founder("n1", List.of("n1"), ONE, setting);
+    done(cluster.get("n1").started());
+  }
+
   /** A floor of which less than half is free: the disk is as large as it is. */
   private String onlyTheReserve() {
-    long floor = directory.toFile().getUsableSpace() / 2 * 5;
-    return "raft-actors.persistence.rocksdb.store.min-free-disk = " + floor + " B";
+    return floor(directory.toFile().getUsableSpace() / 2 * 5);
+  }
+
+  private static String floor(long bytes) {
+    return "raft-actors.persistence.rocksdb.store.min-free-disk = " + bytes + " B";
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -22,8 +23,9 @@ import org.raftactors.snapshot.SnapshotStore;
 
 /**
  * Attempts to get the snapshot of one partition for a backup, again and again, until there is one
- * or patience ends: from the best node first, then from all that have a replica. Each attempt
- * follows the one before, so only one thread at a time is here.
+ * or patience ends: from the best node first, then from all that have a replica. A node that has no
+ * room for the snapshot is soon left alone. Each attempt follows the one before, so only one thread
+ * at a time is here.
  */
 final class SnapshotSearch {
 
@@ -38,6 +40,13 @@ final class SnapshotSearch {
   /** Copies that may break off in the middle before the search ends. */
   private static final int MOST_BROKEN_OFF = 5;
 
+  /** Attempts at a node without room. The deletion of an older snapshot may still free some. */
+  private static final int MOST_WITHOUT_ROOM = 3;
+
+  /** Marks of a lack of room. Other nodes, also of older releases, send their reason as text. */
+  private static final Pattern NO_ROOM =
+      Pattern.compile("snapshot-min-free-disk|No space left on device");
+
   private final PartitionId partition;
   private final Duration patience;
   private final Supplier<List<NodeId>> holders;
@@ -45,6 +54,7 @@ final class SnapshotSearch {
   private final BooleanSupplier cancelled;
   private final Executor executor;
   private final Map<NodeId, String> problems = new TreeMap<>();
+  private final Map<NodeId, Integer> withoutRoom = new TreeMap<>();
 
   /** Nodes still to be asked before the next pause. */
   private final Deque<NodeId> round = new ArrayDeque<>();
@@ -80,7 +90,14 @@ final class SnapshotSearch {
   /** Makes the next attempt, and those after it. */
   CompletionStage<SnapshotStore.Content> next() {
     if (round.isEmpty()) {
-      List<NodeId> present = holders.get();
+      List<NodeId> all = holders.get();
+      List<NodeId> present =
+          all.stream()
+              .filter(node -> withoutRoom.getOrDefault(node, 0) < MOST_WITHOUT_ROOM)
+              .toList();
+      if (present.isEmpty() && !all.isEmpty()) {
+        return CompletableFuture.failedStage(new IOException(problem()));
+      }
       round.addAll(asksAll ? present : present.subList(0, Math.min(1, present.size())));
     }
     NodeId node = round.poll();
@@ -102,7 +119,12 @@ final class SnapshotSearch {
     if (cause instanceof UnsupportedOperationException) {
       return CompletableFuture.failedStage(cause);
     }
-    problems.put(node, Restoration.reason(cause));
+    String reason = Restoration.reason(cause);
+    problems.put(node, reason);
+    if (NO_ROOM.matcher(reason).find()) {
+      withoutRoom.merge(node, 1, Integer::sum);
+      asksAll = true;
+    }
     boolean copied = cause instanceof Borrowing.BrokenOff;
     asksAll |= copied || System.nanoTime() - since >= patience.toNanos() / BEST_ALONE;
     if (copied && ++brokenOff < MOST_BROKEN_OFF) {

@@ -16,17 +16,7 @@ record WriteRules(Survey survey, Group group, Findings findings) {
     if (leader == null || leader.facts().isEmpty()) {
       return;
     }
-    if (!group.isSystem()
-        && survey.facts(leader.node()).disk().filter(NodeFacts.Disk::low).isPresent()) {
-      findings
-          .critical(
-              Code.WRITES_REJECTED,
-              "%s rejects writes with NO_SPACE: the disk of its leader %s is nearly full"
-                  .formatted(group.id(), leader.node()))
-          .in(group.id())
-          .at(leader.node())
-          .remedy("Make room on that disk. Meanwhile the leader hands over to another node.");
-    }
+    survey.facts(leader.node()).disk().ifPresent(disk -> rejected(leader, disk));
     ReplicaFacts facts = leader.facts().get();
     facts
         .earlier()
@@ -43,6 +33,29 @@ record WriteRules(Survey survey, Group group, Findings findings) {
                               && lacks(each, earlier.commitIndex()))
                   .forEach(each -> behind(each, facts.status()));
             });
+  }
+
+  /** The system partition takes proposals for longer than the others. */
+  private void rejected(Member leader, NodeFacts.Disk disk) {
+    if (!(group.isSystem() ? disk.full() : disk.low())) {
+      return;
+    }
+    String what = group.isSystem() ? "changes of the cluster, such as joins," : "writes";
+    findings
+        .of(
+            group.outage(),
+            Code.WRITES_REJECTED,
+            "%s rejects %s with NO_SPACE: the disk of its leader %s is nearly full"
+                .formatted(group.id(), what, leader.node()))
+        .in(group.id())
+        .at(leader.node())
+        .remedy(
+            "Make room on that disk"
+                + (disk.full() ? "" : ", or let a node with room join and this node leave")
+                + ". Commands that delete data are rejected, too."
+                + (group.voters().size() > 1
+                    ? " Meanwhile the leader hands over, which helps if another voter has room."
+                    : ""));
   }
 
   private boolean lacks(Member member, long index) {

@@ -1,14 +1,17 @@
 package org.raftactors.cluster.node;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
@@ -18,34 +21,42 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * The majority of one partition, judged by the statuses of its replicas. A voter counts if it
  * serves, is in the leader's term, and has applied what was committed when the survey began. One
- * that has not been needed yet counts unless a leader finds it behind.
+ * that has not been needed yet counts unless a leader finds it behind. A voter whose disk stores no
+ * writes does not count.
  *
  * @param statuses of the replicas that have answered
  * @param committed the highest commit index among their first answers
  * @param doubtful nodes whose store may lack its last write
+ * @param disks the room of the nodes; enough on those that are not named
  */
 record Majority(
     MappedPartition partition,
     Map<ReplicaId, PartitionStatus> statuses,
     long committed,
-    Set<NodeId> doubtful) {
+    Set<NodeId> doubtful,
+    Map<NodeId, DiskRoom> disks) {
 
   /** Judges by the first answers. */
   static Majority of(MappedPartition partition, List<PartitionStatus> answers) {
     long committed = answers.stream().mapToLong(PartitionStatus::commitIndex).max().orElse(0);
-    return new Majority(partition, Map.of(), committed, Set.of()).with(answers);
+    return new Majority(partition, Map.of(), committed, Set.of(), Map.of()).with(answers);
   }
 
   /** Judges by later answers instead, but against the same index. */
   Majority with(List<PartitionStatus> answers) {
     Map<ReplicaId, PartitionStatus> later = new HashMap<>();
     answers.forEach(status -> later.put(status.replica(), status));
-    return new Majority(partition, later, committed, doubtful);
+    return new Majority(partition, later, committed, doubtful, disks);
   }
 
   /** Leaves out deferred replicas on some nodes: they would vote only while all others are up. */
   Majority doubting(Set<NodeId> nodes) {
-    return new Majority(partition, statuses, committed, nodes);
+    return new Majority(partition, statuses, committed, nodes, disks);
+  }
+
+  /** Takes the room on the disks of the nodes into account. */
+  Majority withDisks(Map<NodeId, DiskRoom> room) {
+    return new Majority(partition, statuses, committed, doubtful, room);
   }
 
   /** Tells whether a replica is behind, as any is for a moment under load or after its start. */
@@ -111,16 +122,46 @@ record Majority(
 
   private Optional<String> shortage(
       String kind, List<ReplicaId> voters, @Nullable PartitionStatus leader, Set<NodeId> without) {
-    List<String> missing =
-        voters.stream().flatMap(voter -> absence(voter, leader, without).stream()).toList();
+    List<String> missing = new ArrayList<>();
+    List<NodeId> counted = new ArrayList<>();
+    for (ReplicaId voter : voters) {
+      absence(voter, leader, without)
+          .or(() -> lackOfRoom(nodeOf(voter), without))
+          .ifPresentOrElse(missing::add, () -> counted.add(nodeOf(voter)));
+    }
     int needed = voters.size() / 2 + 1;
-    int left = voters.size() - missing.size();
+    int left = counted.size();
     return left >= needed
-        ? Optional.empty()
+        ? lackOfWriter(counted)
         : Optional.of(
             "%s needs %d of its %d %s and has %d: %s"
                 .formatted(
                     partition.id(), needed, voters.size(), kind, left, String.join(", ", missing)));
+  }
+
+  private NodeId nodeOf(ReplicaId voter) {
+    return Objects.requireNonNull(partition.replica(voter)).node();
+  }
+
+  /** Only the permission to stop a node needs proof that the other disks have room. */
+  private Optional<String> lackOfRoom(NodeId node, Set<NodeId> without) {
+    DiskRoom room = disks.get(node);
+    if (room == DiskRoom.NONE) {
+      return Optional.of(node + " has a full disk and stores no writes");
+    }
+    return room == DiskRoom.UNTOLD && !without.isEmpty()
+        ? Optional.of(node + " has not told whether its disk has room")
+        : Optional.empty();
+  }
+
+  /** A majority takes no writes unless one of its voters has the room to lead. */
+  private Optional<String> lackOfWriter(List<NodeId> voters) {
+    return !partition.id().equals(ClusterMap.SYSTEM)
+            && voters.stream().allMatch(node -> disks.get(node) == DiskRoom.LOW)
+        ? Optional.of(
+            "%s has no voter that can take writes as its leader: less than min-free-disk is free on %s"
+                .formatted(partition.id(), voters))
+        : Optional.empty();
   }
 
   /** The reason why a voter does not count; empty if it does. */

@@ -36,7 +36,8 @@ import org.raftactors.cluster.system.MappedReplica;
 /**
  * One survey of the majorities of all partitions. It asks the replicas themselves, by a message
  * that every release answers, and a bounded number at a time. In a large cluster, each node first
- * tells of all its replicas at rest together. It changes nothing.
+ * tells of all its replicas at rest together. Each node also tells how much room its disk has. The
+ * survey changes nothing.
  */
 final class MajoritySurvey {
 
@@ -58,6 +59,7 @@ final class MajoritySurvey {
   private final Executor later;
   private final Map<NodeId, Map<PartitionId, PartitionStatus>> atRest = new ConcurrentHashMap<>();
   private final Set<NodeId> doubtful = ConcurrentHashMap.newKeySet();
+  private final Map<NodeId, DiskRoom> disks = new ConcurrentHashMap<>();
 
   /** Prepares a survey in which the replicas on some nodes do not count. */
   MajoritySurvey(ActorSystem<?> system, NodeState state, Addresses addresses, Set<NodeId> without) {
@@ -93,26 +95,36 @@ final class MajoritySurvey {
     Map<PartitionId, NodeId> leaders = new HashMap<>();
     Consumer<Majority> note =
         majority -> {
-          majority.doubting(doubtful).problem(without).ifPresent(problems::add);
+          majority.doubting(doubtful).withDisks(disks).problem(without).ifPresent(problems::add);
           majority.leaderNode().ifPresent(node -> leaders.put(majority.partition().id(), node));
         };
-    CompletionStage<?> done =
-        all(map.nodes().stream().filter(this::tellsTogether).map(this::fetchAtRest));
+    List<MappedNode> telling = map.nodes().stream().filter(this::tellsFacts).toList();
+    CompletionStage<?> told =
+        all(telling.stream().map(state.isLarge() ? this::fetchAtRest : this::fetchDisk));
+    CompletionStage<?> done = state.isLarge() ? told : CompletableFuture.completedStage(telling);
     for (int from = 0; from < partitions.size(); from += BATCH) {
       List<MappedPartition> batch =
           partitions.subList(from, Math.min(from + BATCH, partitions.size()));
       done =
           done.thenComposeAsync(
                   before -> all(batch.stream().map(this::judge)), system.executionContext())
-              .thenAccept(judged -> judged.forEach(note));
+              .thenAcceptBoth(told, (judged, facts) -> judged.forEach(note));
     }
     return done.thenApplyAsync(last -> new ClusterReadiness(problems, leaders));
   }
 
-  private boolean tellsTogether(MappedNode node) {
-    return state.isLarge()
-        && state.presence().isPresent(node.id())
-        && !state.releases().isFirstRelease(node.id());
+  private boolean tellsFacts(MappedNode node) {
+    return state.presence().isPresent(node.id()) && !state.releases().isFirstRelease(node.id());
+  }
+
+  private CompletionStage<Done> fetchDisk(MappedNode node) {
+    return new FactsInquiry(system, state, addresses, node, Optional.of(ClusterMap.SYSTEM))
+        .ask()
+        .thenApply(
+            answer -> {
+              disks.put(node.id(), DiskRoom.of(answer));
+              return Done.getInstance();
+            });
   }
 
   private CompletionStage<Done> fetchAtRest(MappedNode node) {
@@ -126,6 +138,7 @@ final class MajoritySurvey {
                   .filter(status -> status.deferred() || status.asleep())
                   .forEach(status -> statuses.put(status.partition(), status));
               atRest.put(node.id(), statuses);
+              disks.put(node.id(), DiskRoom.of(answer));
               // Without its facts, nothing shows that the store of a node is whole.
               if (answer.kind() != NodeAnswer.Kind.TOLD
                   || answer

@@ -28,6 +28,12 @@ public final class MapChanges {
   /** Between two attempts, and between two looks at the map of this node. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
+  /** Least time for a retry after a rejection for lack of room: one that is cut off is in doubt. */
+  private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
+
+  /** Time for leaders with full disks to hand over, after which no further leader is awaited. */
+  private static final Duration HAND_OVERS = Duration.ofSeconds(10);
+
   private static final SystemAnswer TOO_LARGE =
       new SystemAnswer.Refused(
           SystemAnswer.Reason.INVALID,
@@ -56,7 +62,8 @@ public final class MapChanges {
    * @param change gives the command for a map; empty if that is as it should be
    * @param within time for all attempts
    * @return the decision, which this node's map has taken in by then, as a rule; fails with a
-   *     {@link TimeoutException} if it is not known, and then the change may still happen
+   *     {@link TimeoutException} if it is not known, and then the change may still happen, unless
+   *     that is a {@link NotChangedException}
    */
   public CompletionStage<SystemAnswer> change(
       Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
@@ -104,22 +111,29 @@ public final class MapChanges {
   /** One change, with one attempt at a time. */
   private final class Request {
     private final Function<ClusterMap, Optional<SystemCommand>> change;
+    private final long began = System.nanoTime();
     private final long end;
     private final boolean repeatable;
     private boolean mayBeDone;
 
+    /** True if the last attempt met a full disk. Retries make its leader hand over. */
+    private boolean lacksRoom;
+
     Request(
         Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
       this.change = change;
-      this.end = System.nanoTime() + within.toNanos();
+      this.end = began + within.toNanos();
       this.repeatable = repeatable;
     }
 
     CompletionStage<SystemAnswer> attempt() {
       ClusterMap map = state.map();
       Duration left = Duration.ofNanos(end - System.nanoTime());
-      if (left.isNegative() || left.isZero() || (mayBeDone && !repeatable)) {
-        return CompletableFuture.failedStage(timedOut(mayBeDone));
+      if (left.compareTo(lacksRoom ? LAST_ATTEMPT : Duration.ZERO) <= 0
+          || (lacksRoom && System.nanoTime() - began > HAND_OVERS.toNanos())
+          || (mayBeDone && !repeatable)) {
+        return CompletableFuture.failedStage(
+            mayBeDone ? inDoubt() : new NotChangedException(lacksRoom));
       } else if (map.version() < 1) {
         return again();
       }
@@ -141,6 +155,9 @@ public final class MapChanges {
                   return CompletableFuture.completedStage(TOO_LARGE);
                 }
                 mayBeDone |= outcome instanceof ProposalResult.Unknown;
+                lacksRoom =
+                    outcome instanceof ProposalResult.Rejected<byte[]> refusal
+                        && refusal.reason() == RejectReason.NO_SPACE;
                 return again();
               });
     }
@@ -181,12 +198,9 @@ public final class MapChanges {
             .thenComposeAsync(wanted -> known(wanted, end), later);
   }
 
-  private static TimeoutException timedOut(boolean mayBeDone) {
+  private static TimeoutException inDoubt() {
     return new TimeoutException(
-        mayBeDone
-            ? "the leader of the system partition has not answered in time: the change may have"
-                + " been made, or may still be. Look at the nodes, and ask again if it was not"
-            : "the system partition has no leader that this node can reach, so nothing was changed:"
-                + " most of the nodes must be up, and run a release that has one");
+        "the leader of the system partition has not answered in time: the change may have been"
+            + " made, or may still be. Look at the nodes, and ask again if it was not");
   }
 }

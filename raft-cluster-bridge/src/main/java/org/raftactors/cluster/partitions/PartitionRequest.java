@@ -14,6 +14,7 @@ import org.raftactors.cluster.PartitionChange.Reason;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.node.NotChangedException;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemAnswer;
@@ -129,11 +130,14 @@ public final class PartitionRequest {
   }
 
   private PartitionChange failed(Throwable failure) {
+    if (failure.getCause() instanceof NotChangedException certain && certain.lacksRoom()) {
+      return new PartitionChange.Refused(Reason.OTHER, Restoration.reason(failure));
+    }
     String cause =
         failure.getCause() instanceof TimeoutException
             ? "the system partition has not answered this node in time"
             : Restoration.reason(failure);
-    return last == null
+    return last == null || failure.getCause() instanceof NotChangedException
         ? new PartitionChange.Refused(
             Reason.UNAVAILABLE,
             cause

@@ -29,6 +29,7 @@ public final class RocksDbLogStore implements LogStore {
   private final Function<String, Optional<String>> lost;
   private final MissedEnd missedEnd;
   private final BooleanSupplier mayPromise;
+  private final boolean usesReserve;
 
   RocksDbLogStore(ActorSystem<?> system) {
     this(
@@ -57,6 +58,25 @@ public final class RocksDbLogStore implements LogStore {
     String path = StorageSettings.storePath(system.settings().config());
     this.store = RocksDbStores.get(system).store(path);
     this.cleanup = new RocksDbCleanup(system, path);
+    this.usesReserve = false;
+  }
+
+  private RocksDbLogStore(RocksDbLogStore ordinary) {
+    this.mayPromise = ordinary.mayPromise;
+    this.lost = ordinary.lost;
+    this.missedEnd = ordinary.missedEnd;
+    this.store = ordinary.store;
+    this.cleanup = ordinary.cleanup;
+    this.usesReserve = true;
+  }
+
+  /**
+   * Returns the same services for the system partition, which takes proposals until only half of
+   * {@code min-free-disk} is left. Its commands are small, and they are the way out of a full disk:
+   * a node joins, replicas move, a partition is removed.
+   */
+  public LogStore forSystemPartition() {
+    return new RocksDbLogStore(this);
   }
 
   @Override
@@ -92,7 +112,7 @@ public final class RocksDbLogStore implements LogStore {
 
   @Override
   public boolean hasRoom(ActorSystem<?> system) {
-    return store.pressure() == StorePressure.NONE;
+    return usesReserve ? hasRoomToFinish(system) : store.pressure() == StorePressure.NONE;
   }
 
   @Override
@@ -102,10 +122,12 @@ public final class RocksDbLogStore implements LogStore {
 
   @Override
   public Set<String> tags(boolean changesVote, boolean hasCommands) {
+    // A command that was taken just above the limit must not be refused by the store.
+    boolean reserved = usesReserve || !hasCommands;
     if (changesVote) {
-      return hasCommands ? MARKED : BOTH;
+      return reserved ? BOTH : MARKED;
     }
-    return hasCommands ? Set.of() : RESERVED;
+    return reserved ? RESERVED : Set.of();
   }
 
   @Override

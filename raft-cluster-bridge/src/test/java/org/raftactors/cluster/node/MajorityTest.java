@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -201,5 +202,31 @@ class MajorityTest {
         .contains("p1 needs 2 of its 3 voters and has 1: n1 does not answer, n2 is to stop");
     assertThat(answering(leader, second, third).problem(without("n2")))
         .contains("p1 needs 2 of its 3 voters and has 1: n2 is to stop, n3 is catching up");
+  }
+
+  @Test
+  void voterWithAFullDisk_doesNotCount() {
+    Majority all =
+        answering(leader, second, third).withDisks(Map.of(new NodeId("n3"), DiskRoom.NONE));
+    assertThat(all.problem(without())).isEmpty();
+    assertThat(all.problem(without("n3"))).isEmpty();
+    assertThat(all.problem(without("n1")).orElseThrow())
+        .endsWith("n1 is to stop, n3 has a full disk and stores no writes");
+  }
+
+  @Test
+  void onlyVoterWithRoomToLead_cannotBeSpared() {
+    Majority all =
+        answering(leader, second, third)
+            .withDisks(Map.of(new NodeId("n2"), DiskRoom.LOW, new NodeId("n3"), DiskRoom.LOW));
+    assertThat(all.problem(without("n2"))).isEmpty();
+    assertThat(all.problem(without("n1")).orElseThrow()).endsWith("is free on [n2, n3]");
+  }
+
+  @Test
+  void untoldDisk_forbidsOnlyAStop() {
+    Majority two = answering(leader, second).withDisks(Map.of(new NodeId("n2"), DiskRoom.UNTOLD));
+    assertThat(two.problem(without())).isEmpty();
+    assertThat(two.problem(without("n3")).orElseThrow()).contains("n2 has not told");
   }
 }

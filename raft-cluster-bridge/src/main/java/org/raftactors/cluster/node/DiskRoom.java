@@ -1,0 +1,29 @@
+package org.raftactors.cluster.node;
+
+import org.raftactors.cluster.explain.NodeAnswer;
+
+/** The room on the disk of a node, by what it allows the replicas there to do. */
+enum DiskRoom {
+  /** They can lead and follow. A node of release 0.1.0 does not tell, and is assumed to. */
+  ENOUGH,
+  /** They store writes as followers, but take none as leaders, except in the system partition. */
+  LOW,
+  /** They store no writes. */
+  NONE,
+  /** The node has not answered in time. */
+  UNTOLD;
+
+  static DiskRoom of(NodeAnswer answer) {
+    NodeAnswer.Kind kind = answer.kind();
+    if (kind == NodeAnswer.Kind.BUSY
+        || kind == NodeAnswer.Kind.SILENT
+        || kind == NodeAnswer.Kind.ONLY_HEARD) {
+      return UNTOLD;
+    }
+    return answer
+        .facts()
+        .disk()
+        .map(disk -> disk.full() ? NONE : disk.low() ? LOW : ENOUGH)
+        .orElse(ENOUGH);
+  }
+}
