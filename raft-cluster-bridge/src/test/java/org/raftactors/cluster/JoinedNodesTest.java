@@ -66,6 +66,21 @@ class JoinedNodesTest {
     }
   }
 
+  @Test
+  void node_joins_whileAFounderThatNeverWroteItsLevelIsDown() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+      List<String> first = List.of("n1", "n2", "n3");
+      cluster.founder("n1", first);
+      cluster.founder("n2", first);
+      // It answers hellos at once, but would write its level only after eight intervals.
+      cluster.founder("n3", first, "raft-actors.node.hello-interval = 1m");
+      cluster.all().forEach(each -> TestCluster.done(each.started()));
+      cluster.down("n3");
+
+      assertThat(cluster.join("n4", "", "n1").started().toCompletableFuture()).succeedsWithin(LONG);
+    }
+  }
+
   /** Pekko would wait for the lost one, and neither take in the new one nor let others out. */
   @Test
   void lostNode_leavesThePekkoCluster_whenAnotherOneReplacesIt() {

@@ -124,13 +124,8 @@ final class Admissions {
   /** The map of a new cluster has level 0 for each node, until that has written its own into it. */
   private String textOf(SystemAnswer.Refused refused) {
     ClusterMap map = setup.state().map();
-    Releases releases = setup.state().releases();
-    boolean allKnowMembers =
-        map.nodes().stream()
-            .filter(node -> node.standing() != NodeStanding.GONE)
-            .allMatch(node -> releases.level(node) >= ClusterMap.MEMBERS_LEVEL);
-    return refused.reason() == Reason.LEVEL_TOO_LOW && map.level() == 0 && allKnowMembers
-        ? "its nodes have yet to write their releases into the cluster's map"
+    return refused.reason() == Reason.LEVEL_TOO_LOW && map.level() == 0
+        ? setup.state().releases().missingLevels(map).orElse(refused.text())
         : refused.text();
   }
 

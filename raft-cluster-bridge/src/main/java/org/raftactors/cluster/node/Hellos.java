@@ -301,7 +301,8 @@ final class Hellos {
       return false;
     }
     if (!hello.to().equals(self)) {
-      if (!hello.to().equals(replaces)) { // that one may have had this address
+      // This node may have the address of the node that it replaces, or of another that it greets.
+      if (!hello.to().equals(replaces) && !from.equals(self)) {
         misaddressed(hello);
       }
       return false;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -167,6 +168,7 @@ final class Upkeep {
       return;
     }
     introduce(own);
+    introduceSilent();
     if (!own.mayLead() && draining.isDone()) {
       draining =
           HandOver.forDrain(context.getSystem(), setup.state(), drains++, PATIENCE)
@@ -216,6 +218,15 @@ final class Upkeep {
     if (introduction(setup.state().map()).isPresent()
         && own.store().equals(setup.store().storeId().toString())) {
       var unused = setup.changes().change(this::introduction, PATIENCE);
+    }
+  }
+
+  private void introduceSilent() {
+    NodeState state = setup.state();
+    Function<ClusterMap, Optional<SystemCommand>> next =
+        map -> state.releases().introductionOfSilent(map, state.presence()::isPresent);
+    if (reporting.isDone() && next.apply(state.map()).isPresent()) {
+      reporting = setup.changes().change(next, PATIENCE).toCompletableFuture();
     }
   }
 
