@@ -114,7 +114,10 @@ final class Elections {
   void onPreVoteRequest(ReplicaId from, PreVoteRequest request) {
     state.caution.shows(from, request);
     state.candidateShows(request.last());
-    if (state.caution.isMiscountedIn(state.term()) && !state.caution.allows(from, request.last())) {
+    boolean mayWin =
+        state.caution.allows(from, request.last())
+            && request.last().isAtLeastAsUpToDateAs(state.log.last());
+    if (state.caution.isMiscountedIn(state.term()) && !mayWin) {
       // Only logs of later terms count. The refusal takes the sender to such a term.
       state.enterTerm(state.term() + 1, null);
       state.become(Role.FOLLOWER, null, false);

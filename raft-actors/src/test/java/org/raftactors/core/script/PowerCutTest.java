@@ -137,6 +137,23 @@ class PowerCutTest {
         .matches(each -> each.hasTermAt(x.index(), x.term()));
   }
 
+  @Test
+  void twoVoters_elect_whenTheCautiousOneHasTheLongerLog() {
+    ScriptCluster cluster = ledByR1(Configuration.ofVoters(List.of(R1, R2)));
+    ScriptReplica leader = cluster.replica(R1);
+    cluster.crash(cluster.replica(R2), false);
+    cluster.propose(leader, List.of("kept"));
+    cluster.propose(leader, List.of("torn"));
+    cluster.crash(leader, false);
+    leader.forgetLast();
+    cluster.network().held().clear();
+
+    cluster.startAll();
+    cluster.run(60 * SECOND);
+
+    assertThat(leaders(cluster)).containsExactly(leader);
+  }
+
   /** The child of a split that got no seed is a voter for the others, but knows of no members. */
   @Test
   void replicaWithoutMembers_showsItsLog_whenACautiousReplicaAsks() {
