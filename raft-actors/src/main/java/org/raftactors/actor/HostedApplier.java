@@ -1,5 +1,7 @@
 package org.raftactors.actor;
 
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -29,6 +31,7 @@ final class HostedApplier<C, R> {
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
+  private final CommandCheck check;
   private final ReplicaLookup lookup;
   private final ResultBudget.Share memory;
   private final TableBudget.Share rows;
@@ -47,6 +50,7 @@ final class HostedApplier<C, R> {
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
+    this.check = new CommandCheck(start.blueprint(), new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class)));
     this.state = start.hosted();
     this.memory = ResultBudget.get(system).join();
     this.rows = TableBudget.get(system).join();
@@ -100,6 +104,21 @@ final class HostedApplier<C, R> {
         lookup.holdsThirdReleaseState();
       }
     }
+  }
+
+  /** Finds the timers to fire. A command that cannot be read would block the whole partition. */
+  List<HostedEntry.Fire> due(HostMessage.FindDue find) {
+    List<HostedEntry.Fire> readable = new ArrayList<>();
+    for (HostedEntry.Fire timer : state.due(find.logMillis(), find.maxCount(), find.maxBytes())) {
+      if (check.readsDeferred(timer.body(), "leaves a timer pending that is due")) {
+        readable.add(timer);
+      } else {
+        state.setAside(timer);
+        changed = true;
+      }
+    }
+    publish();
+    return readable;
   }
 
   Outcome apply(

@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.raftactors.monitoring.ReplicaMonitor;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
@@ -17,6 +18,7 @@ final class HostedWork {
   private final RaftCore core;
   private final Answers answers;
   private final UnansweredRequests.Progress host;
+  private final ReplicaMonitor monitor;
   private final TicketCommits commits;
   private final HostedIntake intake;
   private final TimerFiring timers;
@@ -33,6 +35,7 @@ final class HostedWork {
       UnansweredRequests unanswered) {
     this.core = core;
     this.answers = answers;
+    this.monitor = incarnation.monitor();
     this.host = unanswered.progress();
     this.commits = new TicketCommits(incarnation, core, answers);
     this.admission =
@@ -78,7 +81,9 @@ final class HostedWork {
   /** Called after each input of the core, before its effects are executed. */
   void stepEnded(long now) {
     intake.stepEnded(now);
-    timers.advance(progress().nextDueMillis(), now);
+    HostedProgress progress = progress();
+    timers.advance(progress.nextDueMillis(), now);
+    monitor.unreadableTimers(progress.timersAside());
     quiet.advance(progress(), now);
     if ((commits.areWaiting() || admission.areWaiting()) && core.role() != Role.LEADER) {
       refuseWaiting(answers.rejected(Refusal.NOT_LEADER, core.leader(), 0));

@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import java.util.Optional;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
@@ -19,6 +20,7 @@ final class SnapshotReports {
   void happened(SnapshotEvent event) {
     Monitor node = monitor.node();
     if (event instanceof SnapshotEvent.Saved saved) {
+      monitor.snapshotEnded(Optional.empty());
       node.count(Counter.SNAPSHOTS_TAKEN);
       node.count(Counter.SNAPSHOT_BYTES_WRITTEN, saved.snapshot().sizeBytes());
       report(
@@ -28,6 +30,7 @@ final class SnapshotReports {
               + saved.snapshot().sizeBytes()
               + " bytes");
     } else if (event instanceof SnapshotEvent.SaveFailed failed && !failed.permanent()) {
+      monitor.snapshotEnded(Optional.of(failed.reason()));
       node.count(Counter.SNAPSHOTS_FAILED);
     } else if (event instanceof SnapshotEvent.SendEnded ended) {
       sendEnded(ended);
@@ -43,6 +46,7 @@ final class SnapshotReports {
               monitor.name(failed.from()),
               failed.reason());
     } else if (event instanceof SnapshotEvent.Installed installed) {
+      monitor.snapshotEnded(Optional.empty());
       report("installed snapshot " + installed.snapshot().name());
     }
   }

@@ -198,7 +198,7 @@ final class StateMachineHost<C, Q, R> {
     } else if (message instanceof HostMessage.FindDue find) {
       shell.tell(
           new ShellMessage.Due(
-              hosted.state().due(find.logMillis(), find.maxCount(), find.maxBytes())));
+              hosted.due(find)));
     } else if (message instanceof HostMessage.Compacted compacted) {
       hosted.compactedTo(compacted.index());
     } else if (message instanceof HostMessage.Staged staged) {

@@ -134,6 +134,17 @@ public final class Monitor implements Extension {
     return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::size);
   }
 
+  /**
+   * Tells what a replica cannot do, although it serves.
+   *
+   * @param partition any partition
+   * @return {@link Setbacks#NONE} also if there is no such replica here
+   */
+  public Setbacks setbacks(PartitionId partition) {
+    ReplicaMonitor replica = replicas.get(partition);
+    return replica == null ? Setbacks.NONE : replica.setbacks();
+  }
+
   /** {@return the last status of each replica that is not at rest; the others cost nothing} */
   public List<PartitionStatus> active() {
     return active.stream().map(ReplicaMonitor::status).toList();

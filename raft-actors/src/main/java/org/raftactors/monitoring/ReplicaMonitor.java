@@ -38,6 +38,7 @@ public final class ReplicaMonitor {
 
   private volatile Published published;
   private volatile long term;
+  private volatile Setbacks setbacks = Setbacks.NONE;
   private volatile @Nullable StateSize size;
 
   ReplicaMonitor(
@@ -114,6 +115,30 @@ public final class ReplicaMonitor {
 
   @Nullable StateSize size() {
     return size;
+  }
+
+  /**
+   * Shows the timers that the replica cannot fire. Called on its thread, after each step.
+   *
+   * @param count their number
+   */
+  public void unreadableTimers(int count) {
+    if (count != setbacks.unreadableTimers()) {
+      setbacks = new Setbacks(count, setbacks.snapshotFailure());
+    }
+  }
+
+  /**
+   * Shows the outcome of an attempt at a snapshot. Called on the replica's thread.
+   *
+   * @param failure empty after a success
+   */
+  public void snapshotEnded(Optional<String> failure) {
+    setbacks = new Setbacks(setbacks.unreadableTimers(), failure);
+  }
+
+  Setbacks setbacks() {
+    return setbacks;
   }
 
   /** Counts a candidacy. */

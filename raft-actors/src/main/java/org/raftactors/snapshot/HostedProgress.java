@@ -14,14 +14,15 @@ import org.raftactors.core.log.LogEntry;
  * @param skipped the hosted entries that had no effect
  * @param knownAfter the index above which that is complete
  * @param nextDueMillis log time of the next timer, {@link Long#MAX_VALUE} without one
+ * @param timersAside number of due timers whose commands this replica cannot read
  * @param usage the size of the table
  * @param expiry the time until something in the table expires
  */
 public record HostedProgress(
-    Skipped skipped, long knownAfter, long nextDueMillis, TableUsage usage, Expiry expiry) {
+    Skipped skipped, long knownAfter, long nextDueMillis, int timersAside, TableUsage usage, Expiry expiry) {
   /** Before anything is applied. */
   public static final HostedProgress NONE =
-      new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE, TableUsage.NONE, Expiry.NONE);
+      new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE, 0, TableUsage.NONE, Expiry.NONE);
 
   /**
    * Finds the commands that an entry gave to the state machine.

@@ -207,10 +207,19 @@ public final class HostedState {
     return table.due(logMillis, maxCount, maxBytes);
   }
 
+  /**
+   * Leaves a timer pending, but no longer counts it as due at this replica.
+   *
+   * @param timer as {@link #due} has given it
+   */
+  public void setAside(HostedEntry.Fire timer) {
+    table.setAside(timer);
+  }
+
   /** {@return the part that other threads may see, as of now} */
   public HostedProgress progress() {
     return new HostedProgress(
-        table.skipped(), knownAfter, table.nextDueMillis(), table.usage(), table.expiry());
+        table.skipped(), knownAfter, table.nextDueMillis(), table.timersAside(), table.usage(), table.expiry());
   }
 
   /**

@@ -260,6 +260,23 @@ public final class HostedTable {
         || (state != null && (state.ids.hadOwner() || state.timers.pending.hadOwner()));
   }
 
+  /**
+   * Stops offering a timer as due. The timer stays pending: it is in each image, can be cancelled
+   * or replaced, and fires by the entry of another leader.
+   *
+   * @param timer as {@link #due} has given it
+   */
+  public void setAside(Fire timer) {
+    if (state != null) {
+      state.timers.setAside(timer);
+    }
+  }
+
+  /** {@return the number of pending timers that were set aside} */
+  public int timersAside() {
+    return state == null ? 0 : state.timers.pending.sizeAside();
+  }
+
   /** {@return the entries so far whose commands were not applied} */
   public Skipped skipped() {
     return skipped;

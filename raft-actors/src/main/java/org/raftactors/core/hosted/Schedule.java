@@ -14,6 +14,10 @@ final class Schedule {
           Comparator.comparingLong(Deferred::dueMillis)
               .thenComparingLong(Deferred::index)
               .thenComparing(OwnedRows.ORDER));
+
+  /** Those that this replica passes over. No entry is decided by that, so replicas may differ. */
+  private final TreeSet<Deferred> aside = new TreeSet<>(byDue.comparator());
+
   private long bytes;
 
   int size() {
@@ -59,7 +63,18 @@ final class Schedule {
   void remove(Deferred deferred) {
     byKey.remove(deferred);
     byDue.remove(deferred);
+    aside.remove(deferred);
     bytes -= deferred.packed().length;
+  }
+
+  /** Keeps a command, but leaves it out of {@link #first} and {@link #inOrder}. */
+  void setAside(Deferred deferred) {
+    byDue.remove(deferred);
+    aside.add(deferred);
+  }
+
+  int sizeAside() {
+    return aside.size();
   }
 
   @Nullable Deferred first() {
@@ -71,6 +86,11 @@ final class Schedule {
   }
 
   List<Deferred> rows() {
-    return List.copyOf(byDue);
+    if (aside.isEmpty()) {
+      return List.copyOf(byDue);
+    }
+    TreeSet<Deferred> all = new TreeSet<>(byDue);
+    all.addAll(aside);
+    return List.copyOf(all);
   }
 }

@@ -68,6 +68,14 @@ final class Timers {
     return outcome;
   }
 
+  void setAside(Fire entry) {
+    for (Deferred timer : pending.findAll(new Key(entry.position(), entry.timer()))) {
+      if (entry.body().equals(timer.body())) {
+        pending.setAside(timer);
+      }
+    }
+  }
+
   List<Fire> due(long logMillis, int maxCount, long maxBytes) {
     List<Fire> due = new ArrayList<>();
     long bytes = 0;

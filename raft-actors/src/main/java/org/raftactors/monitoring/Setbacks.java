@@ -1,0 +1,16 @@
+package org.raftactors.monitoring;
+
+import java.util.Optional;
+
+/**
+ * Work that a replica cannot do, although it serves.
+ *
+ * @param unreadableTimers number of due timers that it has left pending as the leader, because its
+ *     codec cannot read their commands
+ * @param snapshotFailure reason why its last attempt at a snapshot failed; empty after a success
+ */
+public record Setbacks(int unreadableTimers, Optional<String> snapshotFailure) {
+
+  /** Of a replica that can do everything. */
+  public static final Setbacks NONE = new Setbacks(0, Optional.empty());
+}
