@@ -3,6 +3,7 @@ package org.raftactors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -12,6 +13,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.raftactors.actor.PartitionParent;
 import org.raftactors.actor.ReplicaBlueprint;
 import org.raftactors.actor.ReplicaEnvironment;
+import org.raftactors.actor.StorageDiscard;
 import org.raftactors.actor.UndeliveredRequests;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.SnapshotLimits;
@@ -118,6 +120,32 @@ public final class RaftPartition {
               }
             },
             SnapshotLimits.get(system).blocking());
+  }
+
+  /**
+   * The same, and then calls {@link StateMachineFactory#discard} once the replica's last state
+   * machine is closed. Do not use it while another replica of the partition needs that storage. A
+   * replica that is started after this call, with the same {@link ReplicaLookup#node()}, waits for
+   * the deletion.
+   *
+   * @param system actor system that the replica belongs to
+   * @param settings of the partition
+   * @param spec the replica, whose actor has stopped
+   * @param logStore the storage behind the journal
+   * @param factory deletes the state machine's own storage
+   * @param node as in the replica's {@link ReplicaLookup#node()}, which is empty by default
+   * @return completed when its data is gone; fails if the application throws, or hangs for {@code
+   *     apply-stall-timeout}. Retry after a failure or a crash
+   */
+  public static CompletionStage<Done> end(
+      ActorSystem<?> system,
+      PartitionSettings settings,
+      ReplicaSpec spec,
+      LogStore logStore,
+      StateMachineFactory<?, ?, ?> factory,
+      Optional<String> node) {
+    return StorageDiscard.after(
+        system, settings, spec, factory, node, () -> end(system, settings, spec, logStore));
   }
 
   /**

@@ -98,6 +98,17 @@ public interface ReplicaLookup {
   default void holdsThirdReleaseState() {}
 
   /**
+   * Names the node of a replica that shares the state machine's own storage with the earlier and
+   * later replicas of its partition on that node. They take turns: a state machine is made only
+   * after that of the replica before is closed. Never changes.
+   *
+   * @return empty if the replica shares its storage with no other
+   */
+  default Optional<String> node() {
+    return Optional.empty();
+  }
+
+  /**
    * Names the node that wakes the replica. Asked at each of its starts.
    *
    * @return empty if there is none: then the replica never sleeps

@@ -27,10 +27,14 @@ public interface StateMachineFactory<C, Q, R> {
   StateMachine<C, Q, R> create(PartitionId partition);
 
   /**
-   * Deletes what a state machine has kept in storage of its own, if there is any. Called before a
-   * replica begins that joins its partition: another one of the partition may have been here
-   * before, and what it has left does not fit to a log without entries. Not called for a replica
-   * that has data, nor for the first ones of a partition.
+   * Deletes what a state machine has kept in storage of its own, if there is any. A node calls it
+   * when its replica of the partition has ended by a move, merge or removal, unless a successor of
+   * that replica is on the node. It is also called before a replica that joins its partition
+   * begins, because storage that an earlier replica has left does not fit a log without entries.
+   *
+   * <p>No state machine of the partition is open during the call, which may block. The deletion
+   * should be durable when it returns. After a crash or an exception it is called again, so it must
+   * cope with storage that is missing or partly deleted.
    *
    * @param partition partition that the state machine belongs to
    */

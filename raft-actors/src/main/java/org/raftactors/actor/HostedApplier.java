@@ -1,7 +1,5 @@
 package org.raftactors.actor;
 
-import org.raftactors.monitoring.ThrottledLog;
-import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -14,8 +12,10 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.snapshot.HostedState;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies hosted entries: the table decides, and the state machine gets what it lets through.
@@ -50,7 +50,9 @@ final class HostedApplier<C, R> {
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
-    this.check = new CommandCheck(start.blueprint(), new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class)));
+    this.check =
+        new CommandCheck(
+            start.blueprint(), new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class)));
     this.state = start.hosted();
     this.memory = ResultBudget.get(system).join();
     this.rows = TableBudget.get(system).join();

@@ -1,6 +1,5 @@
 package org.raftactors.actor;
 
-import org.raftactors.monitoring.ReplicaMonitor;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
@@ -8,6 +7,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.snapshot.HostedProgress;
 
 /**

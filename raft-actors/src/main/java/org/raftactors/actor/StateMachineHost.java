@@ -196,9 +196,7 @@ final class StateMachineHost<C, Q, R> {
     } else if (message instanceof HostMessage.FindKnown find) {
       shell.tell(new ShellMessage.Known(find.number(), hosted.state().knows(find.requests())));
     } else if (message instanceof HostMessage.FindDue find) {
-      shell.tell(
-          new ShellMessage.Due(
-              hosted.due(find)));
+      shell.tell(new ShellMessage.Due(hosted.due(find)));
     } else if (message instanceof HostMessage.Compacted compacted) {
       hosted.compactedTo(compacted.index());
     } else if (message instanceof HostMessage.Staged staged) {

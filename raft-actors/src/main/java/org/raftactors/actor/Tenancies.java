@@ -5,8 +5,10 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 
 /**
@@ -22,10 +24,11 @@ public final class Tenancies {
   /**
    * Names the state machine of a replica.
    *
-   * @param persistenceId of the replica
+   * @param user the persistence id of the replica, or its partition and node if the replicas of
+   *     that partition on the node share their storage
    * @param place of its storage: the snapshot directory; the actor system, if there is none
    */
-  private record Key(String persistenceId, Object place) {}
+  private record Key(String user, Object place) {}
 
   /** The first of each is open, the others wait. */
   private final Map<Key, ArrayDeque<Tenancy>> queues = new HashMap<>();
@@ -42,10 +45,20 @@ public final class Tenancies {
 
   /** Asks for the state machine of a replica, in the name of one incarnation. */
   Tenancy request(ActorSystem<?> system, ReplicaBlueprint<?, ?, ?> blueprint) {
-    ReplicaSpec spec = blueprint.spec();
-    Object place = placeOf(blueprint.settings().snapshots().directory());
-    Key key = new Key(spec.persistenceId(), place == null ? system.classicSystem() : place);
-    Tenancy tenancy = new Tenancy(blueprint.label(), instances, over -> pass(key, over));
+    return request(
+        system, blueprint.settings(), blueprint.spec(), blueprint.environment().lookup().node());
+  }
+
+  /** The same for any work on the storage of a replica's state machine. */
+  Tenancy request(
+      ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec, Optional<String> node) {
+    Object place = placeOf(settings.snapshots().directory());
+    String user =
+        node.map(name -> spec.clusterId() + "|" + spec.partition() + "@" + name)
+            .orElse(spec.persistenceId());
+    Key key = new Key(user, place == null ? system.classicSystem() : place);
+    Tenancy tenancy =
+        new Tenancy(spec.partition() + "/" + spec.self(), instances, over -> pass(key, over));
     boolean first;
     synchronized (this) {
       ArrayDeque<Tenancy> queue = queues.computeIfAbsent(key, k -> new ArrayDeque<>());

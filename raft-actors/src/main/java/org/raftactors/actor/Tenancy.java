@@ -33,7 +33,8 @@ final class Tenancy {
   enum Use {
     STARTING("is being made, or restores a snapshot"),
     RUNNING("is in a call of apply, query or snapshot"),
-    VIEW("writes a snapshot");
+    VIEW("writes a snapshot"),
+    DISCARDING("is being deleted by StateMachineFactory.discard");
 
     private final String what;
 

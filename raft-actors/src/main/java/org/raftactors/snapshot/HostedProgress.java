@@ -19,7 +19,12 @@ import org.raftactors.core.log.LogEntry;
  * @param expiry the time until something in the table expires
  */
 public record HostedProgress(
-    Skipped skipped, long knownAfter, long nextDueMillis, int timersAside, TableUsage usage, Expiry expiry) {
+    Skipped skipped,
+    long knownAfter,
+    long nextDueMillis,
+    int timersAside,
+    TableUsage usage,
+    Expiry expiry) {
   /** Before anything is applied. */
   public static final HostedProgress NONE =
       new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE, 0, TableUsage.NONE, Expiry.NONE);

@@ -219,7 +219,12 @@ public final class HostedState {
   /** {@return the part that other threads may see, as of now} */
   public HostedProgress progress() {
     return new HostedProgress(
-        table.skipped(), knownAfter, table.nextDueMillis(), table.timersAside(), table.usage(), table.expiry());
+        table.skipped(),
+        knownAfter,
+        table.nextDueMillis(),
+        table.timersAside(),
+        table.usage(),
+        table.expiry());
   }
 
   /**

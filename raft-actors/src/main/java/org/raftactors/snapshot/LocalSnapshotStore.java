@@ -3,8 +3,10 @@ package org.raftactors.snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionSettings;
@@ -173,6 +175,20 @@ public final class LocalSnapshotStore implements SnapshotStore {
         files.delete(directory.resolve(file));
       }
     }
+  }
+
+  /** Durably removes the directories of the replica and its partition, if they are empty. */
+  void deleteDirectories() throws IOException {
+    Path lowest = directory;
+    try {
+      for (int level = 0; level < 2; level++) {
+        files.delete(lowest);
+        lowest = Objects.requireNonNull(lowest.getParent());
+      }
+    } catch (DirectoryNotEmptyException e) {
+      // It holds another replica of the partition, or files that are not the library's.
+    }
+    files.syncDirectory(lowest);
   }
 
   /** The log may be on the same disk: a snapshot can wait for room, votes and entries cannot. */

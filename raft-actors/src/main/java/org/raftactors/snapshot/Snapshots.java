@@ -121,6 +121,9 @@ public final class Snapshots implements Closeable {
       for (String draft : store.drafts()) {
         store.deleteDraft(draft);
       }
+      if (store instanceof LocalSnapshotStore local) {
+        local.deleteDirectories();
+      }
     }
   }
 

@@ -27,6 +27,7 @@ import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.node.Addresses;
 import org.raftactors.cluster.node.CertifiedNodes;
+import org.raftactors.cluster.node.EndedReplicas;
 import org.raftactors.cluster.node.FactsActor;
 import org.raftactors.cluster.node.HandOver;
 import org.raftactors.cluster.node.MapChanges;
@@ -109,7 +110,7 @@ final class NodeLifecycle {
     RemotingGate.install(system);
   }
 
-  CompletionStage<Started> start(PartitionSpawner spawner) {
+  CompletionStage<Started> start(RaftApplication<?, ?, ?> application) {
     if (!startCalled.compareAndSet(false, true)) {
       return CompletableFuture.failedStage(
           new NodeStartException("node " + settings.self() + " has been started before"));
@@ -125,7 +126,7 @@ final class NodeLifecycle {
     return CompletableFuture.completedFuture(system)
         .thenCompose(
             in -> CompletableFuture.supplyAsync(this::openStore, SnapshotLimits.get(in).blocking()))
-        .thenCompose(opened -> run(opened, spawner))
+        .thenCompose(opened -> run(opened, application))
         .handle(
             (clusterId, failure) -> {
               if (failure != null) {
@@ -223,7 +224,18 @@ final class NodeLifecycle {
     return new MapChanges(state, engine, system.executionContext());
   }
 
-  private CompletionStage<String> run(RocksDbStore opened, PartitionSpawner spawner) {
+  private <C, Q, R> PartitionSpawner spawner(RaftApplication<C, Q, R> application) {
+    return (spec, lookup) ->
+        RaftPartition.create(
+            partitionSettings,
+            spec,
+            application.codecs(),
+            application.factory(),
+            logStore(),
+            lookup);
+  }
+
+  private CompletionStage<String> run(RocksDbStore opened, RaftApplication<?, ?, ?> application) {
     MapChanges made = newChanges();
     changes = made;
     NodeSetup setup =
@@ -233,11 +245,17 @@ final class NodeLifecycle {
             partitionSettings.journalPluginId(),
             partitionSettings.snapshotPluginId(),
             addresses,
-            spawner,
+            spawner(application),
             (spec, lookup, follower) ->
                 SystemPartition.replica(
                     partitionSettings, spec, logStore().forSystemPartition(), lookup, follower),
-            replica -> RaftPartition.end(system, partitionSettings, replica, logStore()),
+            new EndedReplicas(
+                system,
+                partitionSettings,
+                logStore(),
+                application.factory(),
+                settings.self(),
+                opened.directory()),
             new Reshaping(
                 system,
                 settings,

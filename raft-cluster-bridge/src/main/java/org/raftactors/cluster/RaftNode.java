@@ -213,15 +213,7 @@ public final class RaftNode implements Extension {
    *     with {@link NodeStartException}, the actor system is shut down then
    */
   public <C, Q, R> CompletionStage<Started> start(RaftApplication<C, Q, R> application) {
-    return lifecycle.start(
-        (spec, lookup) ->
-            RaftPartition.create(
-                lifecycle.partitionSettings(),
-                spec,
-                application.codecs(),
-                application.factory(),
-                lifecycle.logStore(),
-                lookup));
+    return lifecycle.start(application);
   }
 
   /**

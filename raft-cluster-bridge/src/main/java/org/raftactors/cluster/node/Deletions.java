@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * Deletes the data of replicas that have left this node, one at a time, beside all other work. One
  * that cannot be deleted is tried again, less and less often, and holds up no other. Nothing of it
- * is durable but the mark that each deletion leaves: after a crash, all are deleted again.
+ * is durable: after a crash, each deletion that {@link ReplicaEnding} has not completed is retried.
  */
 final class Deletions {
 
@@ -32,6 +33,7 @@ final class Deletions {
   private final ActorContext<NodeCommand> context;
   private final NodeId self;
   private final ReplicaEnding ending;
+  private final NavigableSet<StoredReplica> stored;
   private @Nullable StoredReplica running;
 
   private final Map<StoredReplica, Failure> failures = new HashMap<>();
@@ -39,7 +41,12 @@ final class Deletions {
   /** Number of intervals so far. */
   private long now;
 
-  Deletions(ActorContext<NodeCommand> context, NodeId self, ReplicaEnding ending) {
+  Deletions(
+      ActorContext<NodeCommand> context,
+      NodeId self,
+      ReplicaEnding ending,
+      NavigableSet<StoredReplica> stored) {
+    this.stored = stored;
     this.context = context;
     this.self = self;
     this.ending = ending;
@@ -76,7 +83,8 @@ final class Deletions {
             ? new ReplicaSpec(cluster.clusterId(), partition, id, List.of(id))
             : known.spec(cluster.clusterId(), id, LogPosition.ZERO);
     context.pipeToSelf(
-        ending.end(spec), (done, failure) -> new NodeCommand.ReplicaEnded(replica, failure));
+        ending.end(spec, HostingRules.isLastHere(map, replica, stored)),
+        (done, failure) -> new NodeCommand.ReplicaEnded(replica, failure));
   }
 
   /** A deletion has ended. Returns whether the data is gone. */

@@ -57,6 +57,7 @@ final class Hosting {
   private final NodeId self;
   private final PartitionSpawner spawner;
   private final SystemSpawner systemSpawner;
+  private final ReplicaEnding ending;
   private final Deletions deletions;
   private final Children children;
   private final MergeWatch merges;
@@ -97,7 +98,8 @@ final class Hosting {
             (delay, replica) -> context.scheduleOnce(delay, replica, StartReplica.now()));
     this.spawner = spawner;
     this.systemSpawner = systemSpawner;
-    this.deletions = new Deletions(context, self, ending);
+    this.deletions = new Deletions(context, self, ending, state.stored());
+    this.ending = ending;
     ActorRef<NodeCommand> node = context.getSelf();
     this.children = new Children(state::map, () -> node.tell(new NodeCommand.ParentAdvanced()));
     this.merges = merges;
@@ -134,7 +136,7 @@ final class Hosting {
   void start(NodeRecord of, Map<Long, RestoredAt> begun, Set<StoredReplica> journals) {
     cluster = of;
     positions = begun;
-    stored.addAll(journals);
+    journals.stream().filter(each -> !endedEarlier(each)).forEach(stored::add);
     withJournal = journals;
     children.open(journals);
     follow();
@@ -176,9 +178,19 @@ final class Hosting {
     show();
   }
 
+  /** The old maps that a node replays at its start name replicas that have ended since. */
+  private Optional<ReplicaId> replicaHere(MappedPartition partition) {
+    return HostingRules.replicaHere(partition, self, stored)
+        .filter(id -> !endedEarlier(StoredReplica.of(partition.id(), id)));
+  }
+
+  private boolean endedEarlier(StoredReplica replica) {
+    return cluster != null && ending.endedEarlier(replica.persistenceId(cluster.clusterId()));
+  }
+
   /** Counts the replica that is to run here: all of them do before the first one starts. */
   private void note(MappedPartition partition) {
-    ReplicaId replica = HostingRules.replicaHere(partition, self, stored).orElse(null);
+    ReplicaId replica = replicaHere(partition).orElse(null);
     if (replica != null
         && stored.add(StoredReplica.of(partition.id(), replica))
         && partition.genesis().isFounder(replica)
@@ -228,7 +240,7 @@ final class Hosting {
 
   private void startMissing(NodeRecord of, ClusterMap map, MappedPartition partition) {
     if (!running.containsKey(partition.id())) {
-      HostingRules.replicaHere(partition, self, stored)
+      replicaHere(partition)
           .filter(replica -> !awaitsParent(map, partition, replica))
           .ifPresent(replica -> running.put(partition.id(), spawn(of, partition, replica)));
     } else if (BackgroundStarts.isNeeded(partition)) {
@@ -346,7 +358,7 @@ final class Hosting {
     ClusterMap map = state.map();
     StoredReplica replica = new StoredReplica(partition.value(), hosted.id().value());
     MappedPartition mapped = map.partition(partition);
-    if (mapped != null && HostingRules.replicaHere(mapped, self, stored).isPresent()) {
+    if (mapped != null && replicaHere(mapped).isPresent()) {
       followed = null;
       follow(); // the next replica of the partition has waited
     } else if (HostingRules.hasLeft(map, replica)) {

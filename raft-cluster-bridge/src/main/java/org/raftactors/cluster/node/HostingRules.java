@@ -51,6 +51,19 @@ public final class HostingRules {
   }
 
   /**
+   * Tells whether the state machine's own storage goes with a replica that has left. All replicas
+   * of a partition on a node use the same storage, so it stays while any of them may run.
+   */
+  static boolean isLastHere(
+      ClusterMap map, StoredReplica replica, NavigableSet<StoredReplica> stored) {
+    long partition = replica.partition();
+    return stored
+        .subSet(new StoredReplica(partition, 0), new StoredReplica(partition, Long.MAX_VALUE))
+        .stream()
+        .allMatch(each -> hasLeft(map, each));
+  }
+
+  /**
    * Tells whether the parent's replica on a node writes the seed of a child.
    *
    * @param replica id of the parent's replica, and so of the child's

@@ -93,6 +93,11 @@ public final class ReplicaRefs {
       }
 
       @Override
+      public Optional<String> node() {
+        return Optional.of(self.value());
+      }
+
+      @Override
       public Optional<SleepWatch> sleepWatch() {
         return state.sleepers().watch(partition);
       }

@@ -70,6 +70,9 @@ class HostingTest {
   /** Starts, stops and deletions of replicas, as partition/replica; a star marks a birth. */
   private final List<String> log = new CopyOnWriteArrayList<>();
 
+  /** Replicas whose deletion included the storage of their state machine. */
+  private final List<String> discarded = new CopyOnWriteArrayList<>();
+
   /** Deletions that have begun. */
   private final LinkedBlockingQueue<CompletableFuture<Done>> deletions =
       new LinkedBlockingQueue<>();
@@ -150,7 +153,10 @@ class HostingTest {
         .build();
   }
 
-  private CompletionStage<Done> end(ReplicaSpec spec) {
+  private CompletionStage<Done> end(ReplicaSpec spec, boolean last) {
+    if (last) {
+      discarded.add(spec.partition() + "/" + spec.self());
+    }
     log.add("x" + spec.partition() + "/" + spec.self());
     CompletableFuture<Done> deletion = new CompletableFuture<>();
     deletions.add(deletion);
@@ -272,6 +278,7 @@ class HostingTest {
     finishDeletion();
     change(node, map(3, 3, 2));
     awaitOrder(node, "-p1/r3", "xp1/r3");
+    assertThat(discarded).as("not the storage that r3 took over").containsExactly("p1/r3");
   }
 
   /** After a start, the first map is older than replicas that have joined since. */
@@ -289,6 +296,7 @@ class HostingTest {
     finishDeletion();
     change(node, map(2, 3, 2));
     awaitOrder(node, "-p1/r3", "xp1/r3");
+    assertThat(discarded).as("not the storage that r3 took over").containsExactly("p1/r3");
   }
 
   @Test

@@ -90,7 +90,7 @@ final class TestNode {
                         failure -> false,
                         lookup,
                         follower),
-            replica -> CompletableFuture.completedStage(Done.getInstance()),
+            (replica, last) -> CompletableFuture.completedStage(Done.getInstance()),
             new NoMerges(),
             new MapChanges(
                 state,
