@@ -37,7 +37,7 @@ final class HostedWork {
     this.answers = answers;
     this.monitor = incarnation.monitor();
     this.host = unanswered.progress();
-    this.commits = new TicketCommits(incarnation, core, answers);
+    this.commits = new TicketCommits(incarnation, core);
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.intake = new HostedIntake(incarnation, core, answers, plain, commits, admission);

@@ -4,10 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
-import org.raftactors.core.Refusal;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
@@ -24,16 +24,14 @@ final class TicketCommits {
   private final RaftCore core;
   private final ActorRef<HostMessage> host;
   private final ReplicaMonitor monitor;
-  private final Answers answers;
   private final CommandCheck check;
   private final Map<Long, HostedRequest> waiting = new LinkedHashMap<>();
   private long lastNumber;
 
-  TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core, Answers answers) {
+  TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core) {
     this.core = core;
     this.host = incarnation.host();
     this.monitor = incarnation.monitor();
-    this.answers = answers;
     this.check = new CommandCheck(incarnation.blueprint(), monitor.failures());
   }
 
@@ -59,7 +57,7 @@ final class TicketCommits {
     } else {
       monitor.rejected(RejectReason.TOO_LARGE, 1);
       ProposalAnswers refusal = new ProposalAnswers();
-      refusal.tell(request, answers.rejected(Refusal.TOO_LARGE, core.leader(), 0));
+      refusal.tell(request, Answers.forGood(RejectCause.COMMAND_UNREADABLE));
       refusal.flush();
     }
   }
