@@ -227,7 +227,10 @@ class NodeTlsTest {
     n1.security.refresh();
     assertThat(n1.security.status().problems()).as("while it may still be written").isEmpty();
     n1.security.refresh();
-    assertThat(n1.security.status().problems()).singleElement().asString().contains(problem);
+    assertThat(n1.security.status().problems())
+        .singleElement()
+        .asString()
+        .contains("are not taken", problem);
     assertThat(connects(n2, n1)).isTrue();
     n1.write(file, good);
     n1.reload();
