@@ -21,6 +21,7 @@ import org.raftactors.cluster.node.MapListeners;
 import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.node.ReportPolls;
+import org.raftactors.cluster.partitions.MoveCancellation;
 import org.raftactors.cluster.partitions.PartitionFeed;
 import org.raftactors.cluster.partitions.PartitionRequest;
 import org.raftactors.cluster.partitions.PartitionViews;
@@ -79,8 +80,7 @@ public final class ClusterPartitions {
     this.reports = new ReportPolls(system, state, addresses);
     this.maps = MapListeners.of(state);
     this.plans = new PlanWatch(state, replicas);
-    this.preflight =
-        new Preflight(state, replicas, this::usageOf, settings.reshape().mergeMaxBytes());
+    this.preflight = new Preflight(state, replicas, reports, settings.reshape().mergeMaxBytes());
     maps.follow(Runnable::run, plans::note, state.stopped());
   }
 
@@ -153,12 +153,8 @@ public final class ClusterPartitions {
    * @return within seconds; wakes no partition
    */
   public CompletionStage<Map<PartitionId, PartitionUsage>> usage() {
-    return usageOf(state.map().partitions().all());
-  }
-
-  private CompletionStage<Map<PartitionId, PartitionUsage>> usageOf(List<MappedPartition> some) {
     return reports
-        .usage(some)
+        .usage(state.map().partitions().all())
         .thenApply(
             all -> {
               Map<PartitionId, PartitionUsage> usage = new TreeMap<>();
@@ -203,7 +199,9 @@ public final class ClusterPartitions {
 
   /**
    * Merges two neighbours, wherever their replicas are. The one with the lower id survives.
-   * Requests for keys of the other one wait while its state is copied.
+   * Requests for keys of the other one wait while its state is copied. A survivor with fewer voters
+   * first gets the other partition's replication factor, and its new voters. If that takes longer
+   * than a request may, the answer is {@code BUSY}: the factor stays, so ask again later.
    *
    * @param one a partition with a range
    * @param other the one before or behind it in {@link #list}
@@ -281,13 +279,29 @@ public final class ClusterPartitions {
   }
 
   /**
-   * Has the cluster give up a split, merge or removal, if it still can.
+   * Has the cluster give up a split, merge, removal or move, if it still can. A move can be given
+   * up until its new replica votes. Balancing then leaves the partition alone as after {@link
+   * #move}, but a repair or a leaving node begins another move.
    *
    * @param plan its id
    * @return the state of the plan then, or a refusal; {@link #whenDone} tells how it ends
    */
   public CompletionStage<PartitionChange> cancel(long plan) {
-    return request(wishes -> wishes.cancel(plan));
+    long end = System.nanoTime() + ChangeOutcomes.PATIENCE.toNanos();
+    return request(wishes -> wishes.cancel(plan))
+        .thenCompose(
+            answer ->
+                answer instanceof PartitionChange.Begun open
+                        && open.plan().kind() == PartitionPlan.Kind.MOVE
+                    ? new MoveCancellation(
+                            state,
+                            changes.get().orElseThrow(),
+                            preflight.replicas(),
+                            plans,
+                            open.plan(),
+                            Duration.ofNanos(end - System.nanoTime()))
+                        .run()
+                    : CompletableFuture.completedStage(answer));
   }
 
   /**

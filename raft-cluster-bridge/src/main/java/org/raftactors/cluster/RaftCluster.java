@@ -207,14 +207,22 @@ public final class RaftCluster {
 
   /**
    * Lets a node go for good: its replicas move to others, then it stops. One node leaves at a time.
-   * Refused if partitions would have fewer replicas than the replication factor says.
+   * Refused if partitions would have fewer replicas than the replication factor says, or if the
+   * node runs and no majority of the other nodes does.
    *
    * @param node any node of the cluster
    * @return the decision
    */
   public CompletionStage<ClusterChange> leave(NodeId node) {
+    return ifMayLeave(
+        node, () -> change(node, known -> known.as(NodeStanding.LEAVING), NodeStanding.GONE));
+  }
+
+  private CompletionStage<ClusterChange> ifMayLeave(
+      NodeId node, Supplier<CompletionStage<ClusterChange>> leave) {
+    Optional<String> objection = state.placement().objections(state.map()).toLeaving(node);
     return ifUpgraded(
-        () -> change(node, known -> known.as(NodeStanding.LEAVING), NodeStanding.GONE));
+        () -> objection.map(text -> refused(ClusterChange.Reason.NEEDED, text)).orElseGet(leave));
   }
 
   /**
@@ -225,7 +233,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> leaveAnyway(NodeId node) {
-    return ifUpgraded(() -> leaveWithFewerReplicas(node));
+    return ifMayLeave(node, () -> leaveWithFewerReplicas(node));
   }
 
   private CompletionStage<ClusterChange> leaveWithFewerReplicas(NodeId node) {
@@ -247,7 +255,9 @@ public final class RaftCluster {
   }
 
   /**
-   * Keeps a node that was to leave. What has moved from it already is not moved back at once.
+   * Keeps a node that was to leave. What has moved from it already is not moved back at once. A
+   * replication factor that {@link #leaveAnyway} has lowered stays lower: {@link #replicate} raises
+   * it.
    *
    * @param node one that is leaving
    * @return the decision

@@ -37,6 +37,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.MoveStep;
 import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.system.Sights;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
@@ -134,7 +135,7 @@ final class ManualControl {
               }
               Optional<MoveStep> step =
                   leader(id)
-                      .map(status -> MoveStep.next(map(), partition, status, replica -> false));
+                      .map(status -> MoveStep.next(map(), partition, status, Sights.ALL_WELL));
               step.filter(stop.negate()).ifPresent(next -> take(id, next));
               return step.filter(stop).isPresent();
             });
@@ -159,7 +160,7 @@ final class ManualControl {
         .max(Comparator.comparingLong(PartitionStatus::term));
   }
 
-  private void propose(SystemCommand command) {
+  void propose(SystemCommand command) {
     this.<ProposalResult<SystemAnswer>>tell(
         ClusterMap.SYSTEM, replyTo -> Propose.of(SystemMachine.CODECS.command(), command, replyTo));
   }

@@ -66,18 +66,37 @@ class ReshapedNodesTest {
   @Test
   void merge_copiesTheSource_fromOtherNodes() {
     // Two voters, so the merge cannot do without n4, which has no replica of the source.
-    cluster.complete(map -> map.replicate(p(2), 2));
-    soon("two voters")
-        .until(
-            () -> cluster.control.partition(p(2)),
-            each -> each.replicas().size() == 2 && !each.isBusy());
+    keepVoters(p(2), 2);
+    keepVoters(p(3), 2);
     NodeId from = cluster.control.partition(p(2)).replicas().get(0).node();
     cluster.complete(map -> map.move(p(2), from, N4));
+    assertThat(cluster.control.partition(p(3)).replicaOn(N4)).isNull();
 
     cluster.complete(map -> map.merge(p(2), p(3)));
 
-    soon("the higher factor").until(() -> cluster.control.partition(p(2)).replicas().size() == 3);
+    keepVoters(p(2), 3);
     cluster.awaitSettled();
+  }
+
+  @Test
+  void merge_addsVotersToItsSurvivor_beforeItBegins() {
+    PartitionId child = cluster.complete(map -> map.split(p(1)));
+    keepVoters(p(1), 1);
+
+    long merge = cluster.begin(map -> map.merge(p(1), child)).id();
+
+    assertThat(cluster.control.partition(p(1)).replicas()).hasSize(3);
+    soon("the merge").until(() -> cluster.control.map().plan(merge).isEmpty());
+    assertThat(cluster.control.map().partition(child)).isNull();
+    cluster.awaitSettled();
+  }
+
+  private static void keepVoters(PartitionId id, int factor) {
+    cluster.complete(map -> map.replicate(id, factor));
+    soon(factor + " voters")
+        .until(
+            () -> cluster.control.partition(id),
+            each -> each.replicas().size() == factor && !each.isBusy());
   }
 
   /** No plan begins without all its replicas. So n3 lags at first, and is down for their ends. */

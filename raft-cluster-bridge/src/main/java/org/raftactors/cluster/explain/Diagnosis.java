@@ -57,6 +57,7 @@ public final class Diagnosis {
       if (only.isEmpty() || node.replicas() > 0 || node.id().equals(survey.self())) {
         new NetworkRules(survey, node.id(), findings).apply();
         new HostRules(survey, node, findings).apply();
+        new MembershipRules(survey, node, findings).apply();
       }
     }
     return new Explanation(
@@ -82,9 +83,9 @@ public final class Diagnosis {
       }
       new LeaderRules(survey, group, findings).apply();
       new WriteRules(survey, group, findings).apply();
+      group.members().forEach(member -> new ReplicaRules(survey, group, member, findings).apply());
       new PlacementRules(survey, group, system, waits.getOrDefault(group.id(), List.of()), findings)
           .apply();
-      group.members().forEach(member -> new ReplicaRules(survey, group, member, findings).apply());
     }
     for (Plan plan : survey.map().plans()) {
       List<Group> involved =

@@ -7,6 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.Finding.Severity;
@@ -101,6 +104,26 @@ final class Findings {
 
   Draft info(Code code, String text) {
     return of(Severity.INFO, code, text);
+  }
+
+  /** Tells whether one of these problems was found for the replica of a partition on a node. */
+  boolean hasWarningAt(NodeId node, PartitionId partition, Set<Code> codes) {
+    return warnings(codes)
+        .anyMatch(
+            draft -> draft.node.equals(Optional.of(node)) && draft.partitions.contains(partition));
+  }
+
+  /** The text of the first of these problems that was found for any of some partitions. */
+  Optional<String> firstWarning(Set<Code> codes, Predicate<PartitionId> partitions) {
+    return warnings(codes)
+        .filter(draft -> draft.partitions.stream().anyMatch(partitions))
+        .map(draft -> draft.text)
+        .findFirst();
+  }
+
+  private Stream<Draft> warnings(Set<Code> codes) {
+    return drafts.values().stream()
+        .filter(draft -> draft.severity != Severity.INFO && codes.contains(draft.code));
   }
 
   /** All findings, the most urgent first. */

@@ -1,7 +1,6 @@
 package org.raftactors.cluster.explain;
 
 import java.util.List;
-import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding.Severity;
 
@@ -12,7 +11,6 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
 
   void apply() {
     NodeAnswer answer = survey.answer(node.id());
-    membership();
     if (answer.kind() == NodeAnswer.Kind.OLDER_RELEASE) {
       found(
               Severity.INFO,
@@ -43,30 +41,6 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
 
   private Findings.Draft warning(Code code, String predicate) {
     return found(Severity.WARNING, code, predicate);
-  }
-
-  private void membership() {
-    if (node.state() == ClusterNode.State.LEAVING) {
-      long left =
-          survey.map().partitions().all().stream()
-              .filter(each -> each.replicaOn(node.id()) != null)
-              .count();
-      found(
-              Severity.INFO,
-              Code.NODE_LEAVING,
-              "is leaving, and has " + Words.count(left, "replica") + " left to move")
-          .figure("replicas", left)
-          .remedy("Wait, or keep it with the command `stay " + node.id() + "`.");
-    } else if (node.drained()) {
-      found(
-              Severity.INFO,
-              Code.NODE_DRAINED,
-              "is drained, "
-                  + (node.leaders() == 0
-                      ? "so it gives every leadership away"
-                      : "but still leads " + Words.count(node.leaders(), "partition")))
-          .remedy("After its maintenance, use the command `undrain " + node.id() + "`.");
-    }
   }
 
   private void life(NodeFacts.Life life) {

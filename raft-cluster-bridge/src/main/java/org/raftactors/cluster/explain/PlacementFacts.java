@@ -14,6 +14,9 @@ import org.raftactors.cluster.system.Intent;
  */
 public record PlacementFacts(List<Unbegun> unbegun, Map<Long, String> open) {
 
+  /** Begins the step of a split, merge or removal that is overdue, or that a node refuses. */
+  public static final String STALLED = "it stands still: ";
+
   Optional<String> waitOf(long plan) {
     return Optional.ofNullable(open.get(plan)).filter(text -> !text.isEmpty());
   }

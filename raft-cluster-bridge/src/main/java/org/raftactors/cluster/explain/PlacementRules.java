@@ -2,6 +2,7 @@ package org.raftactors.cluster.explain;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.cluster.system.Intent;
@@ -16,6 +17,9 @@ record PlacementRules(
     Group system,
     List<PlacementFacts.Unbegun> waits,
     Findings findings) {
+
+  private static final Set<Code> UNABLE =
+      Set.of(Code.STATE_MACHINE_HUNG, Code.STATE_MACHINE_BLOCKED);
 
   void apply() {
     describe(group).ifPresentOrElse(this::moving, this::atRest);
@@ -50,18 +54,21 @@ record PlacementRules(
         .toList();
   }
 
+  /** The cause of a wait, and what ends it. */
+  private record Hindrance(String cause, String remedy) {}
+
   private void moving(String way) {
-    Optional<String> obstacle = obstacle();
-    if (obstacle.isPresent()) {
+    Optional<Hindrance> hindrance = hindrance();
+    if (hindrance.isPresent()) {
+      String cause = hindrance.get().cause();
       findings
           .warning(
               Code.MOVE_WAITS,
-              "The move of a replica of %s %s waits: %s".formatted(group.id(), way, obstacle.get()))
+              "The move of a replica of %s %s waits: %s".formatted(group.id(), way, cause))
           .in(group.id())
-          .cause(List.of(way, obstacle))
+          .cause(List.of(way, cause))
           .remedy(
-              "Remove that cause; then the move goes on by itself. A move to a node that stays"
-                  + " silent is given up after raft-actors.node.repair-after.");
+              "Remove that cause; then the move goes on by itself. " + hindrance.get().remedy());
     } else {
       findings
           .info(Code.MOVING, "A replica of %s moves %s".formatted(group.id(), way))
@@ -71,16 +78,70 @@ record PlacementRules(
     }
   }
 
-  private Optional<String> obstacle() {
+  private Optional<Hindrance> hindrance() {
     if (system.leader().isEmpty()) {
-      return Optional.of("the system partition, which directs moves, has no leader");
+      return Optional.of(
+          new Hindrance(
+              "the system partition, which directs moves, has no leader", withoutMajority(system)));
     } else if (group.leader().isEmpty()) {
-      return Optional.of("the partition has no leader");
+      return Optional.of(new Hindrance("the partition has no leader", withoutMajority(group)));
     }
     return arriving(group).stream()
-        .flatMap(each -> group.delay(each).stream())
+        .flatMap(each -> group.delay(each).or(() -> inability(each)).stream())
         .findFirst()
-        .or(() -> group.mapped().move().flatMap(move -> survey.placement().waitOf(move.id())));
+        .map(this::ofTheTarget)
+        .or(this::ofTheRemainingVoters)
+        .or(
+            () ->
+                group
+                    .mapped()
+                    .move()
+                    .flatMap(move -> survey.placement().waitOf(move.id()))
+                    .map(this::ofTheTarget));
+  }
+
+  /** The way out for a partition whose majority does not come back. */
+  static String withoutMajority(Group group) {
+    return "If a majority is gone for good, "
+        + group
+            .mapped()
+            .name()
+            .map(
+                name ->
+                    "the command `remove` deletes the partition, and `recover` keeps what is left.")
+            .orElse("only the command `recover` helps.");
+  }
+
+  private Optional<String> inability(Member member) {
+    return findings.hasWarningAt(member.node(), group.id(), UNABLE)
+        ? Optional.of("the state machine on " + member.node() + " hangs or is blocked")
+        : Optional.empty();
+  }
+
+  private Hindrance ofTheTarget(String cause) {
+    return new Hindrance(
+        cause,
+        "A move to a node that stays silent or short of disk space is given up after"
+            + " raft-actors.node.repair-after at the latest."
+            + (group.isSystem() ? "" : " The command `cancel` gives it up now."));
+  }
+
+  /** A leader changes its voters only if a majority of the new ones answers it. */
+  private Optional<Hindrance> ofTheRemainingVoters() {
+    List<Member> remaining =
+        group.mapped().replicas().stream()
+            .filter(each -> each.role() == ReplicaRole.VOTER)
+            .flatMap(each -> group.member(each.id()).stream())
+            .toList();
+    List<String> causes =
+        remaining.stream().flatMap(each -> group.blockage(each).stream()).toList();
+    return causes.isEmpty() || 2 * causes.size() < remaining.size()
+        ? Optional.empty()
+        : Optional.of(
+            new Hindrance(
+                "the voters that stay would be no majority, since " + Words.all(causes),
+                "If a node is gone for good, start a new node that replaces it. Then, or after"
+                    + " raft-actors.node.repair-after, its replica is given up instead."));
   }
 
   private void atRest() {

@@ -31,9 +31,19 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
         .figure("plan", plan.id())
         .remedy(
             (obstacle.isPresent() ? "Remove that cause; then it goes on by itself." : "Wait.")
-                + (plan.phase() == Plan.Phase.PLANNED
-                    ? " It is given up after raft-actors.reshaping.give-up-after."
-                    : ""));
+                + wayOut(obstacle.isPresent()));
+  }
+
+  private String wayOut(boolean isStuck) {
+    if (plan.phase() == Plan.Phase.PLANNED) {
+      return plan.kind() == Plan.Kind.REMOVAL
+          ? " The partition is removed without its seal after raft-actors.reshaping.give-up-after."
+          : " It is given up after raft-actors.reshaping.give-up-after.";
+    } else if (!isStuck) {
+      return "";
+    }
+    return " It does not end otherwise, and its partitions are not repaired meanwhile. "
+        + PlacementRules.withoutMajority(groups.get(0));
   }
 
   private String phase() {
@@ -62,6 +72,23 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
                     && group.leader().isEmpty()
                     && !group.isDeferred())
         .map(group -> group.id() + " has no leader")
+        .findFirst()
+        .or(this::targetWithoutMajority)
+        .or(
+            () ->
+                survey
+                    .placement()
+                    .waitOf(plan.id())
+                    .filter(text -> text.startsWith(PlacementFacts.STALLED))
+                    .map(text -> text.substring(PlacementFacts.STALLED.length())));
+  }
+
+  /** The last step needs a majority of the target's nodes. */
+  private Optional<String> targetWithoutMajority() {
+    return groups.stream()
+        .filter(group -> plan.target().equals(Optional.of(group.id())))
+        .filter(group -> !group.isMajority(member -> survey.answer(member.node()).runs()))
+        .map(group -> "no majority of the nodes of " + group.id() + " runs")
         .findFirst();
   }
 }

@@ -27,13 +27,16 @@ final class WaitRules {
 
   private static Advice advice(Obstacle obstacle) {
     return switch (obstacle) {
-      case TURN -> info("Wait: it begins by itself.");
+      case TURN ->
+          info(
+              "It begins by itself when the changes before it have ended. If those cannot go on,"
+                  + " another finding tells why.");
       case UNSETTLED -> info("It begins once that node is well, or its replica was replaced.");
       case OPERATOR -> info("The command `balance` lets balancing go on.");
       case FEW_VOTERS -> info("Raise its replication factor to 3, or use the command `move`.");
       case NO_NODE -> new Advice(Severity.WARNING, Code.TOO_FEW_NODES, "Start or add a node.");
       case NO_ROOM -> warning("Free disk space there, or add a node.");
-      case NO_MAJORITY -> warning("Bring its other voters back.");
+      case NO_MAJORITY -> warning("Bring its other voters back, or replace their nodes.");
       case OLDER_RELEASE -> warning("Upgrade all nodes.");
       case HOT_KEY ->
           new Advice(

@@ -155,7 +155,8 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   }
 
   private Behavior<Command> onPoll(FactsMessage.Poll poll) {
-    poll.replyTo().tell(new FactsMessage.Polled(reports.report(poll)));
+    var unused =
+        reports.report(poll).thenApply(FactsMessage.Polled::new).thenAccept(poll.replyTo()::tell);
     return this;
   }
 

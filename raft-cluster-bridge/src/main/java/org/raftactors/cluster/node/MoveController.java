@@ -74,8 +74,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     /** The step to take now. */
     Optional<Intent.Step> step(ClusterMap map);
 
-    /** As {@link Planner.Sight#isLost}. */
-    boolean isLost(PartitionId partition, MappedReplica replica);
+    /** The view of the nodes by which an open move goes on or is given up. */
+    Planner.Sight sight();
 
     /** Notes the reason why a move waits; empty if it goes on. */
     void waits(Move move, String reason);
@@ -342,9 +342,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     }
     MoveAttempt attempt = attempt(partition.id());
     if (attempt.isLeader(status, now)) {
-      MoveStep step =
-          MoveStep.next(
-              confirmed, partition, status, replica -> planning.isLost(partition.id(), replica));
+      MoveStep step = MoveStep.next(confirmed, partition, status, planning.sight());
       if (attempt.isNew(step, now)) {
         report(Level.INFO, "move of " + partition.id() + ": " + MapWords.of(step, partition));
         planning.waits(

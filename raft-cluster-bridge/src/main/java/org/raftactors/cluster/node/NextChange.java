@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Shortages;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Holds;
 import org.raftactors.cluster.system.MappedNode;
@@ -43,7 +44,9 @@ final class NextChange {
     }
     Optional<SystemCommand> next =
         Planner.next(
-            map, new ReportedSight(presence, presence.sight(repairAfter), reports, node -> true));
+            map,
+            new ReportedSight(
+                presence, presence.sight(repairAfter), reports, Shortages.NONE, node -> true));
     known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
     return next;
   }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +17,16 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Shortages;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Holds;
 import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Objections;
 import org.raftactors.cluster.system.Outlook;
 import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
@@ -51,6 +56,7 @@ public final class NodePlacement {
   private final Map<Long, String> planWaits = new ConcurrentHashMap<>();
   private volatile List<Intent.Wait> reshapeWaits = List.of();
   private volatile @Nullable Received received;
+  private volatile Shortages shortages = Shortages.NONE;
 
   NodePlacement(
       NodeSettings settings, Presence presence, Releases releases, Supplier<ClusterMap> maps) {
@@ -69,6 +75,11 @@ public final class NodePlacement {
   /** The first voters of new partitions, as of {@link Planner#founders}. */
   public List<List<SystemCommand.NewReplica>> place(ClusterMap map, int partitions, int factor) {
     return Planner.founders(map, sight(), partitions, factor);
+  }
+
+  /** The checks of an operator's request. Those of room need {@link ReportPolls#refresh} first. */
+  public Objections objections(ClusterMap map) {
+    return new Objections(map, sight());
   }
 
   /** The command that keeps balancing from a partition which an operator is about to move. */
@@ -105,7 +116,20 @@ public final class NodePlacement {
                 reshapeWaits.stream())
             .map(PlacementFacts.Unbegun::of)
             .toList(),
-        Map.copyOf(planWaits));
+        openWaits());
+  }
+
+  /** The youngest replica of a moving partition is the one that needs room. */
+  private Map<Long, String> openWaits() {
+    Map<Long, String> waits = new HashMap<>(planWaits);
+    for (MappedPartition partition : maps.get().partitions().moving()) {
+      Move move = partition.move().orElseThrow();
+      NodeId target = partition.replicas().get(partition.replicas().size() - 1).node();
+      if (shortages.isShort(move, target)) {
+        waits.put(move.id(), target + " has too little disk space for the partition");
+      }
+    }
+    return Map.copyOf(waits);
   }
 
   /** The next change of a map, unless it is a repair. */
@@ -124,7 +148,11 @@ public final class NodePlacement {
 
   private Planner.Sight sight(Predicate<NodeId> trusted) {
     return new ReportedSight(
-        presence, presence.sight(settings.repairAfter()), reports().orElse(Reports.NONE), trusted);
+        presence,
+        presence.sight(settings.repairAfter()),
+        reports().orElse(Reports.NONE),
+        shortages,
+        trusted);
   }
 
   private boolean cannotReport(NodeId id) {
@@ -136,8 +164,11 @@ public final class NodePlacement {
     return settings.placement().reportInterval();
   }
 
-  void reported(Reports reports) {
-    received = new Received(reports, System.nanoTime());
+  synchronized void reported(Reports reports) {
+    long now = System.nanoTime();
+    received = new Received(reports, now);
+    shortages =
+        shortages.after(MoveController.moving(maps.get()), reports, settings.repairAfter(), now);
   }
 
   boolean needsReports() {

@@ -1,12 +1,15 @@
 package org.raftactors.cluster.node;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
 import org.raftactors.StartProgress;
 import org.raftactors.cluster.placement.NodeReport;
@@ -18,11 +21,14 @@ import org.raftactors.monitoring.StateSize;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.snapshot.SnapshotDisk;
+import org.raftactors.snapshot.SnapshotLimits;
 
 /** Makes the reports of this node from samples, so that no replica wakes. Part of one actor. */
 final class OwnReports {
   private final OwnFacts own;
   private final Monitor monitor;
+  private final SnapshotDisk snapshots;
   private KeyTraffic.Sample sample = new KeyTraffic.Sample(0, List.of());
   private boolean measured;
 
@@ -32,6 +38,9 @@ final class OwnReports {
   OwnReports(OwnFacts own) {
     this.own = own;
     this.monitor = Monitor.get(own.system());
+    this.snapshots =
+        new SnapshotDisk(
+            StorageSettings.partitionSettings(own.system().settings().config()).snapshots());
   }
 
   /** Ends an interval: reports tell its requests until the next one has ended. */
@@ -40,7 +49,23 @@ final class OwnReports {
     measured = true;
   }
 
-  NodeReport report(FactsMessage.Poll poll) {
+  /** Makes a report, and measures the disk of the snapshots on a thread that may block. */
+  CompletionStage<NodeReport> report(FactsMessage.Poll poll) {
+    NodeReport report = byTheStore(poll);
+    return CompletableFuture.supplyAsync(
+        () -> report.withRoomUpTo(roomForSnapshots()), SnapshotLimits.get(own.system()).blocking());
+  }
+
+  /** The snapshots may be on another disk than the store, and have a reserve of their own. */
+  private long roomForSnapshots() {
+    try {
+      return snapshots.room();
+    } catch (IOException e) {
+      return 0; // no snapshot can be written there either
+    }
+  }
+
+  private NodeReport byTheStore(FactsMessage.Poll poll) {
     NodeState state = own.state();
     started = started || (state.started().isDone() && StartProgress.of(own.system()).isOver());
     Traffic traffic = new Traffic(sample, state.map());

@@ -2,15 +2,17 @@ package org.raftactors.cluster.node;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.raftactors.PartitionId;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Intent;
-import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Move;
+import org.raftactors.cluster.system.Planner;
 
-/** Plans with reports, and polls for them only while the planner has work. Part of one actor. */
+/**
+ * Plans with reports, and polls for them only while the planner has work or a move is open. Part of
+ * one actor.
+ */
 final class PolledPlanning implements MoveController.Planning {
   private final NodePlacement placement;
   private final ReportPolls polls;
@@ -27,10 +29,16 @@ final class PolledPlanning implements MoveController.Planning {
   @Override
   public boolean hasWork(ClusterMap map) {
     boolean hasWork = wanted.of(map, Reports.NONE).isPresent();
-    if (hasWork && poll.isDone() && placement.needsReports()) {
-      poll = polls.refresh().toCompletableFuture();
+    if (hasWork) {
+      pollIfDue();
     }
     return hasWork;
+  }
+
+  private void pollIfDue() {
+    if (poll.isDone() && placement.needsReports()) {
+      poll = polls.refresh().toCompletableFuture();
+    }
   }
 
   @Override
@@ -38,9 +46,11 @@ final class PolledPlanning implements MoveController.Planning {
     return placement.step(map);
   }
 
+  /** The disk of a move's target may fill up on the way. */
   @Override
-  public boolean isLost(PartitionId partition, MappedReplica replica) {
-    return placement.sight().isLost(partition, replica);
+  public Planner.Sight sight() {
+    pollIfDue();
+    return placement.sight();
   }
 
   @Override

@@ -30,7 +30,7 @@ public record ReportPolls(ActorSystem<?> system, NodeState state, Addresses addr
   }
 
   /** The same with figures of certain partitions. */
-  CompletionStage<Reports> refresh(List<PartitionId> partitions) {
+  public CompletionStage<Reports> refresh(List<PartitionId> partitions) {
     return poll(reachable(), partitions, true)
         .thenApply(
             reports -> {

@@ -6,8 +6,10 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Shortages;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.Planner;
 
 /**
@@ -17,7 +19,11 @@ import org.raftactors.cluster.system.Planner;
  * @param trusted true of nodes that count as started whatever they report
  */
 record ReportedSight(
-    Presence presence, Planner.Sight heard, Reports reports, Predicate<NodeId> trusted)
+    Presence presence,
+    Planner.Sight heard,
+    Reports reports,
+    Shortages shortages,
+    Predicate<NodeId> trusted)
     implements Planner.Sight {
 
   @Override
@@ -39,6 +45,11 @@ record ReportedSight(
   @Override
   public boolean isDamaged(PartitionId partition, NodeId node) {
     return presence.damaged(node).contains(partition);
+  }
+
+  @Override
+  public boolean hasRunOutOfRoom(Move move, NodeId node) {
+    return shortages.endsMove(move, node);
   }
 
   @Override

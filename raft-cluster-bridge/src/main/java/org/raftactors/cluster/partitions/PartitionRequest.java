@@ -1,6 +1,7 @@
 package org.raftactors.cluster.partitions;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
 import org.raftactors.cluster.backup.Restoration;
@@ -23,7 +26,8 @@ import org.raftactors.cluster.system.SystemCommand;
 /**
  * One request on its way to the system partition: judged by the latest map, checked, given its
  * level, and proposed. Its steps run one after the other. Nothing of it is durable: a crash leaves
- * the whole plan in the map, or at most a higher level and a hold.
+ * the whole plan in the map, or at most a higher level, a hold, and a higher replication factor for
+ * the survivor of a merge.
  */
 public final class PartitionRequest {
 
@@ -82,8 +86,7 @@ public final class PartitionRequest {
         .thenCompose(
             raised ->
                 raised instanceof SystemAnswer.Done
-                        && first.command() instanceof SystemCommand.Assign move
-                    ? changes.change(map -> state.placement().hold(map, move.partition()), left())
+                    ? makeWay(first.command(), raised)
                     : CompletableFuture.completedStage(raised))
         .thenCompose(
             ready ->
@@ -91,6 +94,17 @@ public final class PartitionRequest {
                     ? changes.change(map -> attempt(wish, map), left())
                     : CompletableFuture.completedStage(ready))
         .thenApply(answer -> decided(wish, answer));
+  }
+
+  /** Makes the changes that have to come before a move or a merge. */
+  private CompletionStage<SystemAnswer> makeWay(SystemCommand command, SystemAnswer ready) {
+    if (command instanceof SystemCommand.Assign move) {
+      return changes.change(map -> state.placement().hold(map, move.partition()), left());
+    } else if (command instanceof SystemCommand.PlanMerge merge) {
+      List<PartitionId> ids = Stream.of(merge.one(), merge.other()).sorted().toList();
+      return new SurvivorGrowth(state, changes, ids.get(1), ids.get(0)).run(left());
+    }
+    return CompletableFuture.completedStage(ready);
   }
 
   private Optional<SystemCommand> attempt(Wish wish, ClusterMap map) {

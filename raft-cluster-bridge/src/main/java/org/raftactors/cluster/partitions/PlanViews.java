@@ -144,7 +144,8 @@ public final class PlanViews {
         text,
         stage == Stage.GIVEN_UP
             ? Optional.of(
-                "the new replica was damaged, or its node silent or leaving: choose another node")
+                "it was cancelled, another replica was lost and is repaired first, or the new"
+                    + " replica was damaged or its node silent, leaving or out of disk space")
             : Optional.empty(),
         Optional.empty());
   }

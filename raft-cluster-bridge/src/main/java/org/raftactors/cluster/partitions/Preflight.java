@@ -3,69 +3,111 @@ package org.raftactors.cluster.partitions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
-import org.raftactors.cluster.PartitionUsage;
 import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.node.ReportPolls;
+import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.core.Role;
 
 /**
  * Finds what the map cannot know, and what would make the cluster give a plan up. It spares the
  * caller a wait; safety does not depend on it. Keeps nothing.
  *
- * @param usage tells the sizes of partitions
+ * @param reports tell the sizes of partitions and the room of nodes
  * @param mergeMaxBytes the largest source of a merge
  */
 public record Preflight(
-    NodeState state,
-    ReplicaQuestions replicas,
-    Function<List<MappedPartition>, CompletionStage<Map<PartitionId, PartitionUsage>>> usage,
-    long mergeMaxBytes) {
+    NodeState state, ReplicaQuestions replicas, ReportPolls reports, long mergeMaxBytes) {
 
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
-  /** Longest wait for one state machine of the partitions to start. */
+  /** Longest wait for one state machine of the partitions to start, or for a leader. */
   private static final Duration START = Duration.ofSeconds(10);
 
   /** Checks a command that the map allows. Completes with the refusal, if any. */
   CompletionStage<Optional<PartitionChange>> check(ClusterMap map, SystemCommand command) {
-    long end = System.nanoTime() + START.toNanos();
     if (command instanceof SystemCommand.PlanSplit split) {
-      return divisible(partitions(map, split.partition()), end);
+      return checkReshaping(map, command, split.partition());
     } else if (command instanceof SystemCommand.PlanMerge merge) {
-      PartitionId source = Collections.max(List.of(merge.one(), merge.other()));
-      return divisible(partitions(map, merge.one(), merge.other()), end)
-          .thenCombine(
-              usage.apply(partitions(map, source)),
-              (refusal, sizes) -> refusal.or(() -> tooLarge(source, sizes)));
+      return checkReshaping(map, command, merge.one(), merge.other());
+    } else if (command instanceof SystemCommand.Assign move) {
+      return reports
+          .refresh(List.of(move.partition()))
+          .thenApply(fresh -> silentTarget(move).or(() -> objection(map, command)));
+    } else if (command instanceof SystemCommand.Remove remove) {
+      return stillLed(
+          PartitionViews.find(map, remove.partition()).orElseThrow(),
+          System.nanoTime() + START.toNanos());
     }
-    return CompletableFuture.completedStage(
-        command instanceof SystemCommand.Assign assign
-            ? assign
-                .add()
-                .map(SystemCommand.NewReplica::node)
-                .filter(this::isSilent)
-                .map(
-                    node ->
-                        new PartitionChange.Refused(
-                            Reason.UNREACHABLE,
-                            "node " + node + " does not answer: start it, or choose another one"))
-            : Optional.empty());
+    return CompletableFuture.completedStage(Optional.empty());
+  }
+
+  private CompletionStage<Optional<PartitionChange>> checkReshaping(
+      ClusterMap map, SystemCommand command, PartitionId... ids) {
+    return divisible(partitions(map, ids), System.nanoTime() + START.toNanos())
+        .thenCombine(
+            reports.refresh(List.of(ids)),
+            (refusal, fresh) ->
+                refusal.or(() -> tooLarge(map, command, fresh)).or(() -> objection(map, command)));
+  }
+
+  private Optional<PartitionChange> objection(ClusterMap map, SystemCommand command) {
+    return state
+        .placement()
+        .objections(map)
+        .to(command)
+        .flatMap(
+            found ->
+                refused(
+                    found.obstacle() == Intent.Obstacle.NO_ROOM ? Reason.OTHER : Reason.UNREACHABLE,
+                    found.text()));
+  }
+
+  private Optional<PartitionChange> silentTarget(SystemCommand.Assign move) {
+    return move.add()
+        .map(SystemCommand.NewReplica::node)
+        .filter(this::isSilent)
+        .flatMap(
+            node ->
+                refused(
+                    Reason.UNREACHABLE,
+                    "node " + node + " does not answer: start it, or choose another one"));
+  }
+
+  /**
+   * A partition with a leader ends its open plan, and can then be sealed before it is removed. A
+   * partition whose nodes are heard gets time to start and to elect a leader.
+   */
+  private CompletionStage<Optional<PartitionChange>> stillLed(MappedPartition partition, long end) {
+    long silent = partition.replicas().stream().filter(each -> isSilent(each.node())).count();
+    return replicas
+        .ask(List.of(partition))
+        .thenCompose(
+            statuses -> {
+              if (statuses.stream().anyMatch(status -> status.role() == Role.LEADER)) {
+                return CompletableFuture.completedStage(Optional.of(Wishes.busy(partition)));
+              }
+              return 2 * silent < partition.replicas().size() && System.nanoTime() - end < 0
+                  ? CompletableFuture.completedStage(partition)
+                      .thenComposeAsync(same -> stillLed(same, end), LATER)
+                  : CompletableFuture.completedStage(Optional.empty());
+            });
   }
 
   private static List<MappedPartition> partitions(ClusterMap map, PartitionId... ids) {
@@ -126,10 +168,13 @@ public record Preflight(
     return Optional.empty();
   }
 
-  private Optional<PartitionChange> tooLarge(
-      PartitionId source, Map<PartitionId, PartitionUsage> sizes) {
-    return Optional.ofNullable(sizes.get(source))
-        .flatMap(PartitionUsage::bytes)
+  private Optional<PartitionChange> tooLarge(ClusterMap map, SystemCommand command, Reports sizes) {
+    if (!(command instanceof SystemCommand.PlanMerge merge)) {
+      return Optional.empty();
+    }
+    PartitionId source = Collections.max(List.of(merge.one(), merge.other()));
+    return PartitionViews.find(map, source)
+        .flatMap(partition -> sizes.usage(partition).bytes())
         .filter(bytes -> bytes > mergeMaxBytes)
         .flatMap(
             bytes ->

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.raftactors.ChangeMembers;
 import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -16,9 +17,10 @@ import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MoveStep;
 import org.raftactors.core.membership.ReplicaId;
 
-/** Asks replicas on any node for their status. Keeps nothing. */
+/** Asks replicas on any node for their status, and leaders for other members. Keeps nothing. */
 public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -32,6 +34,20 @@ public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {
                 .forEach(replica -> asked.add(ask(each.id(), replica.id()).toCompletableFuture())));
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenApply(all -> asked.stream().flatMap(each -> each.join().stream()).toList());
+  }
+
+  /** Asks a leader for other members. Its next status tells the outcome. */
+  void change(PartitionStatus leader, MoveStep.Change change) {
+    routes
+        .replica(leader.partition(), leader.replica())
+        .ifPresent(
+            replica ->
+                replica.tell(
+                    new ChangeMembers(
+                        change.expectedIndex(),
+                        change.voters(),
+                        change.learners(),
+                        system.ignoreRef())));
   }
 
   CompletionStage<Optional<PartitionStatus>> ask(PartitionId partition, ReplicaId id) {

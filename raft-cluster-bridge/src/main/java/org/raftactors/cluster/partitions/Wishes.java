@@ -133,11 +133,7 @@ public record Wishes(ClusterMap first) {
     if (stays && old != null && old.role() == ReplicaRole.LEAVING) {
       return state(PlanViews.openOf(partition).orElseThrow());
     } else if (partition.isBusy()) {
-      PartitionPlan open = PlanViews.openOf(partition).orElseThrow();
-      return refused(
-          Reason.BUSY,
-          "%s is busy with plan %d, to %s: wait until it has ended"
-              .formatted(partition.id(), open.id(), open.text()));
+      return new Wish.Answer(busy(partition));
     } else if (stays && old == null) {
       return done(partition.id());
     } else if (stays || old == null) {
@@ -157,6 +153,14 @@ public record Wishes(ClusterMap first) {
             partition.id(),
             Optional.of(new SystemCommand.NewReplica(to, old.role())),
             Optional.of(old.id())));
+  }
+
+  static PartitionChange busy(MappedPartition partition) {
+    PartitionPlan open = PlanViews.openOf(partition).orElseThrow();
+    return new PartitionChange.Refused(
+        Reason.BUSY,
+        "%s is busy with plan %d, to %s: wait until it has ended"
+            .formatted(partition.id(), open.id(), open.text()));
   }
 
   /**
@@ -185,10 +189,11 @@ public record Wishes(ClusterMap first) {
                   List.of(new SystemCommand.NewPartition(name, replicas, factor, false))));
       int wanted = factor == 0 ? map.replicationFactor() : factor;
       // With fewer, an acknowledged write would be on fewer disks than the factor promises.
-      return verdict instanceof Wish.Propose && replicas.size() / 2 < wanted / 2
+      return replicas.isEmpty()
+              || (verdict instanceof Wish.Propose && replicas.size() / 2 < wanted / 2)
           ? refused(
               Reason.UNREACHABLE,
-              "'%s' is to have %d replicas, but nodes can take only %d now: start or add nodes, or give it a lower replication factor"
+              "'%s' is to have %d replicas, but nodes can take only %d now: start or add nodes, free disk space on those that are full, or give it a lower replication factor"
                   .formatted(name, wanted, replicas.size()))
           : verdict;
     };
@@ -219,12 +224,19 @@ public record Wishes(ClusterMap first) {
     }
     return map ->
         earlier(map, plan -> plan.kind() == Plan.Kind.REMOVAL && plan.source().equals(id))
-            .orElseGet(
-                () ->
-                    map.isGone(id)
-                        ? done(id)
-                        : reshape(
-                            map, new SystemCommand.PlanRemoval(map.version(), id, ON_REQUEST)));
+            .orElseGet(() -> map.isGone(id) ? done(id) : reshape(map, removal(map, id)));
+  }
+
+  /**
+   * A move or a cancelled removal cannot end without a leader, so the removal takes its place and
+   * goes without a seal. That holds only for the plan that was open at the time of the request:
+   * {@link Preflight} has then checked that the partition has no leader.
+   */
+  private SystemCommand removal(ClusterMap map, PartitionId id) {
+    Optional<PartitionPlan> open = PartitionViews.find(map, id).flatMap(PlanViews::openOf);
+    return open.isPresent() && open.equals(PlanViews.openOf(known(first, id)))
+        ? new SystemCommand.Remove(map.version(), id)
+        : new SystemCommand.PlanRemoval(map.version(), id, ON_REQUEST);
   }
 
   /** Gives a partition its own replication factor, or with 0 that of the cluster. */
@@ -242,7 +254,7 @@ public record Wishes(ClusterMap first) {
                             ClusterMap.MEMBERS_LEVEL));
   }
 
-  /** Gives up a split, merge or removal. */
+  /** Gives up a split, merge or removal. An open move is left to {@link MoveCancellation}. */
   public Wish cancel(long id) {
     return map -> {
       PartitionPlan plan = PlanViews.find(map, id).orElse(null);
@@ -251,10 +263,12 @@ public record Wishes(ClusterMap first) {
             Reason.INVALID,
             "plan %d is not open: list the partitions for their plans".formatted(id));
       } else if (plan.kind() == PartitionPlan.Kind.MOVE) {
-        return refused(
-            Reason.INVALID,
-            "plan %d is a move, which cannot be cancelled: move the replica back afterwards"
-                .formatted(id));
+        return plan.partition().equals(ClusterMap.SYSTEM)
+            ? refused(
+                Reason.INVALID,
+                "plan %d changes the system partition, which the cluster places by itself"
+                    .formatted(id))
+            : state(plan);
       }
       return switch (plan.stage()) {
         case PREPARING, COPYING ->

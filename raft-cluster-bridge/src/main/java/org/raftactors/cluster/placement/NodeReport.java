@@ -11,7 +11,8 @@ import org.raftactors.monitoring.StateSize;
  * remoting, however many partitions there are.
  *
  * @param started true once its replicas have started
- * @param room bytes that its disk can take; 0 if it is short of room, the highest value if unknown
+ * @param room bytes that the disks of its store and of its snapshots can both take; 0 if it is
+ *     short of room, the highest value if unknown
  * @param measured false before it has counted requests for a whole interval
  * @param partitions those that were asked for, and the busiest and largest if these were
  * @param otherBytes upper bound of the size of all others that it leads
@@ -35,6 +36,11 @@ public record NodeReport(
 
   /** Most quantiles of a partition. */
   static final int QUANTILES = 32;
+
+  /** The same report with no more room than a second disk has. */
+  public NodeReport withRoomUpTo(long most) {
+    return new NodeReport(node, started, Math.min(room, most), measured, partitions, otherBytes);
+  }
 
   /**
    * A partition as one node sees it.

@@ -200,14 +200,18 @@ public final class ReshapeAdvisor {
                   map.version(), due.partitions().get(0).id(), boundary, due.reason()));
     }
 
-    /** Partitions with other factors, or with learners, are as an operator wants them. */
+    /**
+     * Partitions with other factors, or with learners, are as an operator wants them. While their
+     * numbers of replicas differ, a merge could leave keys with fewer copies.
+     */
     Optional<Intent> merge(PartitionId one, PartitionId other) {
       List<MappedPartition> both =
           Stream.of(one, other).flatMap(id -> keyed(id).stream()).filter(this::isSpare).toList();
       if (both.size() < 2
           || ranges <= settings.minPartitions().orElse(map.initialPartitions())
           || !range(both.get(0)).adjoins(range(both.get(1)))
-          || map.factorOf(both.get(0)) != map.factorOf(both.get(1))) {
+          || map.factorOf(both.get(0)) != map.factorOf(both.get(1))
+          || both.get(0).replicas().size() != both.get(1).replicas().size()) {
         return Optional.empty();
       }
       String reason =

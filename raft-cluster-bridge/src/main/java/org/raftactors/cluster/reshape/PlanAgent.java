@@ -71,21 +71,27 @@ final class PlanAgent extends AbstractBehavior<PlanAgent.Event> {
   private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(PlanAgent.class));
   private final TimerScheduler<Event> timers;
   private final StagingParts parts;
+  private final PlanRoom room;
   private final Map<Long, Staging> stagings = new HashMap<>();
   private boolean mayHaveSpareFiles = true;
   private boolean sweeping;
 
-  private PlanAgent(ActorContext<Event> context, TimerScheduler<Event> timers, StagingParts parts) {
+  private PlanAgent(
+      ActorContext<Event> context,
+      TimerScheduler<Event> timers,
+      StagingParts parts,
+      PlanRoom room) {
     super(context);
     this.timers = timers;
     this.parts = parts;
+    this.room = room;
     context.pipeToSelf(parts.state().stopped(), (done, failure) -> Signal.STOP);
     lookLater();
   }
 
-  static Behavior<Event> create(StagingParts parts) {
+  static Behavior<Event> create(StagingParts parts, PlanRoom room) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new PlanAgent(context, timers, parts)));
+        context -> Behaviors.withTimers(timers -> new PlanAgent(context, timers, parts, room)));
   }
 
   @Override
@@ -234,8 +240,25 @@ final class PlanAgent extends AbstractBehavior<PlanAgent.Event> {
         staging == null
             ? new PlanMessage.Progress(event.replicas(), Optional.empty(), Optional.empty(), false)
             : staging.progress(event.replicas());
-    event.inquiry().replyTo().tell(progress);
+    ClusterMap map = parts.state().map();
+    SnapshotLimits.get(getContext().getSystem())
+        .blocking()
+        .execute(() -> answer(map, event.inquiry(), progress));
     return this;
+  }
+
+  /**
+   * Runs beside the actor. A node without room refuses, which ends a plan that can still be
+   * abandoned, and its copy does not count towards the decision of a merge.
+   */
+  private void answer(ClusterMap map, PlanMessage.Inquiry inquiry, PlanMessage.Progress progress) {
+    Optional<String> shortage = room.shortage(map, inquiry, progress.replicas());
+    inquiry
+        .replyTo()
+        .tell(
+            shortage.isEmpty()
+                ? progress
+                : new PlanMessage.Progress(progress.replicas(), Optional.empty(), shortage, true));
   }
 
   private Behavior<Event> onEnd() {

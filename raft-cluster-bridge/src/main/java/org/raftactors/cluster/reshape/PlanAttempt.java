@@ -2,6 +2,7 @@ package org.raftactors.cluster.reshape;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PlanStep;
@@ -50,6 +52,7 @@ final class PlanAttempt {
   private @Nullable PlanStep taken;
 
   private boolean answered;
+  private boolean isOverdue;
 
   PlanAttempt(long now) {
     this.begunAt = now;
@@ -95,7 +98,7 @@ final class PlanAttempt {
   /** Finds the next step, with the answers so far. */
   PlanStep next(ClusterMap map, Plan plan, Duration giveUpAfter, long now) {
     Optional<String> giveUp = refusal;
-    boolean isOverdue = Duration.ofNanos(now - begunAt).compareTo(giveUpAfter) >= 0;
+    isOverdue = Duration.ofNanos(now - begunAt).compareTo(giveUpAfter) >= 0;
     if (giveUp.isEmpty() && isOverdue) {
       giveUp =
           Optional.of(
@@ -122,9 +125,26 @@ final class PlanAttempt {
             || readersBehind.values().stream().anyMatch(node -> node.containsValue(true)));
   }
 
-  /** The first problem that a node has told, to be appended to a sentence; empty if none has. */
+  /** Names the entry that a step waits for, with the last refusal. */
+  String awaitedEntry(PlanStep.Append append) {
+    return "the log of %s has not committed the plan's entry%s"
+        .formatted(append.partition(), refusal.map(text -> ", and " + text).orElse(""));
+  }
+
+  /** Describes a wait for operators, and marks it if it is not going to end by itself. */
+  String describe(String reason) {
+    boolean isStalled =
+        isOverdue || answers.values().stream().anyMatch(PlanMessage.Progress::refused);
+    return (isStalled ? PlacementFacts.STALLED : "") + reason + problems();
+  }
+
+  /**
+   * The first problem that a node has told, a lasting one if there is any, to be appended to a
+   * sentence; empty if no node has told a problem.
+   */
   String problems() {
     return answers.entrySet().stream()
+        .sorted(Comparator.comparing(each -> !each.getValue().refused()))
         .flatMap(
             each ->
                 problem(each.getValue())

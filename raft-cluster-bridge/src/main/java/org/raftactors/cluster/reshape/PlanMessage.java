@@ -28,7 +28,7 @@ public interface PlanMessage extends NodeMessage {
    *
    * @param replicas those on the node that have answered
    * @param held the node's copy of the source, once the survivor has restored it
-   * @param problem reason why it has none yet
+   * @param problem reason why it has none yet, or its lack of room for the plan's snapshots
    * @param refused true if that problem lasts
    */
   record Progress(

@@ -234,8 +234,9 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     }
     PlanStep step = attempt.next(map, plan, giveUpAfter, System.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
-      state.placement().planWaits(id, wait.reason() + attempt.problems());
+      state.placement().planWaits(id, attempt.describe(wait.reason()));
     } else if (step instanceof PlanStep.Append append && attempt.take(step)) {
+      state.placement().planWaits(id, attempt.describe(attempt.awaitedEntry(append)));
       append(map, id, append);
     } else if (step instanceof PlanStep.Tell tell && attempt.take(step)) {
       tell(plan, tell);
@@ -287,7 +288,9 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     if (attempt != null) {
       attempt.answered(event.step());
       event.refusal().ifPresent(attempt::refused);
-      event.refusal().ifPresent(reason -> state.placement().planWaits(event.plan(), reason));
+      event
+          .refusal()
+          .ifPresent(reason -> state.placement().planWaits(event.plan(), attempt.describe(reason)));
       timers.startSingleTimer(new Round(event.plan()), attempt.pause(System.nanoTime()));
     }
     return this;

@@ -20,7 +20,9 @@ import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.StagedFiles;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.reshape.MergeSource;
+import org.raftactors.snapshot.SnapshotDisk;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** The part of one node in carrying out plans. Keeps nothing durable but the staged files. */
@@ -57,7 +59,9 @@ public final class Reshaping implements MergeWatch {
     SourceCopier copier = new SourceCopier(system, partitions.snapshots(), files, state::clusterId);
     StagingParts parts =
         new StagingParts(state, addresses, files, sealed, copier, id -> saved.getOrDefault(id, 0L));
-    this.agent = spawn(system, PlanAgent.NAME, PlanAgent.create(parts));
+    PlanRoom room =
+        new PlanRoom(new SnapshotDisk(partitions.snapshots()), files, Monitor.get(system)::size);
+    this.agent = spawn(system, PlanAgent.NAME, PlanAgent.create(parts, room));
     system.systemActorOf(
         SnapshotLender.create(sealed, partitions.snapshots()),
         SealedSnapshots.LENDER,

@@ -2,7 +2,7 @@ package org.raftactors.cluster.system;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.Role;
@@ -67,13 +67,10 @@ public sealed interface MoveStep {
    * @param map any version
    * @param partition with an open move there
    * @param status of a replica that leads the partition, or led it
-   * @param isLost true of a replica that was not heard for long: it is not waited for
+   * @param sight tells which replicas are not waited for any longer
    */
   static MoveStep next(
-      ClusterMap map,
-      MappedPartition partition,
-      PartitionStatus status,
-      Predicate<MappedReplica> isLost) {
+      ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
     if (status.role() != Role.LEADER) {
       return new Wait("replica " + status.replica() + " does not lead");
     } else if (status.outgoing().isPresent()) {
@@ -90,7 +87,35 @@ public sealed interface MoveStep {
         joining = replica;
       }
     }
-    return joining == null ? exchange(map, partition, status, isLost) : add(status, joining.id());
+    return joining == null ? exchange(map, partition, status, sight) : add(status, joining.id());
+  }
+
+  /**
+   * Decides on the next step that gives a move up: its new voter is taken out while it still
+   * learns. The step races with those of {@link #next}, and the leader takes only the first.
+   *
+   * @param partition with an open move
+   * @param status of a replica that leads the partition, or led it
+   * @return a {@link Settle} once the move is given up; empty if it brings no new voter, or that
+   *     replica votes already
+   */
+  static Optional<MoveStep> cancel(MappedPartition partition, PartitionStatus status) {
+    return Occupancy.voters(partition).stream()
+        .map(MappedReplica::id)
+        .filter(voter -> !status.voters().contains(voter))
+        .findFirst()
+        .map(
+            newcomer -> {
+              if (status.outgoing().isPresent()) {
+                return new Wait("its voters are being replaced");
+              } else if (status.learners().contains(newcomer)) {
+                return without(status, newcomer);
+              }
+              // The map forgets a replica only after the log has had it, and has let it go.
+              return newcomer.value() > status.lastReplica()
+                  ? add(status, newcomer)
+                  : settle(status);
+            });
   }
 
   /**
@@ -122,10 +147,7 @@ public sealed interface MoveStep {
 
   /** Gives all members the roles that the map wants, or takes a new one out that cannot come. */
   private static MoveStep exchange(
-      ClusterMap map,
-      MappedPartition partition,
-      PartitionStatus status,
-      Predicate<MappedReplica> isLost) {
+      ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
     List<ReplicaId> voters = new ArrayList<>();
     List<ReplicaId> learners = new ArrayList<>();
     for (ReplicaId voter : status.voters()) {
@@ -135,21 +157,78 @@ public sealed interface MoveStep {
       MappedReplica wanted = partition.replica(learner);
       if (wanted != null
           && wanted.role() == ReplicaRole.VOTER
-          && (isLeaving(map, wanted) || isLost.test(wanted))) {
-        List<ReplicaId> others = new ArrayList<>(status.learners());
-        others.remove(learner);
-        return new Change(status.membersIndex(), status.voters(), others);
+          && (isLeaving(map, wanted) || isInVain(partition, wanted, sight))) {
+        return without(status, learner);
       }
       place(learner, role(partition, learner, ReplicaRole.LEARNER), voters, learners);
     }
     if (voters.isEmpty()) {
       return new Wait("it would be left without a voter");
     }
+    Optional<ReplicaId> lost =
+        voters.size() < status.voters().size()
+            ? lostForTheMajority(map, partition, sight).filter(status.voters()::contains)
+            : Optional.empty();
+    if (lost.isPresent()) {
+      return without(status, lost.get());
+    }
     voters.sort(null);
     learners.sort(null);
     return voters.equals(status.voters()) && learners.equals(status.learners())
         ? settle(status)
         : new Change(status.membersIndex(), voters, learners);
+  }
+
+  /** Takes out a member that the map wants to keep, which gives the move up. */
+  private static Change without(PartitionStatus status, ReplicaId member) {
+    return new Change(
+        status.membersIndex(),
+        status.voters().stream().filter(each -> !each.equals(member)).toList(),
+        status.learners().stream().filter(each -> !each.equals(member)).toList());
+  }
+
+  /** Tells whether a new voter cannot come, or its move keeps the repair of another waiting. */
+  private static boolean isInVain(
+      MappedPartition partition, MappedReplica newcomer, Planner.Sight sight) {
+    PartitionId id = partition.id();
+    boolean replacesWorkingReplica =
+        partition.replicas().stream()
+            .anyMatch(each -> each.role() == ReplicaRole.LEAVING && sight.works(id, each));
+    return sight.isLost(id, newcomer)
+        || partition.move().filter(move -> sight.hasRunOutOfRoom(move, newcomer.node())).isPresent()
+        || (replacesWorkingReplica
+            && Occupancy.voters(partition).stream().anyMatch(voter -> sight.isLost(id, voter)));
+  }
+
+  /**
+   * Finds the way out of a move that only takes a voter away, if the remaining voters are no
+   * working majority. The leader refuses such a change, and the map ends a move only when the
+   * members have changed. So a voter that is lost, or that an operator has written off, goes in
+   * place of the working one. The partition then has as many voters as the move wanted.
+   */
+  private static Optional<ReplicaId> lostForTheMajority(
+      ClusterMap map, MappedPartition partition, Planner.Sight sight) {
+    List<MappedReplica> staying = Occupancy.voters(partition);
+    List<MappedReplica> failing =
+        staying.stream().filter(voter -> !sight.works(partition.id(), voter)).toList();
+    return 2 * failing.size() < staying.size()
+        ? Optional.empty()
+        : failing.stream()
+            .filter(
+                voter ->
+                    sight.isLost(partition.id(), voter)
+                        || isLeaving(map, voter)
+                        || isReplaced(map, voter))
+            .map(MappedReplica::id)
+            .findFirst();
+  }
+
+  private static boolean isReplaced(ClusterMap map, MappedReplica replica) {
+    return map.nodes().stream()
+        .anyMatch(
+            node ->
+                node.standing() != NodeStanding.GONE
+                    && node.replaces().equals(Optional.of(replica.node())));
   }
 
   private static ReplicaRole role(

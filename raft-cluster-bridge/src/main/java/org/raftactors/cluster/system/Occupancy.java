@@ -136,8 +136,12 @@ final class Occupancy {
   }
 
   boolean hasRoom(NodeId node, MappedPartition partition) {
-    return sight.room(node)
-        > COPIES_ON_DISK * (sight.bytes(partition) + arrivingBytes.getOrDefault(node, 0L));
+    return sight.room(node) > roomNeeded(node, partition);
+  }
+
+  /** Bytes that a node needs for a new replica, and for those that are on their way to it. */
+  long roomNeeded(NodeId node, MappedPartition partition) {
+    return COPIES_ON_DISK * (sight.bytes(partition) + arrivingBytes.getOrDefault(node, 0L));
   }
 
   /**
@@ -171,6 +175,30 @@ final class Occupancy {
       }
     }
     return margin > 0;
+  }
+
+  /** The nodes of the voters that are silent or damaged, not counting one voter. */
+  List<NodeId> failingVoters(MappedPartition partition, @Nullable MappedReplica old) {
+    return voters(partition).stream()
+        .filter(voter -> !voter.equals(old) && !sight.works(partition.id(), voter))
+        .map(MappedReplica::node)
+        .toList();
+  }
+
+  /** Tells whether a majority of the voters works without one voter. A leader insists on that. */
+  boolean keepsMajority(MappedPartition partition, @Nullable MappedReplica old) {
+    return 2 * failingVoters(partition, old).size() < votersBeside(partition, old).size();
+  }
+
+  /** The wait of a change that takes a voter away, and would leave no working majority. */
+  Intent.Wait awaitMajority(MappedPartition partition, MappedReplica old, String reason) {
+    return new Intent.Wait(
+        partition.id(),
+        "is to give up its voter on " + old.node(),
+        reason,
+        Intent.Obstacle.NO_MAJORITY,
+        "the other voters would be no majority while those on %s are silent or damaged"
+            .formatted(failingVoters(partition, old)));
   }
 
   boolean mustLeave(MappedPartition partition, MappedReplica replica) {

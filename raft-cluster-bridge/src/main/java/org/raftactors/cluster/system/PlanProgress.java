@@ -39,6 +39,13 @@ final class PlanProgress {
   }
 
   private PlanStep prepare() {
+    Optional<String> fewerCopies =
+        plan.kind() == Kind.MERGE
+            ? Objections.fewerCopies(partition(plan.source()), partition(target()))
+            : Optional.empty();
+    if (fewerCopies.isPresent()) {
+      return abandon(fewerCopies.get());
+    }
     if (generation(plan.source()) == plan.fencedGeneration()) {
       return switch (plan.kind()) {
         case SPLIT -> enter(Phase.SWITCHED);

@@ -39,6 +39,18 @@ public final class Planner {
       return false;
     }
 
+    /** Tells whether a replica takes part in its partition, as far as is known. */
+    default boolean works(PartitionId partition, MappedReplica replica) {
+      return isPresent(replica.node())
+          && !isDamaged(partition, replica.node())
+          && !isLost(partition, replica);
+    }
+
+    /** Tells whether a node has run out of room for the replica that an open move brings to it. */
+    default boolean hasRunOutOfRoom(Move move, NodeId node) {
+      return false;
+    }
+
     /** Tells whether a node is known to have finished its start. */
     default boolean hasStarted(NodeId node) {
       return true;

@@ -111,6 +111,7 @@ final class Repairs {
         voters(partition),
         Comparator.comparing((MappedReplica voter) -> !sight.isPresent(voter.node()))
             .thenComparing(voter -> sight.isDamaged(partition.id(), voter.node()))
+            .thenComparing(voter -> sight.room(voter.node()) == 0)
             .thenComparingInt(voter -> nodes.neighbours(voter.node(), all))
             .thenComparingInt(voter -> nodes.load(voter.node())));
   }
@@ -154,7 +155,7 @@ final class Repairs {
     return partition.replicas().stream()
         .filter(each -> each.role() == LEARNER && nodes.isWell(partition, each))
         .map(MappedReplica::node)
-        .filter(nodes.nodes()::contains)
+        .filter(node -> nodes.nodes().contains(node) && sight.room(node) > 0)
         .min(nodes.preference(votersBeside(partition, old)))
         .map(
             node ->
@@ -182,6 +183,11 @@ final class Repairs {
           reason,
           Obstacle.NO_MAJORITY,
           "too few of its voters work to change its members");
+    } else if (to == null
+        && old != null
+        && old.role() == VOTER
+        && !nodes.keepsMajority(partition, old)) {
+      return nodes.awaitMajority(partition, old, reason);
     }
     return partition
         .plan()

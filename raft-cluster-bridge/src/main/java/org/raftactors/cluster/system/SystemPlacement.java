@@ -59,7 +59,9 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
             .filter(replica -> replica.role() == LEARNER && !sight.isLost(system.id(), replica))
             .map(MappedReplica::node)
             .filter(nodes.nodes()::contains)
-            .min(Comparator.comparingInt(node -> nodes.neighbours(node, fit)));
+            .min(
+                Comparator.comparing((NodeId node) -> sight.room(node) == 0)
+                    .thenComparingInt(node -> nodes.neighbours(node, fit)));
     int wanted = systemVoters(stayingNodes());
     for (MappedReplica voter : unfit) {
       if (!nodes.isWell(system, voter)) {
@@ -80,21 +82,28 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
                   null,
                   "%d of the %d voters that it needs stay".formatted(fit.size(), wanted)));
     }
-    // A node that is there goes on to learn: else it would hear of no new map.
-    return unfit.isEmpty()
-        ? spread(fit, next, wanted)
-        : move(unfit.get(0).node(), LEARNER, null, nodes.whyLeaving(unfit.get(0)));
+    return unfit.isEmpty() ? spread(fit, next, wanted) : demote(unfit.get(0));
+  }
+
+  /** A node that is there goes on to learn: else it would hear of no new map. */
+  private Optional<Intent> demote(MappedReplica voter) {
+    return nodes.keepsMajority(map.system(), voter)
+        ? move(voter.node(), LEARNER, null, nodes.whyLeaving(voter))
+        : Optional.of(nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(voter)));
   }
 
   /**
    * A learner in an emptier zone becomes a voter, and then a voter of the fullest zone a learner.
+   * The first change of members raises the level for good. So it is made for the sake of zones only
+   * if the loss of one zone would leave the system partition without a majority.
    */
   private Optional<Intent> spread(List<NodeId> voters, Optional<NodeId> next, int wanted) {
     NodeId crowded =
         Collections.max(voters, Comparator.comparingInt(node -> nodes.neighbours(node, voters)));
     int neighbours = nodes.neighbours(crowded, voters);
+    boolean dependsOnOneZone = voters.size() == wanted && 2 * (neighbours + 1) > voters.size();
     if (neighbours == 0
-        || map.level() < ClusterMap.MEMBERS_LEVEL
+        || (map.level() < ClusterMap.MEMBERS_LEVEL && !dependsOnOneZone)
         || !nodes.nodes().containsAll(voters)) {
       return Optional.empty();
     }
@@ -102,7 +111,7 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
         "%d of its voters are in zone %s".formatted(neighbours + 1, nodes.zone(crowded));
     return voters.size() > wanted
         ? move(crowded, LEARNER, null, reason)
-        : next.filter(node -> nodes.neighbours(node, voters) < neighbours)
+        : next.filter(node -> nodes.neighbours(node, voters) < neighbours && sight.room(node) > 0)
             .flatMap(node -> move(node, VOTER, null, reason));
   }
 

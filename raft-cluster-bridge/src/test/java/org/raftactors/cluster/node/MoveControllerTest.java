@@ -36,7 +36,9 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.system.Sights;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
@@ -80,8 +82,8 @@ class MoveControllerTest {
         public void waits(Move move, String reason) {}
 
         @Override
-        public boolean isLost(PartitionId partition, MappedReplica replica) {
-          return false;
+        public Planner.Sight sight() {
+          return Sights.ALL_WELL;
         }
       };
 

@@ -37,6 +37,9 @@ final class Cluster {
    */
   final boolean hasLoneVoters;
 
+  /** True once an operator has lowered the replication factor to 2. No data gets lost then. */
+  boolean hasNoSpareVoter;
+
   private final Map<NodeId, Host> hosts = new TreeMap<>();
   private long slowestWrite;
   private long slowestFile;

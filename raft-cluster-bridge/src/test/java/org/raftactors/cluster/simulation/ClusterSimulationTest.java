@@ -53,6 +53,7 @@ class ClusterSimulationTest {
                 "is damaged",
                 "replaces",
                 "has left",
+                "is forced to leave",
                 "installs a snapshot",
                 "SPLIT is DONE",
                 "SPLIT is DROPPED",

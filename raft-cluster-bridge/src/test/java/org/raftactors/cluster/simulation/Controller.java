@@ -109,7 +109,7 @@ final class Controller {
     if (partition == null || partition.move().isEmpty()) {
       return;
     }
-    MoveStep step = MoveStep.next(confirmed, partition, status, each -> sight.isLost(id, each));
+    MoveStep step = MoveStep.next(confirmed, partition, status, sight);
     if (step instanceof MoveStep.Change change && partition.replica(status.replica()) != null) {
       Runnable rechecked =
           () -> {

@@ -88,6 +88,13 @@ final class MapChecks {
     time.note(
         "map %d: %s, %s is %s"
             .formatted(newest().version(), plan.title(), plan.kind(), plan.phase()));
+    if (plan.phase() == Plan.Phase.DECIDED) {
+      MappedPartition source = Maps.partition(newest(), plan.source());
+      MappedPartition survivor = Maps.partition(newest(), plan.target().orElseThrow());
+      Promise.ENOUGH_VOTERS.check(
+          Maps.voters(survivor) >= Maps.voters(source),
+          () -> Maps.text(source) + " is merged into " + Maps.text(survivor));
+    }
     planAdvanced.accept(plan);
   }
 
@@ -156,8 +163,17 @@ final class MapChecks {
         members.voters().size() >= Math.min(Maps.voters(before), Maps.voters(partition)), both);
     Promise.MEMBERS_CHANGE_BY_PLAN.check(
         members.voters().equals(Maps.ids(partition, ReplicaRole.VOTER))
-            || members.voters().equals(Maps.ids(before, ReplicaRole.VOTER)),
+            || members.voters().equals(Maps.ids(before, ReplicaRole.VOTER))
+            || dropsAnotherVoter(before, partition, members),
         both);
+  }
+
+  /** A move that only takes a voter away may take a lost one instead, but never one more. */
+  private static boolean dropsAnotherVoter(
+      MappedPartition before, MappedPartition moving, Configuration members) {
+    return Maps.voters(moving) < Maps.voters(before)
+        && members.voters().size() == Maps.voters(moving)
+        && Maps.ids(before, ReplicaRole.VOTER).containsAll(members.voters());
   }
 
   /** A node runs neither a replica whose journal it has, nor a successor of it. */

@@ -70,7 +70,10 @@ final class Nemesis {
           .filter(each -> each.node().equals(victim.id()) || isLost(member, each))
           .forEach(each -> lost.add(each.id()));
     }
-    return !cluster.losesFiles && !cluster.hasLoneVoters && lost.size() <= 1;
+    return !cluster.losesFiles
+        && !cluster.hasLoneVoters
+        && !cluster.hasNoSpareVoter
+        && lost.size() <= 1;
   }
 
   private boolean isLost(MappedPartition partition, MappedReplica replica) {

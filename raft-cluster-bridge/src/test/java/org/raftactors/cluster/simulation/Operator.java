@@ -64,6 +64,17 @@ final class Operator {
     }
   }
 
+  /** Lets one of three nodes leave, with the lower replication factor that this needs. */
+  void forceToLeave(NodeId leaving) {
+    time.note(leaving + " is forced to leave");
+    for (NodeProcess node : cluster.processes()) {
+      MappedNode known = Objects.requireNonNull(node.map().node(leaving));
+      node.propose(
+          new SystemCommand.PutNode(
+              node.map().version(), known.as(NodeStanding.LEAVING), Optional.of(2)));
+    }
+  }
+
   private static void addLearner(NodeProcess node, PartitionId partition, NodeId on) {
     ClusterMap map = node.map();
     if (Objects.requireNonNull(map.partition(partition)).replicaOn(on) == null) {

@@ -67,8 +67,14 @@ class PlantedClusterBugsTest {
               "lost-newcomer-awaited-for-ever",
               Promise.CONVERGENCE,
               "system/MoveStep.java",
-              "isLeaving(map, wanted) || isLost.test(wanted)",
+              "isLeaving(map, wanted) || isInVain(partition, wanted, sight)",
               "false"),
+          new ClusterBug(
+              "lost-voter-awaited-by-a-removal",
+              Promise.CONVERGENCE,
+              "system/MoveStep.java",
+              "if (lost.isPresent())",
+              "if (false)"),
           new ClusterBug(
               "id-of-a-removed-replica-given-again",
               Promise.IDS_ARE_GIVEN_ONCE,

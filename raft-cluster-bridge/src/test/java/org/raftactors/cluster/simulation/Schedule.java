@@ -9,7 +9,7 @@ import org.raftactors.cluster.system.Plan;
 /**
  * One run of a cluster: writes, requests and faults, and then healing until all is at rest. Even
  * seeds dwell on splits and merges, odd ones on nodes that come and go. Each tenth has a
- * replication factor of 1.
+ * replication factor of 1. In another tenth, an operator first lets the wrong node leave.
  */
 public final class Schedule {
 
@@ -25,10 +25,12 @@ public final class Schedule {
   private final Operator operator;
   private final int snapshots;
   private final boolean reshaping;
+  private final boolean mistaken;
 
   Schedule(long seed) {
     time = new Timeline(seed);
     reshaping = seed % 2 == 0;
+    mistaken = seed % 10 == 5;
     cluster = new Cluster(time, reshaping, seed % 10 == 0);
     operator = new Operator(cluster);
     snapshots = time.oneOf(List.of(0, 2, 10));
@@ -54,6 +56,9 @@ public final class Schedule {
     int requests = reshaping ? 10 : time.oneOf(List.of(10, 25, 60));
     Reshaper reshaper = new Reshaper(time, cluster.hasLoneVoters);
     int reshapes = reshaping ? 100 : time.oneOf(List.of(0, 40));
+    if (mistaken && cluster.hosts().size() == 3) {
+      letTheWrongNodeLeave();
+    }
     for (int round = 0; round < FAULTY_ROUNDS; round++) {
       perhaps(faults, nemesis::strike);
       perhaps(requests, operator::act);
@@ -62,6 +67,19 @@ public final class Schedule {
     }
     cluster.heal();
     converge();
+  }
+
+  /**
+   * One of three nodes is lost, and another is forced to leave, often before the loss is noticed.
+   * The partitions have two voters afterwards, so no more data is destroyed.
+   */
+  private void letTheWrongNodeLeave() {
+    time.run(20 * ROUND);
+    cluster.hasNoSpareVoter = true;
+    time.oneOf(cluster.hosts()).retire("loses its disk");
+    time.run(2 * ROUND + time.upTo(2 * ROUND));
+    operator.forceToLeave(time.oneOf(cluster.hosts()).id());
+    time.run(3 * ROUND);
   }
 
   private void perhaps(int chance, Consumer<NodeProcess> action) {

@@ -141,6 +141,11 @@ public final class Fleet implements Planner.Sight {
   }
 
   @Override
+  public boolean hasRunOutOfRoom(Move move, NodeId node) {
+    return room(node) == 0;
+  }
+
+  @Override
   public long bytes(MappedPartition partition) {
     return partitionBytes;
   }

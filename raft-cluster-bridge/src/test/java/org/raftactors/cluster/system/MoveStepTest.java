@@ -69,7 +69,7 @@ class MoveStepTest {
   }
 
   private MoveStep next() {
-    return MoveStep.next(map.now(), map.partition(1), log(P1).status(0), replica -> false);
+    return MoveStep.next(map.now(), map.partition(1), log(P1).status(0), Sights.ALL_WELL);
   }
 
   /** Takes a step and lets the partition finish it. */
@@ -210,7 +210,7 @@ class MoveStepTest {
     MappedPartition partition = Objects.requireNonNull(seen.partition(id));
     if (partition.move().isPresent()) {
       int ago = random.nextInt(4) == 0 ? random.nextInt(4) : 0;
-      MoveStep step = MoveStep.next(seen, partition, log(id).status(ago), replica -> false);
+      MoveStep step = MoveStep.next(seen, partition, log(id).status(ago), Sights.ALL_WELL);
       boolean isChained = random.nextBoolean(); // behind other proposals of the same controller
       inFlight.add(() -> deliver(id, step, isChained ? map.version() : seen.version()));
     }
@@ -260,7 +260,7 @@ class MoveStepTest {
         MappedPartition partition = Objects.requireNonNull(map.now().partition(id));
         log(id).work(replica -> lives(id, replica));
         if (partition.move().isPresent()) {
-          MoveStep step = MoveStep.next(map.now(), partition, log(id).status(0), replica -> false);
+          MoveStep step = MoveStep.next(map.now(), partition, log(id).status(0), Sights.ALL_WELL);
           deliver(id, step, map.version());
         }
         check(run);

@@ -100,9 +100,7 @@ class PlannerTest {
           });
       if (partition.move().isPresent()) {
         moves = true;
-        MoveStep step =
-            MoveStep.next(
-                map.now(), partition, log.status(0), each -> sight.isLost(partition.id(), each));
+        MoveStep step = MoveStep.next(map.now(), partition, log.status(0), sight);
         if (step instanceof MoveStep.Change change) {
           log.change(change);
         } else if (step instanceof MoveStep.Settle settle) {

@@ -68,7 +68,7 @@ record ChangeCommand(String name, String forms, String help, Function<List<Strin
       new ChangeCommand(
           "cancel",
           "PLAN",
-          "gives up the plan of that number: a split, merge or removal that still waits.\n",
+          "gives up the plan of that number: a split, merge, removal or move that still waits.\n",
           ChangeCommand::cancel);
 
   @Override

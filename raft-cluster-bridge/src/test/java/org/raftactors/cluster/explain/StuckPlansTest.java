@@ -1,0 +1,100 @@
+package org.raftactors.cluster.explain;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.system.SealedState;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.core.membership.ReplicaId;
+
+/** Plans that do not end by themselves are warnings with cause and remedy, and never "Wait". */
+class StuckPlansTest {
+
+  private static final PartitionId P1 = new PartitionId(1);
+
+  private final Scene scene = new Scene(2);
+
+  StuckPlansTest() {
+    scene.map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+  }
+
+  private void apply(SystemCommand command) {
+    long before = scene.map.version();
+    scene.map = Planner.after(scene.map, command);
+    assertThat(scene.map.version()).isGreaterThan(before);
+  }
+
+  private MappedNode node(String id) {
+    return requireNonNull(scene.map.node(new NodeId(id)));
+  }
+
+  private String warning(String code) {
+    List<Finding> findings = scene.explain(Optional.empty()).findings();
+    assertThat(findings).noneMatch(each -> each.remedy().startsWith("Wait"));
+    return findings.stream()
+        .filter(each -> each.code().equals(code) && each.severity() == Finding.Severity.WARNING)
+        .map(each -> each.text() + " " + each.remedy())
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no " + code + " in " + findings));
+  }
+
+  @Test
+  void leaveOfTheWrongNode_namesTheSilentOne() {
+    apply(new SystemCommand.PutNode(0, node("n3").as(NodeStanding.LEAVING), Optional.of(2)));
+    apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(new ReplicaId(3))));
+    scene.node(2).kind = NodeAnswer.Kind.SILENT;
+
+    assertThat(warning("move-waits")).contains("no majority", "n2 does not answer", "replaces it");
+    assertThat(warning("node-leaving")).contains("cannot finish", "n2", "`stay n3`");
+  }
+
+  @Test
+  void decidedMerge_namesWhatItsControllerWaitsFor() {
+    apply(new SystemCommand.PlanMerge(0, P1, new PartitionId(2), ""));
+    apply(new SystemCommand.DecideMerge(0, 1, new SealedState(1, 0)));
+    apply(new SystemCommand.SwitchPlan(0, 1));
+    String wait = PlacementFacts.STALLED + "n2 has no room";
+    scene.node(1).placement = Optional.of(new PlacementFacts(List.of(), Map.of(1L, wait)));
+
+    assertThat(warning("reshape-waits")).contains("It waits: n2 has no room", "does not end");
+  }
+
+  @Test
+  void replacement_namesWhyTheOldNodeCannotLeave() {
+    MappedNode n3 = node("n3");
+    apply(
+        new SystemCommand.PutNode(
+            0,
+            new MappedNode(
+                n3.id(),
+                n3.store(),
+                n3.host(),
+                n3.port(),
+                "",
+                0,
+                true,
+                NodeStanding.UP,
+                Optional.of(new NodeId("n2")))));
+
+    assertThat(warning("node-leaving")).contains("n2 is to be replaced by n3", "another node join");
+  }
+
+  @Test
+  void drain_namesThePartitionsThatNobodyCanTakeOver() {
+    apply(new SystemCommand.Settled(0, P1, 9, List.of(new ReplicaId(1)), List.of(), 3));
+    apply(new SystemCommand.PutNode(0, node("n1").leading(false)));
+
+    assertThat(warning("node-drained")).contains("cannot give away p1:", "replication factor");
+  }
+}

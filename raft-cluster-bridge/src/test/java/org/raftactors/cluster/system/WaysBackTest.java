@@ -1,0 +1,236 @@
+package org.raftactors.cluster.system;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.system.Fleet.node;
+import static org.raftactors.cluster.system.Plans.p;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.settings.MoveLimits;
+import org.raftactors.core.membership.ReplicaId;
+
+/** Plans that could not end are refused or not begun, and those that are open have a way out. */
+class WaysBackTest {
+
+  private Fleet fleet = new Fleet(2, "", "", "");
+  private final Map<PartitionId, JointLog> logs = new HashMap<>();
+
+  private String objection(SystemCommand command) {
+    return new Objections(fleet.map, fleet).to(command).map(Objections.Objection::text).orElse("");
+  }
+
+  private SystemCommand move(int from, int to) {
+    return new SystemCommand.Assign(
+        fleet.map.version(),
+        p(1),
+        Optional.of(new SystemCommand.NewReplica(node(to), ReplicaRole.VOTER)),
+        Optional.of(new ReplicaId(from)));
+  }
+
+  private void forceToLeave(int number) {
+    MappedNode leaving = requireNonNull(fleet.map.node(node(number))).as(NodeStanding.LEAVING);
+    fleet.apply(new SystemCommand.PutNode(fleet.map.version(), leaving, Optional.of(2)));
+  }
+
+  private JointLog log(long id) {
+    return logs.computeIfAbsent(p(id), any -> new JointLog(fleet.partition(id)));
+  }
+
+  /** Takes a step as a leader would, which insists on a majority of the new voters. */
+  private void take(long id, MoveStep step) {
+    MappedPartition partition = fleet.partition(id);
+    List<ReplicaId> heard =
+        partition.replicas().stream()
+            .filter(each -> fleet.isPresent(each.node()))
+            .map(MappedReplica::id)
+            .toList();
+    if (step instanceof MoveStep.Change change
+        && 2 * change.voters().stream().filter(heard::contains).count() > change.voters().size()) {
+      log(id).change(change);
+    } else if (step instanceof MoveStep.Settle settle) {
+      fleet.apply(settle.command(fleet.map.version(), p(id)));
+    }
+    for (int i = 0; i < 4; i++) {
+      log(id).work(heard::contains);
+    }
+  }
+
+  private void advance(long id) {
+    for (int i = 0; i < 5 && fleet.partition(id).move().isPresent(); i++) {
+      take(id, MoveStep.next(fleet.map, fleet.partition(id), log(id).status(0), fleet));
+    }
+  }
+
+  private List<NodeId> voters(long id) {
+    assertThat(fleet.partition(id).move()).isEmpty();
+    return Occupancy.votersBeside(fleet.partition(id), null);
+  }
+
+  @Test
+  void splitMergeAndMove_areRefused_withoutRoom() {
+    fleet.join("");
+    fleet.partitionBytes = 100;
+    SystemCommand split = new SystemCommand.PlanSplit(0, p(1), 7, "");
+    SystemCommand merge = new SystemCommand.PlanMerge(0, p(2), p(1), "");
+    fleet.room.putAll(Map.of(node(2), 401L, node(4), 201L));
+    assertThat(objection(split) + objection(merge) + objection(move(1, 4))).isEmpty();
+
+    fleet.room.putAll(Map.of(node(2), 400L, node(4), 200L));
+    assertThat(objection(merge)).contains("n2 has no room for the merge of p2 into p1", "400");
+    assertThat(objection(move(1, 4))).contains("n4 has no room for a replica of p1");
+    assertThat(objection(split)).isEmpty();
+    fleet.room.put(node(2), 100L);
+    assertThat(objection(split)).contains("n2 has no room for the split of p1");
+  }
+
+  @Test
+  void merge_isAbandoned_ifTheSurvivorHasFewerVoters() {
+    fleet.apply(new SystemCommand.Tune(fleet.map.version(), p(1), 1, false));
+    fleet.rest(MoveLimits.NONE);
+    SystemCommand merge = new SystemCommand.PlanMerge(fleet.map.version(), p(1), p(2), "");
+    fleet.apply(merge); // as a node of release 0.2.0 does
+    assertThat(PlanStep.next(fleet.map, fleet.map.plans().get(0), List.of(), Optional.empty()))
+        .isInstanceOfSatisfying(
+            PlanStep.Tell.class,
+            tell -> assertThat(tell.plan().failure().orElseThrow()).contains("only 1 in p1"));
+  }
+
+  @Test
+  void move_isRefused_withoutAMajorityOrBeforeARepair() {
+    fleet.join("");
+    fleet.dead.add(node(3));
+    assertThat(objection(move(3, 4))).isEmpty();
+    assertThat(objection(move(1, 4))).contains("lost its replica on n3");
+    fleet.silent.add(node(2));
+    assertThat(objection(move(3, 4))).contains("without a majority", "[n2, n3]");
+  }
+
+  @Test
+  void leave_isRefused_ifTheOthersAreNoMajority() {
+    fleet = new Fleet(1, "", "", "", "", "");
+    Objections objections = new Objections(fleet.map, fleet);
+    fleet.silent.add(node(2));
+    assertThat(objections.toLeaving(node(3))).isEmpty();
+
+    fleet.silent.add(node(4));
+    assertThat(objections.toLeaving(node(3)).orElseThrow()).contains("2 of 4", "[n2, n4]");
+    assertThat(objections.toLeaving(node(4))).isEmpty();
+  }
+
+  @Test
+  void voter_isNotTakenAway_whileTheOthersAreNoMajority() {
+    fleet.silent.add(node(2));
+    forceToLeave(3);
+
+    assertThat(fleet.begin(MoveLimits.NONE)).isEmpty();
+    assertThat(Planner.waits(fleet.map, fleet, MoveLimits.NONE))
+        .hasSize(3)
+        .allMatch(wait -> wait.cause().contains("no majority while those on [n2]"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removalOfAVoter_takesALostOneInstead_ifTheOthersAreNoMajority(boolean isReplaced) {
+    forceToLeave(3);
+    fleet.begin(MoveLimits.NONE);
+    fleet.silent.add(node(2));
+    advance(0);
+    advance(1);
+    assertThat(fleet.partition(0).move()).as("n2 may come back").isPresent();
+    assertThat(fleet.partition(1).move()).as("n2 may come back").isPresent();
+
+    if (isReplaced) {
+      MappedNode successor =
+          new MappedNode(
+              node(4),
+              "s4",
+              "host",
+              1,
+              "",
+              ClusterMap.NEWEST_LEVEL,
+              true,
+              NodeStanding.JOINING,
+              Optional.of(node(2)));
+      fleet.apply(new SystemCommand.PutNode(fleet.map.version(), successor));
+    } else {
+      fleet.dead.add(node(2));
+    }
+    advance(0);
+    advance(1);
+
+    assertThat(voters(0)).containsExactly(node(1), node(3));
+    assertThat(voters(1)).containsExactly(node(1), node(3));
+  }
+
+  @Test
+  void move_isGivenUp_ifItKeepsARepairWaiting() {
+    fleet.join("");
+    fleet.apply(move(2, 4));
+    fleet.dead.add(node(3));
+    advance(1);
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
+
+    fleet.begin(MoveLimits.NONE);
+    advance(1);
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(4));
+  }
+
+  @Test
+  void move_isGivenUp_ifItsTargetRunsOutOfRoom() {
+    fleet.join("");
+    fleet.apply(move(2, 4));
+    fleet.room.put(node(4), 0L);
+    advance(1);
+
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void move_canBeCancelled_untilItsNewReplicaVotes(int stepsTaken) {
+    fleet.join("");
+    fleet.apply(move(2, 4));
+    for (int i = 0; i < stepsTaken; i++) {
+      take(1, MoveStep.next(fleet.map, fleet.partition(1), log(1).status(0), fleet));
+    }
+    for (int i = 0; i < 2 - stepsTaken; i++) {
+      take(1, MoveStep.cancel(fleet.partition(1), log(1).status(0)).orElseThrow());
+    }
+    assertThat(MoveStep.cancel(fleet.partition(1), log(1).status(0)).isPresent())
+        .isEqualTo(stepsTaken < 2);
+
+    advance(1);
+    assertThat(voters(1)).contains(node(stepsTaken < 2 ? 2 : 4)).hasSize(3);
+  }
+
+  @Test
+  void surplusVoter_isOneWithAFullDisk() {
+    fleet.room.put(node(2), 0L);
+    fleet.apply(new SystemCommand.Tune(fleet.map.version(), p(1), 2, false));
+    fleet.rest(MoveLimits.NONE);
+
+    assertThat(voters(1)).containsExactly(node(1), node(3));
+  }
+
+  @Test
+  void systemVoters_areSpreadAtLevelZero_whenOneZoneHasTheirMajority() {
+    fleet = new Fleet(1, "a", "a", "b", "b", "c", "d", "e");
+    fleet.map = fleet.map.withLevel(0);
+    assertThat(fleet.rest(MoveLimits.NONE)).isEmpty();
+
+    fleet = new Fleet(1, "a", "a", "a", "b", "b", "c", "c");
+    fleet.map = fleet.map.withLevel(0);
+    fleet.rest(MoveLimits.NONE);
+    assertThat(voters(0))
+        .map(node -> requireNonNull(fleet.map.node(node)).zone())
+        .containsExactly("a", "a", "b", "b", "c");
+  }
+}
