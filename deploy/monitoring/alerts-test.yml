@@ -165,6 +165,25 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_table_used_bytes', values: 700x20 850x40}
+      - {series: 'raft_table_budget_bytes', values: 1000x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftTableBudgetFillsUp"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_table_fullest_partition_ratio', values: 0.7x20 0.9x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftPartitionTableFillsUp"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_disk_pressure', values: 0x20 1x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

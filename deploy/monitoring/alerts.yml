@@ -146,6 +146,24 @@ groups:
             A state machine on {{ $labels.node }} stays more than 10,000 entries behind its log, so make it faster
             or lower the load.
 
+      - alert: RaftTableBudgetFillsUp
+        expr: raft_table_used_bytes / raft_table_budget_bytes > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Request ids, tickets, timers and sessions take more than 80 % of their memory on {{ $labels.node }}, so
+            raise the heap or raft-actors.tables.memory before new ones are refused.
+
+      - alert: RaftPartitionTableFillsUp
+        expr: raft_table_fullest_partition_ratio > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A partition on {{ $labels.node }} has reached 80 % of its limit of request ids, tickets, timers or
+            sessions, so split it or shorten id-time-to-live before new ones are refused.
+
       - alert: RaftSlowDisk
         expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raft_wal_sync_latency_seconds_bucket[5m]))) > 0.25
         for: 10m

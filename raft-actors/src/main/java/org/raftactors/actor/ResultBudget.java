@@ -40,6 +40,10 @@ final class ResultBudget implements Extension {
     return ID.apply(system);
   }
 
+  long usedBytes() {
+    return usedBytes.get();
+  }
+
   Share join() {
     replicas.incrementAndGet();
     return new Share();

@@ -66,6 +66,15 @@ public final class TableBudget implements Extension {
     return ID.apply(system);
   }
 
+  /**
+   * {@return the size of the results that are kept for retries, which have a budget of their own}
+   *
+   * @param system the actor system
+   */
+  public static long keptResultBytes(ActorSystem<?> system) {
+    return ResultBudget.get(system).usedBytes();
+  }
+
   /** {@return the size of the budget} */
   public long bytes() {
     return bytes;

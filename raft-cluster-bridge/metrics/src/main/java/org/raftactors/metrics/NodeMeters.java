@@ -37,6 +37,7 @@ final class NodeMeters {
     this.replicas = new ReplicaMeters(meters, node::nodeOf);
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
     ClientMeters.register(meters, ClientCounters.get(system));
+    TableMeters.register(meters, system);
     registerSecurity(Security.get(system));
     meters.gauge(
         "raft.moving.partitions",
