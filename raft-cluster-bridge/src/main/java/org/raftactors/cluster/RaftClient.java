@@ -166,8 +166,10 @@ public final class RaftClient<C, Q, R> {
 
   /**
    * Proposes a command once for its id. A repetition, from any node, gets the first result and
-   * token. The id is kept for at least {@code raft-actors.node.client.exactly-once.id-time-to-live}:
-   * end all retries well before that time, and never use the id for another request. {@code Rejected} speaks for this call only. Requests with ids have no order.
+   * token. The id is kept for at least {@code
+   * raft-actors.node.client.exactly-once.id-time-to-live}: end all retries well before that time,
+   * and never use the id for another request. {@code Rejected} speaks for this call only. Requests
+   * with ids have no order.
    *
    * @param key decides about the partition
    * @param command the command, encoded on the calling thread

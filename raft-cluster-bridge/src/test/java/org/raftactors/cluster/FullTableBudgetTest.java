@@ -51,6 +51,13 @@ class FullTableBudgetTest {
                       && TableBudget.get(large.system()).refusals() > 0);
 
       assertThat(TableBudget.get(large.system()).isFull()).isFalse();
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(done(large.node().cluster().explain()).findings())
+                      .anyMatch(
+                          found -> found.toString().matches("(?s).*n2 has used .* of its 64.*")));
       assertThat(done(client.session().propose("key", "a", NEVER)))
           .matches(FullTableBudgetTest::isRefused);
       assertThat(done(client.propose("key", "a", RequestId.of("first")))).isEqualTo(first);

@@ -20,7 +20,9 @@ final class TableMeters {
         "Records of sessions that replicas keep",
         () -> budget.usage().sessions());
     meters.gauge(
-        "raft.table.used.bytes", "Estimated heap of ids, tickets, timers and sessions", budget::usedBytes);
+        "raft.table.used.bytes",
+        "Estimated heap of ids, tickets, timers and sessions",
+        budget::usedBytes);
     meters.gauge("raft.table.budget.bytes", "The value of " + TableBudget.SETTING, budget::bytes);
     meters.gauge(
         "raft.table.fullest.partition.ratio",

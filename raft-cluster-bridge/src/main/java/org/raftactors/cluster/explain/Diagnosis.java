@@ -58,6 +58,7 @@ public final class Diagnosis {
         new NetworkRules(survey, node.id(), findings).apply();
         new HostRules(survey, node, findings).apply();
         new MembershipRules(survey, node, findings).apply();
+        new TableRules(node.id(), findings).apply(survey.facts(node.id()));
       }
     }
     return new Explanation(

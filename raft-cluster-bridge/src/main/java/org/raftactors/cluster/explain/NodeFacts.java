@@ -16,6 +16,7 @@ import org.raftactors.cluster.NodeId;
  * @param tls state of its certificates and connections
  * @param replicas those that said how they are
  * @param events the last ones, the oldest first
+ * @param tables empty if its release does not tell
  * @param placement empty unless it leads the system partition
  * @param belonging empty from release 0.2.0
  */
@@ -27,6 +28,7 @@ public record NodeFacts(
     Tls tls,
     List<ReplicaFacts> replicas,
     List<Event> events,
+    Optional<Tables> tables,
     Optional<PlacementFacts> placement,
     Optional<Belonging> belonging) {
 
@@ -134,6 +136,22 @@ public record NodeFacts(
     public static final Tls NONE = new Tls(Optional.empty(), List.of(), List.of(), List.of());
   }
 
+  /**
+   * The request ids, tickets, timers and sessions of all replicas of the node.
+   *
+   * @param full true if the budget has no room for some of the replicas
+   * @param fullestPartition the highest ratio of a table to a limit of its partition
+   */
+  public record Tables(
+      long ids,
+      long tickets,
+      long timers,
+      long sessions,
+      long usedBytes,
+      long budgetBytes,
+      boolean full,
+      double fullestPartition) {}
+
   /** A change on the node. */
   public record Event(long timeMillis, Optional<PartitionId> partition, String kind, String text) {}
 
@@ -148,6 +166,7 @@ public record NodeFacts(
         Tls.NONE,
         replicas,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -164,6 +183,7 @@ public record NodeFacts(
         Tls.NONE,
         List.of(),
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         belonging);
   }

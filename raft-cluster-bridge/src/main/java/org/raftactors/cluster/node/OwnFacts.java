@@ -18,6 +18,7 @@ import org.raftactors.Alarms;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.actor.TableBudget;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
@@ -25,6 +26,7 @@ import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.Vitals;
+import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaSample;
@@ -73,6 +75,7 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
                     tls(),
                     replicas.stream().map(this::withInner).toList(),
                     events(only),
+                    Optional.of(tables()),
                     Monitor.get(system).leads(ClusterMap.SYSTEM)
                         ? Optional.of(state.placement().facts())
                         : Optional.empty(),
@@ -219,5 +222,19 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
                     event.kind().name().toLowerCase(Locale.ROOT),
                     event.text()))
         .toList();
+  }
+
+  private NodeFacts.Tables tables() {
+    TableBudget budget = TableBudget.get(system);
+    TableUsage usage = budget.usage();
+    return new NodeFacts.Tables(
+        usage.ids(),
+        usage.tickets(),
+        usage.timers(),
+        usage.sessions(),
+        usage.bytes(),
+        budget.bytes(),
+        budget.isFull(),
+        usage.fullness());
   }
 }

@@ -320,6 +320,15 @@ class DiagnosisTest {
   }
 
   @Test
+  void fullTables_areNamed() {
+    n1.tables = Optional.of(new NodeFacts.Tables(1, 0, 0, 0, 240, 1 << 20, false, 0.99));
+    n2.tables = Optional.of(new NodeFacts.Tables(5_000, 0, 0, 0, 1 << 20, 1 << 20, true, 0.1));
+    n3.tables = Optional.of(new NodeFacts.Tables(0, 0, 65_536, 0, 1 << 24, 1 << 28, false, 1));
+
+    assertThat(found()).containsExactly("WARNING tables-full n2", "WARNING tables-full n3");
+  }
+
+  @Test
   void alarmsOfANode_areNamed() {
     n2.life = new NodeFacts.Life(true, false, "", true, 5, 0, 1);
 

@@ -44,6 +44,7 @@ final class Scene {
     Optional<NodeFacts.Disk> disk = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;
+    Optional<NodeFacts.Tables> tables = Optional.empty();
     Optional<PlacementFacts> placement = Optional.empty();
     final List<NodeFacts.Ignored> ignored = new ArrayList<>();
     final Map<Integer, String> objections = new HashMap<>();
@@ -114,6 +115,7 @@ final class Scene {
             node.tls,
             replicas,
             List.of(),
+            node.tables,
             node.placement,
             Optional.of(new NodeFacts.Belonging("c", node.ignored))),
         node.clockAheadMillis);
