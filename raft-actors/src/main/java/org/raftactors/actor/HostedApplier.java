@@ -12,6 +12,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.snapshot.HostedState;
@@ -65,7 +66,9 @@ final class HostedApplier<C, R> {
   }
 
   private void trimResults() {
-    memory.hold(state.trimResults(memory.allowance()));
+    long kept = state.trimResults(memory.allowance());
+    memory.hold(kept);
+    rows.holdResults(kept);
   }
 
   HostedState state() {

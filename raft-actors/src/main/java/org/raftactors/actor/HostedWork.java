@@ -8,6 +8,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.HostedProgress;
 
 /**

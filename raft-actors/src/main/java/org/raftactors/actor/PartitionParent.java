@@ -28,6 +28,7 @@ import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.monitoring.TableBudget;
 import org.raftactors.remoting.LargeMessages;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.TimerLimit;

@@ -29,6 +29,7 @@ import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.sleep.SleepWatch;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.monitoring.TableBudget;
 
 /**
  * The ways to the other replicas. Each has a stable reference, its parent, and perhaps a direct

@@ -40,10 +40,6 @@ final class ResultBudget implements Extension {
     return ID.apply(system);
   }
 
-  long usedBytes() {
-    return usedBytes.get();
-  }
-
   Share join() {
     replicas.incrementAndGet();
     return new Share();

@@ -14,6 +14,7 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 
 /**

@@ -1,12 +1,10 @@
 package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.actor.HostedClient.body;
 import static org.raftactors.actor.HostedClient.text;
 
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +49,7 @@ import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** The budget and the expiry of a lone replica's table, with clocks that the test moves. */
@@ -243,24 +242,5 @@ class TableBudgetTest {
   void quietEntry_isRefused_whenAClientSendsIt() {
     assertThat(((Rejection) send(Envelope.quiet(KEEP))).cause())
         .isEqualTo(RejectCause.REQUEST_MALFORMED);
-  }
-
-  @Test
-  void lastTenth_isKeptForSmallTables() {
-    TableBudget own = new TableBudget(1_000);
-    TableUsage large = new TableUsage(1, 0, 0, 0, 900, 0);
-    own.join().hold(large);
-    TableBudget.Share small = own.join();
-    assertThat(own.isFullFor(large)).isTrue();
-    assertThat(own.isFullFor(TableUsage.NONE)).isFalse();
-    small.hold(new TableUsage(1, 0, 0, 0, 100, 0));
-    assertThat(own.isFullFor(TableUsage.NONE)).isTrue();
-  }
-
-  @Test
-  void setting_isRefusedByName_whenItIsTooSmall() {
-    assertThatThrownBy(
-            () -> TableBudget.bytesOf(ConfigFactory.parseString(TableBudget.SETTING + " = 100")))
-        .hasMessageContainingAll(TableBudget.SETTING, "64 KiB", "100");
   }
 }

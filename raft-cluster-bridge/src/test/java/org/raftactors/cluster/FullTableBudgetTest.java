@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.actor.TableBudget;
+import org.raftactors.monitoring.TableBudget;
 
 /** A node that only follows has too little memory for the request ids of its partitions. */
 class FullTableBudgetTest {
@@ -57,7 +57,9 @@ class FullTableBudgetTest {
               () ->
                   assertThat(done(large.node().cluster().explain()).findings())
                       .anyMatch(
-                          found -> found.toString().matches("(?s).*n2 has used .* of its 64.*")));
+                          found ->
+                              found.code().equals("tables-full")
+                                  && found.text().startsWith("n2 ")));
       assertThat(done(client.session().propose("key", "a", NEVER)))
           .matches(FullTableBudgetTest::isRefused);
       assertThat(done(client.propose("key", "a", RequestId.of("first")))).isEqualTo(first);

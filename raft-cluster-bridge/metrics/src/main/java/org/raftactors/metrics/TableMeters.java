@@ -1,7 +1,7 @@
 package org.raftactors.metrics;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.actor.TableBudget;
+import org.raftactors.monitoring.TableBudget;
 
 /** The request ids, tickets, timers and sessions of all replicas of a node, and their limits. */
 final class TableMeters {
@@ -31,8 +31,6 @@ final class TableMeters {
     meters.counter(
         "raft.table.refusals", "New requests refused because of a full budget", budget::refusals);
     meters.gauge(
-        "raft.kept.results.bytes",
-        "Results that are kept for retries",
-        () -> TableBudget.keptResultBytes(system));
+        "raft.kept.results.bytes", "Results that are kept for retries", budget::keptResultBytes);
   }
 }

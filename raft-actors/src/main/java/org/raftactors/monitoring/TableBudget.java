@@ -1,4 +1,4 @@
-package org.raftactors.actor;
+package org.raftactors.monitoring;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -66,13 +66,9 @@ public final class TableBudget implements Extension {
     return ID.apply(system);
   }
 
-  /**
-   * {@return the size of the results that are kept for retries, which have a budget of their own}
-   *
-   * @param system the actor system
-   */
-  public static long keptResultBytes(ActorSystem<?> system) {
-    return ResultBudget.get(system).usedBytes();
+  /** {@return the size of the results that are kept for retries, which have their own budget} */
+  public long keptResultBytes() {
+    return shares.stream().mapToLong(share -> share.resultBytes).sum();
   }
 
   /** {@return the size of the budget} */
@@ -105,34 +101,58 @@ public final class TableBudget implements Extension {
     return refusals.sum();
   }
 
-  void refused() {
+  /** Counts a request that a leader has refused because of a full budget. */
+  public void refused() {
     refusals.increment();
   }
 
-  /** Tells whether a replica with such a table must take nothing new. */
-  boolean isFullFor(TableUsage own) {
+  /**
+   * {@return true if a replica must take nothing new}
+   *
+   * @param own the size of the replica's table
+   */
+  public boolean isFullFor(TableUsage own) {
     long used = usedBytes.get();
     return used >= bytes - bytes / RESERVED_PART
         && (used >= bytes || own.bytes() * shares.size() >= bytes);
   }
 
-  Share join() {
+  /** {@return the share of a new replica} */
+  public Share join() {
     Share share = new Share();
     shares.add(share);
     return share;
   }
 
   /** The part of one replica. Written by the thread that applies its entries. */
-  final class Share {
+  public final class Share {
     private volatile TableUsage usage = TableUsage.NONE;
 
-    void hold(TableUsage now) {
+    private volatile long resultBytes;
+
+    private Share() {}
+
+    /**
+     * Notes the size of the results that the replica keeps.
+     *
+     * @param kept their encoded size
+     */
+    public void holdResults(long kept) {
+      resultBytes = kept;
+    }
+
+    /**
+     * Notes the size of the replica's table.
+     *
+     * @param now the present size
+     */
+    public void hold(TableUsage now) {
       usedBytes.addAndGet(now.bytes() - usage.bytes());
       usage = now;
     }
 
     /** Gives all back. The last call. */
-    void leave() {
+    public void leave() {
       hold(TableUsage.NONE);
       shares.remove(this);
     }
