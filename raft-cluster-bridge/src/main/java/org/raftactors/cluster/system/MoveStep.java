@@ -106,9 +106,7 @@ public sealed interface MoveStep {
         .findFirst()
         .map(
             newcomer -> {
-              if (status.outgoing().isPresent()) {
-                return new Wait("its voters are being replaced");
-              } else if (status.learners().contains(newcomer)) {
+              if (status.learners().contains(newcomer)) {
                 return without(status, newcomer);
               }
               // The map forgets a replica only after the log has had it, and has let it go.
