@@ -2,7 +2,6 @@ package org.raftactors.examples.kv;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -15,7 +14,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.WrongGeneration;
 import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.cluster.RaftClient;
@@ -73,7 +72,7 @@ class RaftBackend implements KvBackend {
   public CompletionStage<ReadResult<KvResult>> digest(PartitionId partition) {
     return node.partition(partition)
         .map(replica -> digest(replica, 1))
-        .orElseGet(() -> rejected(RejectReason.RESTORING));
+        .orElseGet(() -> rejected(RejectCause.RESTORING));
   }
 
   /** Goes by the replica's own generation, which its refusal names. */
@@ -92,15 +91,14 @@ class RaftBackend implements KvBackend {
               if (answer instanceof WrongGeneration wrong) {
                 return wrong.generation() > generation
                     ? digest(replica, wrong.generation())
-                    : rejected(RejectReason.UNAVAILABLE);
+                    : rejected(RejectCause.RESHAPING);
               }
               return CompletableFuture.completedStage((ReadResult<KvResult>) answer);
             });
   }
 
-  private static CompletionStage<ReadResult<KvResult>> rejected(RejectReason reason) {
-    return CompletableFuture.completedStage(
-        new ReadResult.Rejected<>(reason, Optional.empty(), Duration.ZERO));
+  private static CompletionStage<ReadResult<KvResult>> rejected(RejectCause cause) {
+    return CompletableFuture.completedStage(ReadResult.Rejected.of(cause, Duration.ZERO));
   }
 
   @Override

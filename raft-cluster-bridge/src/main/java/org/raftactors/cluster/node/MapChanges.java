@@ -34,11 +34,6 @@ public final class MapChanges {
   /** Time for leaders with full disks to hand over, after which no further leader is awaited. */
   private static final Duration HAND_OVERS = Duration.ofSeconds(10);
 
-  private static final SystemAnswer TOO_LARGE =
-      new SystemAnswer.Refused(
-          SystemAnswer.Reason.INVALID,
-          "the change is larger than raft-actors.partition.max-entry-bytes");
-
   private final NodeState state;
   private final ClientEngine client;
   private final Executor later;
@@ -152,7 +147,10 @@ public final class MapChanges {
                   return decided(committed.result());
                 } else if (outcome instanceof ProposalResult.Rejected<byte[]> rejected
                     && rejected.reason() == RejectReason.TOO_LARGE) {
-                  return CompletableFuture.completedStage(TOO_LARGE);
+                  return CompletableFuture.completedStage(
+                      new SystemAnswer.Refused(
+                          SystemAnswer.Reason.INVALID,
+                          "the system partition cannot take the change. " + rejected.detail()));
                 }
                 mayBeDone |= outcome instanceof ProposalResult.Unknown;
                 lacksRoom =
