@@ -212,7 +212,10 @@ final class ProposalIntake {
     if (fullDisk.isDue(core.hardState().term(), now)) {
       monitor
           .failures()
-          .warn("{} leads with a full disk, and hands leadership over", blueprint.label());
+          .warn(
+              "{} leads with a full disk and rejects writes. It hands leadership over if it has"
+                  + " another voter",
+              blueprint.label());
       // The next proposals show the outcome.
       core.transferLeadership(
           new TransferLeadership(Optional.empty(), system.ignoreRef()), null, now);

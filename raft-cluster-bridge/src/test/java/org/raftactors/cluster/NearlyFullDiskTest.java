@@ -75,13 +75,27 @@ class NearlyFullDiskTest {
   @Test
   void newNode_takesOverTheData_whileWritesAreRejected() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
-      restartAlone(cluster, floor(directory.toFile().getUsableSpace() / 2 * 3));
+      restartAlone(cluster, belowTheFloor());
       cluster.join("n2", "", "n1");
       cluster.awaitReady("n2");
       assertThat(done(cluster.get("n2").node().cluster().leave(N1)))
           .isEqualTo(new ClusterChange.Accepted());
       cluster.awaitMoved("n2", "n1", "n2");
       assertThat(cluster.read("n2", "account", ReadLevel.LINEARIZABLE)).isEqualTo("100");
+    }
+  }
+
+  @Test
+  void namedPartition_isRemovedButNotCreated_whileWritesAreRejected() {
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      restartAlone(cluster, belowTheFloor());
+      ClusterPartitions partitions = cluster.get("n1").node().cluster().partitions();
+
+      PartitionChange removed = done(partitions.remove("orders").thenCompose(partitions::whenDone));
+      assertThat(removed).isInstanceOf(PartitionChange.Done.class);
+      assertThat(done(partitions.create("orders")))
+          .isInstanceOfSatisfying(
+              PartitionChange.Refused.class, no -> assertThat(no.text()).contains("disk space"));
     }
   }
 
@@ -120,6 +134,11 @@ class NearlyFullDiskTest {
   /** A floor of which less than half is free: the disk is as large as it is. */
   private String onlyTheReserve() {
     return floor(directory.toFile().getUsableSpace() / 2 * 5);
+  }
+
+  /** A floor of which two thirds are free. */
+  private String belowTheFloor() {
+    return floor(directory.toFile().getUsableSpace() / 2 * 3);
   }
 
   private static String floor(long bytes) {

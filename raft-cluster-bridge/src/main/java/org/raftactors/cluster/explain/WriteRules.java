@@ -52,7 +52,7 @@ record WriteRules(Survey survey, Group group, Findings findings) {
         .remedy(
             "Make room on that disk"
                 + (disk.full() ? "" : ", or let a node with room join and this node leave")
-                + ". Commands that delete data are rejected, too."
+                + (group.isSystem() ? "." : ". Commands that delete data are rejected, too.")
                 + (group.voters().size() > 1
                     ? " Meanwhile the leader hands over, which helps if another voter has room."
                     : ""));
