@@ -58,6 +58,11 @@ public final class RaftCluster {
     this.partitions = partitions;
   }
 
+  /** {@return the id of the cluster; empty until this node knows it} Asks no other node. */
+  public Optional<String> id() {
+    return Optional.of(state.clusterId()).filter(id -> !id.isEmpty());
+  }
+
   /** {@return the partitions of the cluster, and requests to split, merge and move them} */
   public ClusterPartitions partitions() {
     return partitions;

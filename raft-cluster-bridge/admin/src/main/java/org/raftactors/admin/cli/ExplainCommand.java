@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -22,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Says what is wrong with a cluster or a partition. It asks all given nodes at once, since any of
- * them may hang or be cut off, and shows the view of the one that reaches the most others.
+ * them may hang or be cut off, and shows the view of the one that reaches the most others. It also
+ * reports addresses that belong to different clusters, which no single node may know of.
  */
 final class ExplainCommand implements Subcommand {
 
@@ -73,9 +76,12 @@ final class ExplainCommand implements Subcommand {
         Collections.max(
             answers,
             Comparator.comparing(ExplainCommand::hasCurrentMap)
-                .thenComparing(each -> reached(each).size()));
+                .thenComparing(each -> reached(each).size())
+                .thenComparing(ExplainCommand::isComplete));
+    reportClusters(views, widest);
     ArrayNode others = widest.withArrayProperty("otherViews");
     answers.stream()
+        .filter(each -> !areOfDifferentClusters(each, widest))
         .filter(each -> !reached(widest).contains(each.path("node").asText()))
         .forEach(
             each ->
@@ -83,6 +89,49 @@ final class ExplainCommand implements Subcommand {
     (line.has("--json") ? List.of(widest.toString()) : ExplanationText.lines(widest, ofPartition))
         .forEach(context.output()::say);
     return true;
+  }
+
+  /** Nodes of release 0.2.0, and nodes that have not started, name no cluster. */
+  private static boolean areOfDifferentClusters(JsonNode one, JsonNode other) {
+    return one.has("cluster")
+        && other.has("cluster")
+        && !one.get("cluster").equals(other.get("cluster"));
+  }
+
+  /** Puts a finding in front of the others if the nodes that answered are of several clusters. */
+  private static void reportClusters(List<View> views, JsonNode shown) {
+    Map<String, List<String>> clusters = new LinkedHashMap<>();
+    for (View view : views) {
+      view.explanation()
+          .filter(each -> each.has("cluster"))
+          .ifPresent(
+              each ->
+                  clusters
+                      .computeIfAbsent(each.get("cluster").asText(), id -> new ArrayList<>())
+                      .add(each.path("node").asText() + " at " + view.address()));
+    }
+    if (clusters.size() < 2) {
+      return;
+    }
+    StringJoiner text =
+        new StringJoiner("; ", "The given addresses belong to different clusters: ", ".");
+    clusters.forEach((id, nodes) -> text.add("cluster " + id + " has " + String.join(", ", nodes)));
+    ObjectNode finding = shown.withArrayProperty("findings").insertObject(0);
+    finding.put("code", "other-cluster").put("severity", "critical").putArray("partitions");
+    finding
+        .put(
+            "text",
+            "%s Everything else here is the view of %s%s."
+                .formatted(
+                    text,
+                    shown.path("node").asText(),
+                    shown.has("cluster") ? " in cluster " + shown.get("cluster").asText() : ""))
+        .put(
+            "remedy",
+            "The clusters have separate data, so give each client the addresses of one cluster"
+                + " only. If a node has lost its disk and created a cluster of its own, stop it,"
+                + " and start a node with a new id that replaces it.")
+        .putObject("figures");
   }
 
   private static List<String> reached(JsonNode explanation) {
@@ -94,7 +143,7 @@ final class ExplainCommand implements Subcommand {
         .toList();
   }
 
-  /** Waits for all, unless one has heard from every node that it runs. */
+  /** Waits for all, but not for long once one has answered. */
   private static List<View> askAll(NodeClient client, List<String> addresses, String path)
       throws InterruptedException {
     Map<String, View> views = new LinkedHashMap<>();
@@ -111,8 +160,6 @@ final class ExplainCommand implements Subcommand {
         View view = arrived.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         if (view == null) {
           break;
-        } else if (view.explanation().filter(ExplainCommand::isComplete).isPresent()) {
-          return List.of(view);
         }
         views.put(view.address(), view);
         if (view.explanation().isPresent() && end - System.nanoTime() > GRACE.toNanos()) {

@@ -24,6 +24,9 @@ interface OperatedNode {
   /** The id of this node. */
   String id();
 
+  /** The id of this node's cluster; empty until the node knows it. */
+  Optional<String> clusterId();
+
   /** The partitions that there are. */
   List<PartitionId> partitionIds();
 

@@ -52,8 +52,9 @@ final class PartitionJson {
     return json;
   }
 
-  /** Adds ranges, plans and zones to an explanation. */
+  /** Adds the id of the cluster, ranges, plans and zones to an explanation. */
   static ObjectNode complete(ObjectNode explanation, OperatedNode node) {
+    node.clusterId().ifPresent(id -> explanation.put("cluster", id));
     Map<Long, ClusterPartition> byId = new HashMap<>();
     node.layout().forEach(each -> byId.put(each.id().value(), each));
     for (JsonNode each : explanation.path("partitions")) {

@@ -55,6 +55,11 @@ final class RunningNode implements OperatedNode {
   }
 
   @Override
+  public Optional<String> clusterId() {
+    return node.cluster().id();
+  }
+
+  @Override
   public List<PartitionId> partitionIds() {
     return node.cluster().partitions().ids();
   }

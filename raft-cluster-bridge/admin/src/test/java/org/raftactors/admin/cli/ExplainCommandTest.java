@@ -80,6 +80,23 @@ class ExplainCommandTest {
   }
 
   @Test
+  void addressesOfDifferentClusters_areReportedFirst() throws Exception {
+    FakeNode rebuilt = new FakeNode();
+    rebuilt.clusterId = "second";
+    rebuilt.explanations = only -> CompletableFuture.completedStage(Explanations.cutOff());
+    String other = rebuilt.serve(system);
+
+    assertThat(admin(0, "explain", "--nodes", other + "," + n1).replaceAll("\\s+", " "))
+        .containsSubsequence(
+            "CRITICAL other-cluster",
+            "cluster second has n3 at " + other,
+            "cluster c has n1 at " + n1,
+            "view of n1 in cluster c",
+            "replica-failed")
+        .doesNotContain("n3 is not down");
+  }
+
+  @Test
   void json_hasFindingsAsData() throws Exception {
     ObjectMapper mapper = new ObjectMapper();
     JsonNode json = mapper.readTree(admin(0, "--json", "explain", "1"));

@@ -36,6 +36,9 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 /** A node with a replica of one partition that is as a test wants it. */
 public final class FakeNode implements OperatedNode {
 
+  /** The cluster that it belongs to. */
+  public volatile String clusterId = "c";
+
   /** Answers requests for an explanation. */
   public volatile Function<Optional<PartitionId>, CompletionStage<Explanation>> explanations =
       Explanations.troubled(2, "it threw");
@@ -148,6 +151,11 @@ public final class FakeNode implements OperatedNode {
   @Override
   public String id() {
     return "n1";
+  }
+
+  @Override
+  public Optional<String> clusterId() {
+    return Optional.of(clusterId);
   }
 
   @Override
