@@ -126,7 +126,8 @@ public final class RejectCause {
           "command-unreadable",
           RejectReason.TOO_LARGE,
           "The leader's codec cannot decode the command. The client belongs to another"
-              + " application, or to a newer version of the application.");
+              + " application, or to a newer version of the application; or a ticket holds an"
+              + " old form of a command.");
 
   /** The bytes of the command changed after it was proposed. */
   public static final RejectCause COMMAND_DAMAGED =

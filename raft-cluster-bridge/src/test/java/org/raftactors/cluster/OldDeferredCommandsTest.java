@@ -23,7 +23,6 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.monitoring.Monitor;
 
 /** A codec that no longer reads the command of a ticket or timer does not block the partition. */
 class OldDeferredCommandsTest {
@@ -84,11 +83,16 @@ class OldDeferredCommandsTest {
     public void restore(SnapshotReader in) {}
   }
 
-  private static void awaitUnreadable(TestCluster cluster, long timers) {
-    Monitor monitor = Monitor.get(cluster.get("n1").system());
+  private static void awaitUnreadable(RaftNode node, long timers) {
     await()
         .atMost(LONG)
-        .until(() -> monitor.setbacks(new PartitionId(1)).unreadableTimers() == timers);
+        .until(
+            () ->
+                done(node.cluster().explain()).findings().stream()
+                    .filter(finding -> finding.code().equals("timers-unreadable"))
+                    .mapToLong(finding -> finding.figures().getOrDefault("timers", 0L))
+                    .sum(),
+            count -> count == timers);
   }
 
   @Test
@@ -103,9 +107,9 @@ class OldDeferredCommandsTest {
       committed(client.setTimer("a", "later", Instant.EPOCH, "new timer", LONG));
 
       await().atMost(LONG).until(() -> applied.contains("new timer"));
-      awaitUnreadable(cluster, 2);
+      awaitUnreadable(node, 2);
       committed(client.cancelTimer("a", "cancelled", LONG));
-      awaitUnreadable(cluster, 1);
+      awaitUnreadable(node, 1);
       assertThat(done(client.commit(ticket, LONG))).isInstanceOf(ProposalResult.Rejected.class);
       committed(client.propose("b", "new write", LONG));
       assertThat(done(node.takeSnapshot(new PartitionId(1), LONG)))

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
+import org.raftactors.monitoring.Setbacks;
 
 /**
  * A replica at two moments. A backlog alone says nothing, since a busy replica always has one. Work
@@ -34,6 +35,7 @@ public record ReplicaFacts(
    * @param leaderlessMillis time for which it has known no leader
    * @param commitWaitMillis age of the oldest write that it has not committed as the leader
    * @param recentTerms number of terms that it has seen within {@link #RECENTLY}
+   * @param setbacks empty for a replica of release 0.2.0
    */
   public record Inner(
       String machine,
@@ -41,7 +43,8 @@ public record ReplicaFacts(
       boolean hearsLeader,
       long leaderlessMillis,
       long commitWaitMillis,
-      long recentTerms) {}
+      long recentTerms,
+      Optional<Setbacks> setbacks) {}
 
   /** Of a single look. */
   public static ReplicaFacts of(PartitionStatus status) {

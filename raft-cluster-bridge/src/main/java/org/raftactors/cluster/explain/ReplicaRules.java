@@ -4,6 +4,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.core.MachineCondition;
+import org.raftactors.monitoring.Setbacks;
 
 /** Finds out what is wrong with one replica and its state machine. */
 record ReplicaRules(Survey survey, Group group, Member member, Findings findings) {
@@ -28,7 +29,32 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
           .remedy("If this repeats, check the node's disk and read its log.");
     } else if (!status.deferred()) {
       machine(facts);
+      facts.inner().flatMap(ReplicaFacts.Inner::setbacks).ifPresent(this::setbacks);
     }
+  }
+
+  private void setbacks(Setbacks setbacks) {
+    if (setbacks.unreadableTimers() > 0 && group.leads(member)) {
+      found(
+              Severity.WARNING,
+              Code.TIMERS_UNREADABLE,
+              "does not fire timers that are due, because its codec cannot read their commands")
+          .figure("timers", setbacks.unreadableTimers())
+          .remedy(
+              "Deploy a codec that reads the old form of these commands, and the timers fire; or"
+                  + " cancel the timers. The node's log has the codec's exception.");
+    }
+    setbacks
+        .snapshotFailure()
+        .ifPresent(
+            reason ->
+                found(
+                        Severity.WARNING,
+                        Code.SNAPSHOTS_FAIL,
+                        "cannot take a snapshot, so its log grows: " + reason)
+                    .remedy(
+                        "Remove that cause, which is in the state machine's snapshot, in its view"
+                            + " or on the disk of the snapshots. The replica retries by itself."));
   }
 
   private Findings.Draft found(Severity severity, Code code, String predicate) {

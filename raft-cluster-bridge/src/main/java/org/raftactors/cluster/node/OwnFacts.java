@@ -206,7 +206,8 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
             && vitals.leaderSilenceNanos() < vitals.electionTimeoutNanos(),
         sample.leaderlessNanos() / 1_000_000,
         vitals.commitWaitNanos() / 1_000_000,
-        terms);
+        terms,
+        Optional.of(Monitor.get(system).setbacks(sample.status().partition())));
   }
 
   private List<NodeFacts.Event> events(Optional<PartitionId> only) {

@@ -160,7 +160,13 @@ final class Scene {
         node.earlier,
         Optional.of(
             new ReplicaFacts.Inner(
-                node.machine.name(), false, node.hearsLeader, node.leaderlessMillis, 0, 1)));
+                node.machine.name(),
+                false,
+                node.hearsLeader,
+                node.leaderlessMillis,
+                0,
+                1,
+                Optional.empty())));
   }
 
   private static List<ReplicaId> ids(List<Integer> numbers) {
