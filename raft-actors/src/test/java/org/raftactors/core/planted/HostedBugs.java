@@ -27,7 +27,7 @@ final class HostedBugs {
           bug("no-after", ORDER, edit("LaneState", "entry.after() > head || ", "")),
           bug(
               "expired-sent-again-in-doubt",
-              TWICE + "|" + ORDER,
+              TWICE + "|" + ORDER + "|refused but",
               edit(LANE, "case NEVER -> take", "case NEVER, EXPIRED -> take"),
               edit(LANE, "case EXPIRED ->", "case ABSENT ->")),
           bug(
