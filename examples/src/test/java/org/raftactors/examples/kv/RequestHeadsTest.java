@@ -3,10 +3,14 @@ package org.raftactors.examples.kv;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +63,25 @@ class RequestHeadsTest {
     first.finishAndReleaseAll();
     second.finishAndReleaseAll();
     assertThat(refusals(connection(LINE, LONG_HEADER, "\r\n\r\n"))).containsExactly(false, false);
+  }
+
+  /** The codec has seen no request that the answer could belong to. */
+  @Test
+  void refusalOfAnUnfinishedHead_canBeAnswered() {
+    connection(LINE, LONG_HEADER);
+    EmbeddedChannel refused = connection(LINE, LONG_HEADER);
+    refused.writeOutbound(
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.SERVICE_UNAVAILABLE,
+            Unpooled.copiedBuffer("why", ISO_8859_1)));
+
+    StringBuilder sent = new StringBuilder();
+    refused
+        .outboundMessages()
+        .forEach(bytes -> sent.append(((ByteBuf) bytes).toString(ISO_8859_1)));
+    refused.finishAndReleaseAll();
+    assertThat(sent).startsWith("HTTP/1.1 503 ").endsWith("why");
   }
 
   @Test
