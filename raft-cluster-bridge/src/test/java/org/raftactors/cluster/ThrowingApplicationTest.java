@@ -143,10 +143,16 @@ class ThrowingApplicationTest {
       PLANTED.clear();
     }
     PLANTED.put("close view", thrown);
-    assertThat(done(node.takeSnapshot(FIRST, LONG))).isInstanceOf(SnapshotResult.Taken.class);
-    assertThat(done(node.cluster().explain()).findings())
-        .map(Finding::code)
-        .doesNotContain("snapshots-fail");
+    committed(client.propose("a", "a", LONG));
+    // The replica's own retry may take the snapshot first; then there is nothing new.
+    assertThat(done(node.takeSnapshot(FIRST, LONG))).isNotInstanceOf(SnapshotResult.NotTaken.class);
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(done(node.cluster().explain()).findings())
+                    .map(Finding::code)
+                    .doesNotContain("snapshots-fail"));
   }
 
   @ParameterizedTest
