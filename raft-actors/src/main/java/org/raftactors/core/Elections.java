@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.invariant.Invariant;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.PreVoteResponse;
@@ -54,6 +55,7 @@ final class Elections {
     if (state.yieldsTimeout()) {
       return;
     }
+    leaveDoubtfulTermFor(state.self, state.log.last());
     tally.reset();
     tally.grant(state.self); // promises nothing, so there is nothing to make durable
     state.become(Role.PRE_CANDIDATE, null, false);
@@ -62,6 +64,17 @@ final class Elections {
     } else {
       PreVoteRequest request = preVoteRequest();
       toOtherVoters(voter -> state.outbox.send(voter, request));
+    }
+  }
+
+  /**
+   * Enters the next term if a log can win only after other voters have shown theirs. Only logs of
+   * later terms count ({@link Caution}), and refused pre-votes take the others to such a term.
+   */
+  private void leaveDoubtfulTermFor(ReplicaId candidate, LogPosition last) {
+    if (state.caution.isMiscountedIn(state.term()) && !state.caution.allows(candidate, last)) {
+      state.enterTerm(state.term() + 1, null);
+      state.become(Role.FOLLOWER, null, false);
     }
   }
 
@@ -114,14 +127,7 @@ final class Elections {
   void onPreVoteRequest(ReplicaId from, PreVoteRequest request) {
     state.caution.shows(from, request);
     state.candidateShows(request.last());
-    boolean mayWin =
-        state.caution.allows(from, request.last())
-            && request.last().isAtLeastAsUpToDateAs(state.log.last());
-    if (state.caution.isMiscountedIn(state.term()) && !mayWin) {
-      // Only logs of later terms count. The refusal takes the sender to such a term.
-      state.enterTerm(state.term() + 1, null);
-      state.become(Role.FOLLOWER, null, false);
-    }
+    leaveDoubtfulTermFor(from, request.last());
     boolean leaderIsAlive = state.hasFreshLeader() && !from.equals(state.leader());
     boolean logsAreCompared = request.cautious() || state.caution.lasts();
     if (logsAreCompared && !leaderIsAlive && askers.size() < MOST_ASKERS) {

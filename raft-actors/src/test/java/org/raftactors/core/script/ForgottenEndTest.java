@@ -88,7 +88,7 @@ class ForgottenEndTest {
 
   private void play(long seed, boolean allLosePower) {
     SplittableRandom random = new SplittableRandom(seed);
-    ScriptCluster cluster = cluster(random.nextBoolean() ? 3 : 5, random);
+    ScriptCluster cluster = cluster(random.nextInt(2, 6), random);
     cluster.startAll();
     for (int step = 0; step < STEPS; step++) {
       step(cluster, random, allLosePower, "c" + step);

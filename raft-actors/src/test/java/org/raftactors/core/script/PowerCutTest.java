@@ -154,6 +154,23 @@ class PowerCutTest {
     assertThat(leaders(cluster)).containsExactly(leader);
   }
 
+  @Test
+  void twoVoters_elect_whenBothAreCautious() {
+    ScriptCluster cluster = ledByR1(Configuration.ofVoters(List.of(R1, R2)));
+    cluster.propose(cluster.replica(R1), List.of("never committed"));
+    cluster.stabilize(R2::equals);
+    for (ScriptReplica each : cluster.replicas()) {
+      cluster.crash(each, false);
+      each.forgetLast();
+    }
+    cluster.network().held().clear();
+
+    cluster.startAll();
+    cluster.run(60 * SECOND);
+
+    assertThat(leaders(cluster)).hasSize(1);
+  }
+
   /** The child of a split that got no seed is a voter for the others, but knows of no members. */
   @Test
   void replicaWithoutMembers_showsItsLog_whenACautiousReplicaAsks() {
