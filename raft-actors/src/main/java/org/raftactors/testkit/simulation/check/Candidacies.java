@@ -30,6 +30,12 @@ final class Candidacies {
     /** True if a candidate whose log is behind has asked it since it last heard a leader. */
     boolean isAhead;
 
+    /** The cautious replicas that wait to see its log, one bit for each. */
+    long waiting;
+
+    /** The term that it may enter without a campaign, to leave the term of its doubt; else 0. */
+    long afterDoubt;
+
     void shows(long term, LogPosition last) {
       boolean further =
           last.term() != shownTerm.get(term)
@@ -60,8 +66,17 @@ final class Candidacies {
     return candidacies[(int) replica.value() - 1];
   }
 
-  void asks(ReplicaView sender, PreVoteRequest request) {
-    requireRight(sender, request.term());
+  void distrustsEnd(ReplicaView replica) {
+    of(replica.id()).afterDoubt = replica.durable().hardState().term() + 1;
+  }
+
+  /** A replica without the right to campaign may only show its log, if one of both is cautious. */
+  void asks(ReplicaView sender, ReplicaId to, PreVoteRequest request) {
+    Candidacy own = of(sender.id());
+    if (!request.cautious() && (own.waiting & 1L << to.value()) == 0) {
+      requireRight(sender, request.term());
+    }
+    own.waiting &= ~(1L << to.value());
     of(sender.id()).shows(request.term(), request.last());
   }
 
@@ -73,6 +88,14 @@ final class Candidacies {
   void hears(ReplicaView candidate, ReplicaView voter, long term) {
     Terms granted = of(candidate.id()).preVotes;
     granted.set(term, granted.get(term) | 1L << voter.index());
+  }
+
+  /** A request for a pre-vote has arrived. */
+  void isAsked(ReplicaView voter, ReplicaId from, PreVoteRequest request) {
+    isAsked(voter, request.last());
+    if (request.cautious() || of(voter.id()).afterDoubt > 0) {
+      of(voter.id()).waiting |= 1L << from.value();
+    }
   }
 
   /** A candidate's request has arrived. */
@@ -116,6 +139,8 @@ final class Candidacies {
   void entered(ReplicaView replica, long term, boolean votesForItself) {
     if (votesForItself) {
       requireRight(replica, term);
+      highest = Math.max(highest, term);
+    } else if (term == of(replica.id()).afterDoubt) {
       highest = Math.max(highest, term);
     } else if (term > highest) {
       throw new Violation(

@@ -70,7 +70,7 @@ public final class Promises {
           durable.term() == response.term() && to.equals(durable.votedFor()), sender, to, message);
       ballots.votes(sender, to, response.term());
     } else if (message instanceof PreVoteRequest request) {
-      candidacies.asks(sender, request);
+      candidacies.asks(sender, to, request);
     } else if (message instanceof PreVoteResponse response) {
       if (response.granted()) {
         candidacies.grants(sender, to, response.term());
@@ -81,6 +81,15 @@ public final class Promises {
         candidacies.tells(to, told);
       }
     }
+  }
+
+  /**
+   * A replica starts with a journal that may lack its end.
+   *
+   * @param replica which one
+   */
+  public void distrustsEnd(ReplicaView replica) {
+    candidacies.distrustsEnd(replica);
   }
 
   /** The entries that are acknowledged are on the disk, and are those of the leader. */

@@ -236,7 +236,7 @@ public final class Safety {
     } else if (message instanceof PreVoteResponse response && response.granted()) {
       candidacies.hears(receiver, sender, response.term());
     } else if (message instanceof PreVoteRequest request) {
-      candidacies.isAsked(receiver, request.last());
+      candidacies.isAsked(receiver, sender.id(), request);
     } else if (message instanceof VoteRequest request) {
       candidacies.isAsked(receiver, request.last());
     } else if (message instanceof Heartbeat || message instanceof AppendRequest) {

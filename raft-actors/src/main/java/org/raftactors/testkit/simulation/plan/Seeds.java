@@ -41,6 +41,9 @@ public final class Seeds {
   /** Sleep, and the errors of those who watch over it. */
   public static final int SLEEP = 600;
 
+  /** Of which starts find the end of their journal unreadable. */
+  public static final int DOUBTED_ENDS = 700;
+
   private static final int CLIENTS = 10;
   private static final int CORES = 100;
   private static final int DISKS = 200;

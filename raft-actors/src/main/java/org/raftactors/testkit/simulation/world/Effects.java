@@ -71,6 +71,8 @@ final class Effects implements Consumer<Effect> {
     } else if (effect instanceof Effect.InstallSnapshot install) {
       world.trace(node, "is to install a snapshot");
       shell.machine().add(install.base());
+    } else if (effect instanceof Effect.CaughtUp) {
+      world.doubtedEnds().caughtUp(node);
     } else {
       answer(effect);
     }

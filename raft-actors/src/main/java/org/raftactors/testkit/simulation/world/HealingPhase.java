@@ -62,6 +62,7 @@ final class HealingPhase {
   private void healAndServe() {
     world.trace("the faults are over");
     world.faults().over();
+    world.doubtedEnds().over();
     world.controllers().over();
     world.clients().forget();
     if (world.safety().committedMembers().voters().size() > 2 && random.nextInt(3) == 0) {
@@ -164,12 +165,16 @@ final class HealingPhase {
     return reached;
   }
 
-  /** An append in flight may outnumber them. A learner's state is of no use: it never leads. */
+  /**
+   * An append in flight may outnumber them. A learner's state is of no use: it never leads. A
+   * cautious replica may have to wait for the logs of all voters.
+   */
   private boolean couldServe(List<Node> members) {
     Configuration committed = world.safety().committedMembers();
     List<Node> voters = members.stream().filter(node -> committed.isVoter(node.id())).toList();
     return world.membersInForce().stream().allMatch(c -> isMajority(c, members, null))
         && (voters.size() == members.size() || !isLed(members) || hasState(voters))
+        && members.stream().noneMatch(world.doubtedEnds()::isDoubted)
         && !needsOneThatLeaves(members);
   }
 

@@ -180,6 +180,9 @@ final class ReplicaChecks {
   void received(ReplicaId from, RaftMessage message) {
     RaftCore core = shell.core();
     long term = core.hardState().term();
+    if (message.term() == termBefore && term > termBefore && world.doubtedEnds().isDoubted(node)) {
+      return; // it leaves the term in which it may have been miscounted, and follows nobody there
+    }
     if (message.term() > termBefore) {
       newer(message, term);
     } else if (message.term() < termBefore) {

@@ -73,6 +73,7 @@ final class Shell {
     this.snapshots = new SnapshotTraffic(this, world);
     this.effects = new Effects(this, world);
     this.core = new RaftCore(settings, node.id(), durable, log, node.coreRandom(), node.localNow());
+    world.doubtedEnds().starts(node, core);
     core.tick(node.localNow(), node.wallMillis()); // its first answer tells its clock
     this.checks = new ReplicaChecks(this, world, settings);
     this.sleep = new SleepChecks(this, world);

@@ -39,6 +39,7 @@ public final class World {
   private final List<Node> nodes = new ArrayList<>();
   private final Requests requests = new Requests();
   private final Safety safety;
+  private final DoubtedEnds doubtedEnds;
   private final CommitTimes commitTimes = new CommitTimes();
   private final Clients clients;
   private final Faults faults;
@@ -63,6 +64,7 @@ public final class World {
   public World(Plan plan, Misbehaviour misbehaviour, @Nullable Trace trace) {
     this.plan = plan;
     this.seeds = new Seeds(plan.seed());
+    this.doubtedEnds = new DoubtedEnds(this, seeds);
     this.trace = trace;
     Parameters parameters = plan.parameters();
     int size = parameters.replicas() + (plan.changesMembers() ? SPARE_NODES : 0);
@@ -316,6 +318,10 @@ public final class World {
 
   Requests requests() {
     return requests;
+  }
+
+  DoubtedEnds doubtedEnds() {
+    return doubtedEnds;
   }
 
   Safety safety() {
