@@ -163,12 +163,18 @@ public sealed interface MoveStep {
     if (voters.isEmpty()) {
       return new Wait("it would be left without a voter");
     }
-    Optional<ReplicaId> lost =
-        voters.size() < status.voters().size()
-            ? lostForTheMajority(map, partition, sight).filter(status.voters()::contains)
-            : Optional.empty();
-    if (lost.isPresent()) {
-      return without(status, lost.get());
+    List<MappedReplica> failing =
+        Occupancy.voters(partition).stream()
+            .filter(voter -> !sight.works(partition.id(), voter))
+            .toList();
+    if (voters.size() < status.voters().size() && 2 * failing.size() >= voters.size()) {
+      Optional<ReplicaId> lost =
+          writtenOff(map, partition, failing, sight).filter(status.voters()::contains);
+      if (lost.isPresent()) {
+        return without(status, lost.get());
+      }
+      // A new leader takes every follower for alive at first, and would accept the change.
+      return new Wait("too few of the voters that stay work");
     }
     voters.sort(null);
     learners.sort(null);
@@ -200,25 +206,20 @@ public sealed interface MoveStep {
 
   /**
    * Finds the way out of a move that only takes a voter away, if the remaining voters are no
-   * working majority. The leader refuses such a change, and the map ends a move only when the
+   * working majority. Such a change could never be committed, and the map ends a move only when the
    * members have changed. So a voter that is lost, or that an operator has written off, goes in
    * place of the working one. The partition then has as many voters as the move wanted.
    */
-  private static Optional<ReplicaId> lostForTheMajority(
-      ClusterMap map, MappedPartition partition, Planner.Sight sight) {
-    List<MappedReplica> staying = Occupancy.voters(partition);
-    List<MappedReplica> failing =
-        staying.stream().filter(voter -> !sight.works(partition.id(), voter)).toList();
-    return 2 * failing.size() < staying.size()
-        ? Optional.empty()
-        : failing.stream()
-            .filter(
-                voter ->
-                    sight.isLost(partition.id(), voter)
-                        || isLeaving(map, voter)
-                        || isReplaced(map, voter))
-            .map(MappedReplica::id)
-            .findFirst();
+  private static Optional<ReplicaId> writtenOff(
+      ClusterMap map, MappedPartition partition, List<MappedReplica> failing, Planner.Sight sight) {
+    return failing.stream()
+        .filter(
+            voter ->
+                sight.isLost(partition.id(), voter)
+                    || isLeaving(map, voter)
+                    || isReplaced(map, voter))
+        .map(MappedReplica::id)
+        .findFirst();
   }
 
   private static boolean isReplaced(ClusterMap map, MappedReplica replica) {
