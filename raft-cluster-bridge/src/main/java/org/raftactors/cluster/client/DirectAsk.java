@@ -3,9 +3,12 @@ package org.raftactors.cluster.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import scala.concurrent.ExecutionContext;
@@ -19,13 +22,47 @@ import scala.jdk.javaapi.FutureConverters;
  */
 public final class DirectAsk {
 
+  /**
+   * Gives an ask a reply address that no other ask has. Pekko numbers these addresses from zero in
+   * each actor system, so a late answer to a node that has restarted could otherwise be taken for
+   * the answer to another read.
+   */
+  private record Uniquely<M>(ActorRef<M> actor) implements InternalRecipientRef<M> {
+    @Override
+    public void tell(M message) {
+      actor.tell(message);
+    }
+
+    @Override
+    public ActorRefProvider provider() {
+      return ((InternalRecipientRef<?>) actor).provider();
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return ((InternalRecipientRef<?>) actor).isTerminated();
+    }
+
+    @Override
+    public String refPrefix() {
+      return Long.toHexString(ThreadLocalRandom.current().nextLong());
+    }
+
+    @Override
+    public String toString() {
+      return actor.toString();
+    }
+  }
+
   private DirectAsk() {}
 
   /** The same as a stage. All that depends on it directly must be quick. */
   public static <M, A> CompletionStage<A> stage(
       ActorRef<M> actor, Function<ActorRef<A>, M> message, Duration timeout, Scheduler scheduler) {
     CompletableFuture<A> stage = new CompletableFuture<>();
-    Future<A> answer = FutureConverters.asScala(AskPattern.ask(actor, message, timeout, scheduler));
+    Future<A> answer =
+        FutureConverters.asScala(
+            AskPattern.ask(new Uniquely<>(actor), message, timeout, scheduler));
     answer.onComplete(
         outcome ->
             outcome.isSuccess()
@@ -48,7 +85,9 @@ public final class DirectAsk {
       Scheduler scheduler,
       Consumer<A> answered,
       Runnable lost) {
-    Future<A> answer = FutureConverters.asScala(AskPattern.ask(actor, message, timeout, scheduler));
+    Future<A> answer =
+        FutureConverters.asScala(
+            AskPattern.ask(new Uniquely<>(actor), message, timeout, scheduler));
     answer.onComplete(
         outcome -> {
           if (outcome.isSuccess()) {
