@@ -102,8 +102,14 @@ final class Reconfiguration {
    * and one of them could bring the state to others.
    */
   private boolean canGoOn(List<ReplicaId> voters, Replication leading) {
-    return Quorum.reached(Configuration.ofVoters(voters), leading::isThere)
+    return Quorum.reached(Configuration.ofVoters(voters), voter -> answers(voter, leading))
         && voters.stream().anyMatch(voter -> showsState(voter, leading));
+  }
+
+  /** A new leader takes all followers for present at first, so only an acknowledgement counts. */
+  private static boolean answers(ReplicaId member, Replication leading) {
+    Progress progress = leading.follower(member);
+    return leading.isThere(member) && (progress == null || progress.matchIndex() > 0);
   }
 
   private boolean showsState(ReplicaId member, Replication leading) {
@@ -123,7 +129,10 @@ final class Reconfiguration {
 
   private MembersAnswer notThere(List<ReplicaId> voters, Replication leading) {
     ReplicaId first =
-        voters.stream().filter(voter -> !showsState(voter, leading)).findFirst().orElseThrow();
+        voters.stream()
+            .filter(voter -> !answers(voter, leading) || !showsState(voter, leading))
+            .findFirst()
+            .orElseThrow();
     return new MembersAnswer.NotCaughtUp(first, leading.missingBytes(first));
   }
 
