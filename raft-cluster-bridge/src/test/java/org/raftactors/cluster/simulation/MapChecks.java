@@ -137,7 +137,10 @@ final class MapChecks {
   }
 
   private int systemVoters() {
-    int staying = Maps.nodes(newest(), NodeStanding.UP).size();
+    List<MappedNode> up =
+        newest().nodes().stream().filter(node -> node.standing() == NodeStanding.UP).toList();
+    List<NodeId> replaced = up.stream().flatMap(node -> node.replaces().stream()).toList();
+    long staying = up.stream().filter(node -> !replaced.contains(node.id())).count();
     return Math.max(staying, newest().replicationFactor()) < FEWEST_VOTERS ? 1 : FEWEST_VOTERS;
   }
 
