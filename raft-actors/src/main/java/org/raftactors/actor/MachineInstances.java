@@ -49,6 +49,7 @@ final class MachineInstances {
   /**
    * Notes the owner of an instance. An instance that was closed before is accepted with a warning,
    * because it does no harm if it resets itself or keeps its whole state in storage of its own.
+   * An instance that cannot hold state may be shared.
    *
    * @param owner label of the replica
    * @throws StateMachineFailure if the instance is open already; it must not be closed then
@@ -57,13 +58,12 @@ final class MachineInstances {
     for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
       owners.remove(gone);
     }
-    if (!hasFields(instance.getClass())) {
-      return;
-    }
     String type = instance.getClass().getName();
     Identity identity = new Identity(instance, collected);
     String former = owners.get(identity);
-    if (former != null && !former.equals(NOBODY)) {
+    if (former != null && StatelessClasses.contains(instance.getClass())) {
+      return;
+    } else if (former != null && !former.equals(NOBODY)) {
       throw new StateMachineFailure(
           ("%s was given the instance of %s that %s already uses: the factory must make a new state"
                   + " machine for each call")
@@ -82,10 +82,5 @@ final class MachineInstances {
 
   synchronized void closed(StateMachine<?, ?, ?> instance) {
     owners.replace(new Identity(instance, null), NOBODY);
-  }
-
-  /** Static fields count, because a singleton of Kotlin or Scala keeps its state in them. */
-  private static boolean hasFields(@Nullable Class<?> type) {
-    return type != null && (type.getDeclaredFields().length > 0 || hasFields(type.getSuperclass()));
   }
 }
