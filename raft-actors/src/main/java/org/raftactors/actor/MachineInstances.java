@@ -48,8 +48,8 @@ final class MachineInstances {
 
   /**
    * Notes the owner of an instance. An instance that was closed before is accepted with a warning,
-   * because it does no harm if it resets itself or keeps its whole state in storage of its own.
-   * An instance that cannot hold state may be shared.
+   * because it does no harm if it resets itself or keeps its whole state in storage of its own. An
+   * instance that cannot hold state may be shared.
    *
    * @param owner label of the replica
    * @throws StateMachineFailure if the instance is open already; it must not be closed then

@@ -13,12 +13,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.KeySpace;
 import org.raftactors.ReadLevel;
+import org.raftactors.core.hosted.HostedEntry;
 
 /** Ids and timers belong to their key, also if another key has the same position. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeysOfOnePositionTest {
   private static final String ONE = "account-ely54bzpobtfoa";
   private static final String OTHER = "account-g52acb6rce16ib";
+  private static final int ENTRY_BYTES = 8 << 10;
 
   private TestCluster cluster;
   private RaftClient<String, String, String> client;
@@ -27,7 +29,10 @@ class KeysOfOnePositionTest {
   void start(@TempDir Path directory) {
     assertThat(new KeySpace(2).position(ONE)).isEqualTo(new KeySpace(2).position(OTHER));
     cluster = new TestCluster(directory, "n1");
-    client = cluster.up("n1", Tally.APPLICATION).client();
+    client =
+        cluster
+            .up("n1", Tally.APPLICATION, "raft-actors.partition.max-entry-bytes = " + ENTRY_BYTES)
+            .client();
     cluster.awaitReady();
   }
 
@@ -51,6 +56,13 @@ class KeysOfOnePositionTest {
     assertThat(committed(client.cancelTimer(OTHER, "refund")))
         .as("a timer was pending for a key that never had one")
         .isFalse();
+  }
+
+  @Test
+  void largestCommandOfRelease020_isStillAccepted() {
+    String command = "x".repeat(ENTRY_BYTES - HostedEntry.MAX_HEADER_BYTES);
+    committed(client.setTimer(ONE, "large", Instant.now().plus(Duration.ofHours(1)), command));
+    assertThat(committed(client.cancelTimer(ONE, "large"))).isTrue();
   }
 
   @Test

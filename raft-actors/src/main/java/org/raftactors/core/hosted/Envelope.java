@@ -52,6 +52,18 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
   }
 
   /**
+   * {@return true if a request is sure to stay within a size when it names its owner}
+   *
+   * @param entry any request
+   * @param maxEntryBytes the largest entry that a partition accepts
+   */
+  public static boolean hasRoomForOwner(HostedEntry entry, int maxEntryBytes) {
+    Body body = entry.body();
+    int header = HostedEntry.MAX_HEADER_BYTES + OWNER_BYTES;
+    return header + BodyFormat.size(body, BodyFormat.flags(body)) <= maxEntryBytes;
+  }
+
+  /**
    * Encodes an entry that only lets time pass.
    *
    * @param millis the time since the last entry; 0 gives an entry of version 1, whose gap counts

@@ -165,7 +165,10 @@ public final class HostedSender {
     if (call.scope.partition() == null) {
       traffic.saw(entry.position());
     }
-    Id owner = gate.admitsOwners() ? call.scope.owner() : Envelope.NO_OWNER;
+    // The owner must not make a request too large whose first attempt may have been applied.
+    boolean owned =
+        gate.admitsOwners() && Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
+    Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
     route(Request.of(call, entry, owner), known, now);
     usedAt = now;
   }
