@@ -60,6 +60,42 @@ class NewAddressesTest {
     }
   }
 
+  private static void startBoth(TestCluster cluster) {
+    cluster.up("n1", ONE_PARTITION);
+    cluster.up("n2", ONE_PARTITION);
+    cluster.awaitReady();
+  }
+
+  @Test
+  void copyOfACluster_leavesTheOriginalAlone_ifItsSettingsHaveOnlyNewAddresses() throws Exception {
+    try (TestCluster original = new TestCluster(directory.resolve("original"), "n1", "n2");
+        TestCluster copy = new TestCluster(directory.resolve("copy"), "n1", "n2")) {
+      startBoth(original);
+      original.awaitIntroduced();
+      for (String id : List.of("n1", "n2")) {
+        original.down(id);
+        original.copyTo(copy, id);
+      }
+      original.up("n2", ONE_PARTITION);
+      RaftNode first = copy.up("n1", ONE_PARTITION).node();
+      await()
+          .atMost(LONG)
+          .until(
+              () ->
+                  done(first.cluster().explain()).findings().stream()
+                          .anyMatch(each -> each.code().equals("node-unreachable"))
+                      || copy.get("n1").started().toCompletableFuture().isDone());
+      assertThat(copy.get("n1").started().toCompletableFuture()).isNotDone();
+
+      copy.up("n2", ONE_PARTITION);
+      original.up("n1", ONE_PARTITION);
+      copy.awaitReady();
+      original.awaitReady();
+      copy.put("n1", "key", "copy");
+      assertThat(original.read("n2", "key", ReadLevel.LINEARIZABLE)).isEqualTo("(none)");
+    }
+  }
+
   @Test
   void runningNode_follows_whileItsSettingsNameTheOldAddress() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2");

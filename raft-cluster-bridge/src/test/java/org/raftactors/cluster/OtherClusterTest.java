@@ -68,6 +68,31 @@ class OtherClusterTest {
   }
 
   @Test
+  void restartedNode_waitsForItsOwnCluster_whenAnotherAnswersForADeadNode() {
+    try (TestCluster cluster = new TestCluster(directory.resolve("own"), "n1", "n2");
+        TestCluster other =
+            new TestCluster(
+                directory.resolve("other"),
+                List.of(cluster.roster.get(0), Ports.roster("n2").get(0)))) {
+      cluster.up("n1", ONE_PARTITION);
+      cluster.up("n2", ONE_PARTITION);
+      cluster.awaitReady();
+      cluster.down("n1");
+      cluster.down("n2");
+      other.up("n1", ONE_PARTITION);
+      other.up("n2", ONE_PARTITION);
+      other.awaitReady();
+
+      TestCluster.Running n2 = cluster.up("n2", ONE_PARTITION);
+      awaitFinding(other.get("n1").node(), "other-cluster", "node n2 belongs");
+      assertThat(n2.started().toCompletableFuture()).isNotDone();
+      other.down("n1");
+      cluster.up("n1", ONE_PARTITION);
+      done(n2.started());
+    }
+  }
+
+  @Test
   void rebuiltFounder_stops_whenItsClusterGreetsIt() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
       List<String> alone = List.of("n1");

@@ -148,6 +148,16 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** Copies the data of a node that is down, for the node of the same id in another cluster. */
+  void copyTo(TestCluster other, String id) throws IOException {
+    Files.createDirectories(other.directory);
+    try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+      for (Path each : files.toList()) {
+        Files.copy(each, other.directory.resolve(directory.relativize(each)));
+      }
+    }
+  }
+
   void awaitReady() {
     awaitReady(running.keySet().toArray(String[]::new));
   }

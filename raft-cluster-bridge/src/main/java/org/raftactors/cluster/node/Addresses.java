@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.Identify;
@@ -75,9 +74,9 @@ public final class Addresses {
         .orElseGet(() -> mapped(node));
   }
 
-  /** Returns the addresses that the settings and the map have for a node. */
-  Stream<RosterNode> recorded(MappedNode node) {
-    return Stream.concat(configured.node(node.id()).stream(), Stream.of(mapped(node)));
+  /** Returns the address that the settings have for a node. */
+  Optional<RosterNode> configured(MappedNode node) {
+    return configured.node(node.id());
   }
 
   /** Returns a node at its address in the map. */

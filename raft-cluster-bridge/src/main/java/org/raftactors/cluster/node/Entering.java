@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,9 +51,13 @@ final class Entering {
   private final RecoveryFence fence;
   private ClusterEntry entry;
   private final Duration foundingDelay;
+  private final long presence;
 
   /** True while a node that is to found a cluster alone listens for an existing one. */
   private boolean listening;
+
+  /** The time at which another cluster first looked for one of its nodes at this address. */
+  private OptionalLong claimedSince = OptionalLong.empty();
 
   private int unwritten;
   private int asked;
@@ -77,6 +82,7 @@ final class Entering {
             setup.restoration().problem(),
             settings.expected());
     this.foundingDelay = NodeSettings.foundingDelay(context.getSystem().settings().config());
+    this.presence = presence;
     this.fence = new RecoveryFence(identity);
     this.entry = new BootstrapProtocol(identity, presence, () -> UUID.randomUUID().toString());
     ActorRef<NodeCommand> self = context.getSelf();
@@ -152,7 +158,22 @@ final class Entering {
         return List.of(new BootstrapOutput.Refuse(claim.get()));
       }
     }
-    return entry.heard(other, now);
+    boolean isByChance = Strangers.isOfOtherCluster(own, other) && !isClaimed(hello, now);
+    return entry.heard(isByChance ? other.unconfirmed() : other, now);
+  }
+
+  /**
+   * Tells whether a hello of another cluster suggests that this node has the wrong data directory.
+   * An answer does not: it shows only that the sender has the address of another node. The node's
+   * own cluster is given time to be heard, and has been heard if the replicas have started.
+   */
+  private boolean isClaimed(NodeCommand.Hello hello, long now) {
+    if (hello.answer() || setup.state().started().isDone()) {
+      return false;
+    } else if (claimedSince.isEmpty()) {
+      claimedSince = OptionalLong.of(now);
+    }
+    return now - claimedSince.getAsLong() >= presence;
   }
 
   /** Tells whether a greeting comes with the store that the cluster knows its sender by. */

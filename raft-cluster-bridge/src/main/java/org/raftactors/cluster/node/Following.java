@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.node.NodeCommand.Hello;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.slf4j.Logger;
@@ -30,6 +31,13 @@ final class Following {
   private final NodeState state;
   private final Sightings sightings;
   private final Map<NodeId, RosterNode> hints = new HashMap<>();
+
+  /**
+   * True once this process has found that its settings share no address with the map. It may then
+   * run on a copy of a cluster whose original is still at the addresses in the map. A hello to
+   * those addresses would mix the two, because they have the same record and the same stores.
+   */
+  private boolean isRelocated;
 
   Following(Logger log, Addresses addresses, NodeState state) {
     this.log = log;
@@ -97,6 +105,7 @@ final class Following {
 
   /** Returns further addresses at which to greet the nodes that are not heard, for one round. */
   List<RosterNode> guesses() {
+    isRelocated = isRelocated || sharesNoAddressWithMap();
     List<RosterNode> guesses = new ArrayList<>();
     for (MappedNode node : state.map().nodes()) {
       NodeId id = node.id();
@@ -104,7 +113,7 @@ final class Following {
           && !id.equals(state.presence().self())
           && !sightings.isRecent(id)) {
         Stream<RosterNode> recorded =
-            state.presence().isPresent(id) ? Stream.empty() : addresses.recorded(node);
+            state.presence().isPresent(id) ? Stream.empty() : recorded(node);
         Stream.concat(Stream.ofNullable(hints.get(id)), recorded)
             .filter(place -> !place.equals(addresses.locate(node)))
             .distinct()
@@ -113,5 +122,23 @@ final class Following {
     }
     hints.clear();
     return guesses;
+  }
+
+  private Stream<RosterNode> recorded(MappedNode node) {
+    Optional<RosterNode> configured = addresses.configured(node);
+    return configured.isPresent() && isRelocated
+        ? configured.stream()
+        : Stream.concat(configured.stream(), Stream.of(Addresses.mapped(node)));
+  }
+
+  private boolean sharesNoAddressWithMap() {
+    ClusterMap map = state.map();
+    MappedNode own = map.node(state.presence().self());
+    return own != null
+        && !addresses.locate(own).equals(Addresses.mapped(own))
+        && map.nodes().stream()
+            .filter(node -> node.standing() != NodeStanding.GONE)
+            .noneMatch(
+                node -> addresses.configured(node).equals(Optional.of(Addresses.mapped(node))));
   }
 }

@@ -170,10 +170,8 @@ final class Hellos {
       turnAway(hello, own);
     } else if (Strangers.isOfOtherCluster(own, other)) {
       warn(other.from(), Strangers.meeting(own, other));
-      // A node that is not confirmed gives way to a confirmed one. A chance meeting must not do
-      // that.
-      boolean expected = knows(other.from()) && hello.to().equals(self);
-      turnAway(hello, expected ? own : own.unconfirmed());
+      // A node of an earlier release would give way to a confirmed answer, even by chance.
+      turnAway(hello, own.unconfirmed());
     } else {
       if (own.record().isPresent() && own.record().equals(other.record())) {
         following.heard(hello);
