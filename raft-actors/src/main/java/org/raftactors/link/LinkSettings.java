@@ -43,6 +43,19 @@ record LinkSettings(
    * @throws ConfigException naming the key that is wrong
    */
   static LinkSettings of(Config config, String host) {
+    check(config);
+    Config own = config.getConfig(PATH);
+    return new LinkSettings(
+        isEnabled(config, own),
+        bindHost(config.getString(ARTERY + ".bind.hostname"), host),
+        config.getString(ARTERY + ".advanced.tcp.outbound-client-hostname"),
+        own.getInt("port"),
+        own.getBytes("max-pending-bytes"),
+        withinElections(config, own.getDuration("timeout")));
+  }
+
+  /** Throws a {@link ConfigException} that names the key if a setting of the links is wrong. */
+  static void check(Config config) {
     Config own = config.getConfig(PATH);
     int port = own.getInt("port");
     if (port < 0 || port > MAX_PORT) {
@@ -57,14 +70,7 @@ record LinkSettings(
         || timeout.compareTo(Duration.ofMinutes(1)) > 0) {
       throw bad(own, "timeout", "must be from 100 ms to 1 min");
     }
-    String bind = config.getString(ARTERY + ".bind.hostname");
-    return new LinkSettings(
-        isEnabled(config, own),
-        bindHost(bind, host),
-        config.getString(ARTERY + ".advanced.tcp.outbound-client-hostname"),
-        port,
-        pending,
-        withinElections(config, timeout));
+    var unused = isEnabled(config, own);
   }
 
   /**

@@ -47,6 +47,16 @@ public final class LinksOfSystem implements Extension {
     return ID.apply(system).links;
   }
 
+  /**
+   * Checks the settings of the links, without beginning to listen.
+   *
+   * @param config of an actor system with remoting
+   * @throws com.typesafe.config.ConfigException naming the key that is wrong
+   */
+  public static void checkSettings(Config config) {
+    LinkSettings.check(config);
+  }
+
   private static ReplicaLinks create(ActorSystem<?> system) {
     Address own = ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress();
     if (own.host().isEmpty()) {

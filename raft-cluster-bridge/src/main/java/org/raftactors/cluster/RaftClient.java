@@ -435,6 +435,8 @@ public final class RaftClient<C, Q, R> {
    * @param level required freshness of the answer
    * @param within until when there must be an outcome: more than zero; a day at most counts
    * @return the answer, or why there is none
+   * @throws IllegalArgumentException if this node does not list the partition at the call, for
+   *     example because the partition was merged away
    */
   public CompletionStage<ReadResult<R>> read(
       PartitionId partition, Q query, ReadLevel level, Duration within) {
