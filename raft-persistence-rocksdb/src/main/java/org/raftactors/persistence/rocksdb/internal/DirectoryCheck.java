@@ -64,6 +64,22 @@ final class DirectoryCheck {
         && Arrays.equals(path.getBytes(nameCharset), path.getBytes(UTF_8));
   }
 
+  /**
+   * Fails if the files of a store that has been open are gone. Writes to open files succeed after
+   * those files were deleted, but the next start does not find them.
+   */
+  static void requireStillThere(StoreSettings settings) {
+    Path directory = settings.directory();
+    if (Files.notExists(directory.resolve("CURRENT"))) {
+      throw StoreErrors.error(
+          Reason.DIRECTORY,
+          directory,
+          "The files in the data directory %s were deleted, moved or unmounted while the store was open. Put them back. If they are lost, so is the data of this store."
+              .formatted(directory),
+          null);
+    }
+  }
+
   /** Refuses a directory that must not be opened for what is in it. */
   static void refuseUnusable(StoreSettings settings) {
     DamageFlag.refuseIfRaised(settings.directory());

@@ -47,6 +47,11 @@ final class StoreWriter implements Runnable {
 
   private boolean stopping;
 
+  /** True after the first opening. From then on, a missing database is lost instead of new. */
+  private boolean hasBeenOpen;
+
+  private long directoryCheckedAt = System.nanoTime();
+
   StoreWriter(StoreEngine engine) {
     this.engine = engine;
     this.settings = engine.settings();
@@ -100,6 +105,7 @@ final class StoreWriter implements Runnable {
         task = bytes < settings.maxBatchBytes() ? queue.poll() : null;
       }
       commit(current);
+      watchDirectory();
       if (current.nanosUntilMark() == 0 || stopping) {
         counters.commitStarts();
         // A stop is not clean while the store has not been read since the last one that was not.
@@ -116,6 +122,14 @@ final class StoreWriter implements Runnable {
     engine.deleted(current);
     batch.forEach(StoreTask::succeed);
     current.reset();
+  }
+
+  private void watchDirectory() {
+    long now = System.nanoTime();
+    if (now - directoryCheckedAt >= StoreCounters.DISK_INTERVAL_NANOS) {
+      directoryCheckedAt = now;
+      DirectoryCheck.requireStillThere(settings);
+    }
   }
 
   /**
@@ -226,12 +240,16 @@ final class StoreWriter implements Runnable {
       if (closedForGood != null) {
         throw closedForGood;
       }
+      if (hasBeenOpen) {
+        DirectoryCheck.requireStillThere(settings);
+      }
       takeDirectory();
       Database database = Database.open(settings, engine.memory());
       session = openSession(database);
       engine.endMayBeMissed(TornEnds.settle(settings.directory()));
       engine.freeSpace().measure();
       engine.opened(database, session);
+      hasBeenOpen = true;
       lastLogged = "";
       openRequests.forEach(StoreTask::succeed);
       openRequests.clear();

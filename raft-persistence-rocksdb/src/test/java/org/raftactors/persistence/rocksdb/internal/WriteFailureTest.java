@@ -1,5 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -118,6 +120,23 @@ class WriteFailureTest {
     WriteOrderTest.assertRefused(store.write("p", "w", 2, "lost"), Reason.WRITE_FAILED);
     await().atMost(TestSystems.CEILING).until(() -> store.engine.counters().reopens() == 1);
     assertThat(store.highest("p")).isEqualTo(1);
+  }
+
+  @Test
+  void directoryThatVanishes_stopsAllWrites_untilItIsBack(@TempDir Path elsewhere)
+      throws IOException {
+    store.written("p", "w", 1, "a");
+    Path moved = Files.move(directory, elsewhere.resolve("moved"));
+
+    await().atMost(TestSystems.CEILING).until(() -> store.engine.whyUnavailable().isPresent());
+    WriteOrderTest.assertRefused(store.write("p", "w", 2, "x"), Reason.UNAVAILABLE);
+    assertThatThrownBy(store.engine::awaitOpen)
+        .hasMessageContainingAll(directory.toString(), "deleted, moved or unmounted");
+    assertThat(directory).doesNotExist();
+
+    Files.move(moved, directory);
+    store.engine.awaitOpen();
+    assertThat(store.replay("p")).containsExactly("a");
   }
 
   @Test
