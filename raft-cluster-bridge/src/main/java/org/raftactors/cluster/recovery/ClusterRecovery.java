@@ -1,5 +1,6 @@
 package org.raftactors.cluster.recovery;
 
+import org.raftactors.cluster.storage.NodeDirectory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -39,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * node stops for good when it hears a recovered one. An old majority that reaches none goes on as a
  * second cluster: only the operator can rule that out.
  *
- * <p>All methods block. Those on a node's data throw if the node runs.
+ * <p>All methods block. Those on a node's data throw if the node runs. If root calls them, the
+ * files that they write are given to the owner of the node's store.
  */
 public final class ClusterRecovery {
 
@@ -183,6 +185,8 @@ public final class ClusterRecovery {
       application.write(config, entries, done);
     } catch (RocksDbStoreException | NodeStartException | CompletionException e) {
       throw unwritten(e);
+    } finally {
+      restoreOwner();
     }
     return true;
   }
@@ -211,8 +215,15 @@ public final class ClusterRecovery {
       old.delete(config);
     } catch (RocksDbStoreException | NodeStartException | CompletionException e) {
       throw unwritten(e);
+    } finally {
+      restoreOwner();
     }
     return old.count();
+  }
+
+  private void restoreOwner() {
+    Path place = snapshots.orElse(new NodeDirectory(directory).snapshots());
+    new NodeOwner(directory, place, mark.orElse(directory)).restore();
   }
 
   private OldLogs oldLogs() throws IOException {

@@ -218,7 +218,7 @@ final class SnapshotPlace {
 
   private static NodeStartException unusable(Path path, String problem, @Nullable Exception cause) {
     String message =
-        "the snapshots of this node cannot be kept at %s: %s. Correct that, or set %s to another directory"
+        "the snapshots of this node cannot be kept at %s: %s. Correct that, and make sure that the node's user owns all of its files (chown -R). If you set %s to another directory instead, move the existing snapshots there"
             .formatted(path, problem, SETTING);
     return cause == null ? new NodeStartException(message) : new NodeStartException(message, cause);
   }
