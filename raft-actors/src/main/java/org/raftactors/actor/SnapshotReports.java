@@ -35,8 +35,10 @@ final class SnapshotReports {
     } else if (event instanceof SnapshotEvent.SendEnded ended) {
       sendEnded(ended);
     } else if (event instanceof SnapshotEvent.Received) {
+      monitor.receiveEnded(Optional.empty());
       node.count(Counter.SNAPSHOTS_RECEIVED);
     } else if (event instanceof SnapshotEvent.ReceiveFailed failed) {
+      monitor.receiveEnded(Optional.of(failed.reason()));
       node.count(Counter.SNAPSHOT_RECEIVES_FAILED);
       monitor
           .failures()

@@ -124,7 +124,7 @@ public final class ReplicaMonitor {
    */
   public void unreadableTimers(int count) {
     if (count != setbacks.unreadableTimers()) {
-      setbacks = new Setbacks(count, setbacks.snapshotFailure());
+      setbacks = new Setbacks(count, setbacks.snapshotFailure(), setbacks.receiveFailure());
     }
   }
 
@@ -134,7 +134,16 @@ public final class ReplicaMonitor {
    * @param failure empty after a success
    */
   public void snapshotEnded(Optional<String> failure) {
-    setbacks = new Setbacks(setbacks.unreadableTimers(), failure);
+    setbacks = new Setbacks(setbacks.unreadableTimers(), failure, setbacks.receiveFailure());
+  }
+
+  /**
+   * Shows the outcome of receiving a snapshot. Called on the replica's thread.
+   *
+   * @param failure empty after a success
+   */
+  public void receiveEnded(Optional<String> failure) {
+    setbacks = new Setbacks(setbacks.unreadableTimers(), setbacks.snapshotFailure(), failure);
   }
 
   Setbacks setbacks() {

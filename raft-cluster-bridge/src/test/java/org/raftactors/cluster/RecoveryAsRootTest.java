@@ -35,7 +35,7 @@ class RecoveryAsRootTest {
   }
 
   @Test
-  void newFiles_belongToTheUserOfTheNode_andOtherFilesKeepTheirOwner() throws Exception {
+  void recovery_givesOnlyItsOwnFilesToTheUserOfTheNode() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       cluster.up("n1", "raft-actors.node.partitions = 1");
       cluster.awaitReady();

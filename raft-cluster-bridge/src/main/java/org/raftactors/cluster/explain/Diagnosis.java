@@ -57,7 +57,7 @@ public final class Diagnosis {
       if (only.isEmpty() || node.replicas() > 0 || node.id().equals(survey.self())) {
         new NetworkRules(survey, node.id(), findings).apply();
         new HostRules(survey, node, findings).apply();
-        new MembershipRules(survey, node, findings).apply();
+        new MembershipRules(survey, node, system, only.isEmpty(), findings).apply();
         new TableRules(node.id(), findings).apply(survey.facts(node.id()));
       }
     }

@@ -15,8 +15,10 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Setbacks;
 
 /** The replicas of one partition, as the map wants them and as they have answered. */
 final class Group {
@@ -30,6 +32,14 @@ final class Group {
 
     Optional<ReplicaFacts.Inner> inner() {
       return facts.flatMap(ReplicaFacts::inner);
+    }
+
+    Setbacks setbacks() {
+      return inner().flatMap(ReplicaFacts.Inner::setbacks).orElse(Setbacks.NONE);
+    }
+
+    boolean machineIs(MachineCondition condition) {
+      return facts.filter(told -> told.machineIs(condition)).isPresent();
     }
 
     private boolean serves() {
@@ -244,7 +254,49 @@ final class Group {
 
   /** The reason why a replica stores the leader's entries late or never, if one is known. */
   Optional<String> delay(Member member) {
-    return blockage(member).or(() -> survey.diskTrouble(member.node()));
+    return blockage(member)
+        .or(() -> snapshotTrouble(member))
+        .or(() -> survey.diskTrouble(member.node()));
+  }
+
+  /** The reason why a replica does not get a snapshot that it needs, if one is known. */
+  Optional<String> snapshotTrouble(Member member) {
+    Member sender = leader.filter(found -> !leads(member)).orElse(null);
+    PartitionStatus own = member.status().orElse(null);
+    if (sender == null || own == null || own.snapshots().receivingBytes() > 0) {
+      return Optional.empty();
+    }
+    long base = sender.status().map(status -> status.snapshots().baseIndex()).orElse(0L);
+    if (own.lastIndex() >= base && !member.machineIs(MachineCondition.MISSING)) {
+      return Optional.empty();
+    }
+    return member
+        .setbacks()
+        .receiveFailure()
+        .map(why -> "%s has failed to receive a snapshot (%s)".formatted(member.node(), why))
+        .or(
+            () ->
+                sender
+                    .setbacks()
+                    .snapshotFailure()
+                    .map(
+                        why ->
+                            "the leader %s cannot take a snapshot (%s)"
+                                .formatted(sender.node(), why)));
+  }
+
+  /** The reason why the log takes not even the entries of a plan, if full disks are the reason. */
+  Optional<String> lackOfRoom() {
+    Predicate<Member> isFull =
+        each -> survey.facts(each.node()).disk().filter(NodeFacts.Disk::full).isPresent();
+    List<NodeId> full = voters().stream().filter(isFull).map(Member::node).toList();
+    boolean stores =
+        leader.filter(isFull).isEmpty() && isMajority(isFull.negate().and(this::takesPart));
+    return full.isEmpty() || stores
+        ? Optional.empty()
+        : Optional.of(
+            "%s stores no entries, because the disk is full on %s"
+                .formatted(id(), Words.all(full)));
   }
 
   /** The reason why it stores none of them at present. */

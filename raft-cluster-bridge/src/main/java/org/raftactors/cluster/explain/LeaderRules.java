@@ -5,12 +5,13 @@ import java.util.List;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
+import org.raftactors.core.MachineCondition;
 
 /** Finds out why a partition has no leader, and whether it is about to lose the one it has. */
 record LeaderRules(Survey survey, Group group, Findings findings) {
 
   /** Several rounds of an election with the default timeouts. */
-  private static final long LONG_ELECTION_MILLIS = 10_000;
+  static final long LONG_ELECTION_MILLIS = 10_000;
 
   /** More than a restart of all nodes, one by one, shows to any of them. */
   private static final int MANY_TERMS = 5;
@@ -146,14 +147,35 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
                       .map(status -> "the state machine on " + voter.node() + " does not serve"))
           .ifPresent(delays::add);
     }
-    noLeader(
-            leaderlessMillis() < LONG_ELECTION_MILLIS ? Severity.WARNING : group.outage(),
-            Code.ELECTING,
-            "a majority can vote, and an election is under way"
-                + (delays.isEmpty() ? "" : " (" + String.join("; ", delays) + ")"))
-        .remedy(
-            "Ask again in a few seconds. If it lasts, look for slow disks, pauses and round trips"
-                + " near raft-actors.partition.election-timeout-min.");
+    String causes = delays.isEmpty() ? "" : " (" + String.join("; ", delays) + ")";
+    if (group.voters().stream().filter(group::takesPart).allMatch(LeaderRules::cannotLead)) {
+      noLeader(
+              group.outage(),
+              Code.ELECTING,
+              "a majority can vote, but none of them can lead" + causes)
+          .remedy("Repair the state machines, as their own findings describe.");
+    } else if (leaderlessMillis() < LONG_ELECTION_MILLIS) {
+      noLeader(
+              Severity.WARNING,
+              Code.ELECTING,
+              "a majority can vote, and an election is under way" + causes)
+          .remedy("Ask again in a few seconds.");
+    } else {
+      noLeader(
+              group.outage(),
+              Code.ELECTING,
+              "a majority can vote, but its elections keep failing" + causes)
+          .remedy(
+              (delays.isEmpty() ? "Read" : "Remove the causes in parentheses first. Then read")
+                  + " the partition's events, and look for slow disks, pauses and round trips near"
+                  + " raft-actors.partition.election-timeout-min.");
+    }
+  }
+
+  private static boolean cannotLead(Member voter) {
+    return voter.machineIs(MachineCondition.BLOCKED)
+        || voter.machineIs(MachineCondition.MISSING)
+        || voter.machineIs(MachineCondition.STALLED);
   }
 
   private void noSpareVoter() {

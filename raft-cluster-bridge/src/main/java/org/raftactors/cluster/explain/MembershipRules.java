@@ -8,6 +8,7 @@ import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -20,13 +21,18 @@ import org.raftactors.cluster.system.SystemMachine;
 /**
  * Finds out whether a node that leaves, is replaced or is drained gets there by itself. It runs
  * after the rules for partitions, whose findings it uses.
+ *
+ * @param seesAll false if the findings concern only one partition
  */
-record MembershipRules(Survey survey, Explanation.Node node, Findings findings) {
+record MembershipRules(
+    Survey survey, Explanation.Node node, Group system, boolean seesAll, Findings findings) {
 
   /** Problems that keep a replica from moving away. */
   private static final Set<Code> STANDSTILLS =
       Set.of(
           Code.NO_MAJORITY,
+          Code.VOTERS_CUT_OFF,
+          Code.DOUBTFUL_LOG_END,
           Code.MOVE_WAITS,
           Code.TOO_FEW_NODES,
           Code.PLACEMENT_WAITS,
@@ -53,7 +59,9 @@ record MembershipRules(Survey survey, Explanation.Node node, Findings findings) 
 
   private void leaving() {
     long left = survey.map().partitions().all().stream().filter(each -> holds(each.id())).count();
-    Optional<String> standstill = findings.firstWarning(STANDSTILLS, this::holds);
+    Optional<String> standstill = standstill();
+    String advice =
+        seesAll ? "Wait" : "Use `explain` without a partition to see whether it can finish";
     found(
             standstill.isPresent() ? Severity.WARNING : Severity.INFO,
             Code.NODE_LEAVING,
@@ -64,7 +72,24 @@ record MembershipRules(Survey survey, Explanation.Node node, Findings findings) 
         .figure("replicas", left)
         .remedy(
             "%s, or keep it with the command `stay %s`."
-                .formatted(standstill.isPresent() ? "Remove that cause" : "Wait", node.id()));
+                .formatted(standstill.isPresent() ? "Remove that cause" : advice, node.id()));
+  }
+
+  private Optional<String> standstill() {
+    // Only a limited number of moves are open at a time, so a stuck move holds up later moves.
+    boolean awaitsItsTurn =
+        survey.placement().unbegun().stream()
+            .anyMatch(
+                wait ->
+                    holds(wait.partition()) && wait.obstacle().equals(Intent.Obstacle.TURN.name()));
+    return findings
+        .firstWarning(STANDSTILLS, this::holds)
+        .or(
+            () ->
+                system.leader().isEmpty()
+                    ? Optional.of("the system partition has no leader")
+                    : system.lackOfRoom())
+        .or(() -> findings.firstWarning(Set.of(Code.MOVE_WAITS), any -> awaitsItsTurn));
   }
 
   /** The cluster lets a replaced node leave as soon as the map allows that. */

@@ -86,10 +86,16 @@ record PlacementRules(
     } else if (group.leader().isEmpty()) {
       return Optional.of(new Hindrance("the partition has no leader", withoutMajority(group)));
     }
-    return arriving(group).stream()
-        .flatMap(each -> group.delay(each).or(() -> inability(each)).stream())
-        .findFirst()
-        .map(this::ofTheTarget)
+    return system
+        .lackOfRoom()
+        .or(group::lackOfRoom)
+        .map(cause -> new Hindrance(cause, "Until then, the move cannot be given up either."))
+        .or(
+            () ->
+                arriving(group).stream()
+                    .flatMap(each -> group.delay(each).or(() -> inability(each)).stream())
+                    .findFirst()
+                    .map(this::ofTheTarget))
         .or(this::ofTheRemainingVoters)
         .or(
             () ->

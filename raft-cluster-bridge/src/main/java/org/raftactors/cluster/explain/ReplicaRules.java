@@ -29,8 +29,47 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
           .remedy("If this repeats, check the node's disk and read its log.");
     } else if (!status.deferred()) {
       machine(facts);
-      facts.inner().flatMap(ReplicaFacts.Inner::setbacks).ifPresent(this::setbacks);
+      setbacks(member.setbacks());
+      group.leader().ifPresent(leader -> unheard(facts, leader));
     }
+  }
+
+  /** Such a replica may lack no entry, but it keeps its node from being ready. */
+  private void unheard(ReplicaFacts facts, Member leader) {
+    long millis = facts.inner().map(ReplicaFacts.Inner::leaderlessMillis).orElse(0L);
+    if (millis >= LeaderRules.LONG_ELECTION_MILLIS
+        && facts.status().leader().isEmpty()
+        && group.votes(member.id())
+        && group.takesPart(leader)
+        && group.blockage(member).isEmpty()) {
+      found(
+              Severity.WARNING,
+              Code.LEADER_UNHEARD,
+              "has known no leader for %s, although %s leads"
+                  .formatted(Words.time(millis), leader.node()))
+          .cause(leader.node())
+          .figure("leaderlessMillis", millis)
+          .remedy(
+              "Check the network from the leader to this node, including the port of the"
+                  + " replication link, and read the logs of both nodes.");
+    }
+  }
+
+  private String wayToTheState() {
+    boolean isLost =
+        group.members().stream()
+            .filter(group::takesPart)
+            .allMatch(each -> each.machineIs(MachineCondition.MISSING));
+    if (isLost) {
+      return "No replica that runs has the state. Start a node that has it, or stop this node and"
+          + " put its directory of snapshots back.";
+    } else if (group.leader().isEmpty()) {
+      return "Only a leader sends a snapshot, so see first to the finding about the leader.";
+    }
+    return group
+        .snapshotTrouble(member)
+        .map(cause -> "Remove the reason why " + cause + ". The leader retries by itself.")
+        .orElse("Wait for the leader's snapshot.");
   }
 
   private void setbacks(Setbacks setbacks) {
@@ -102,10 +141,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
               "Deploy a version of the application on this node that can apply the entry: a newer"
                   + " version, or a version that still reads an old form of the command.");
     } else if (facts.machineIs(MachineCondition.MISSING)) {
-      found(severity(), Code.STATE_MISSING, unable)
-          .remedy(
-              "Wait for the leader's snapshot. If no node has one, stop this node and put its"
-                  + " directory of snapshots back.");
+      found(severity(), Code.STATE_MISSING, unable).remedy(wayToTheState());
     } else if (!status.detail().isEmpty()) {
       found(
               group.leads(member) ? Severity.WARNING : Severity.INFO,

@@ -74,6 +74,8 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
         .map(group -> group.id() + " has no leader")
         .findFirst()
         .or(this::targetWithoutMajority)
+        .or(system::lackOfRoom)
+        .or(() -> groups.stream().flatMap(group -> group.lackOfRoom().stream()).findFirst())
         .or(
             () ->
                 survey

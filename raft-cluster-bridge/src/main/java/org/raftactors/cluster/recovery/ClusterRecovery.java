@@ -1,6 +1,5 @@
 package org.raftactors.cluster.recovery;
 
-import org.raftactors.cluster.storage.NodeDirectory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStores;

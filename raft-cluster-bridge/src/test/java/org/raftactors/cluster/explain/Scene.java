@@ -17,6 +17,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Setbacks;
 
 /**
  * Answers of three nodes, as n1 got them. All is well, and n1 leads, until a test says otherwise.
@@ -40,6 +41,8 @@ final class Scene {
     PartitionStatus.Snapshots snapshots = PartitionStatus.Snapshots.UNKNOWN;
     Optional<ReplicaFacts.Earlier> earlier = Optional.empty();
     MachineCondition machine = MachineCondition.SERVING;
+    String detail = "";
+    Optional<Setbacks> setbacks = Optional.empty();
     NodeFacts.Life life = new NodeFacts.Life(true, false, "", false, 0, 0, 0);
     Optional<NodeFacts.Disk> disk = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
@@ -136,7 +139,7 @@ final class Scene {
             partition,
             new ReplicaId(number),
             PartitionStatus.State.RUNNING,
-            "",
+            node.detail,
             node.role,
             node.term,
             Optional.of(node.leader).filter(leader -> leader > 0).map(ReplicaId::new),
@@ -166,7 +169,7 @@ final class Scene {
                 node.leaderlessMillis,
                 0,
                 1,
-                Optional.empty())));
+                node.setbacks)));
   }
 
   private static List<ReplicaId> ids(List<Integer> numbers) {
