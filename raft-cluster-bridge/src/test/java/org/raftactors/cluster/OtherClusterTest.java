@@ -150,4 +150,16 @@ class OtherClusterTest {
       assertThat(ignored.remedy()).contains("join = on");
     }
   }
+
+  @Test
+  void nodeThatWouldReplaceALiveNode_isReportedAsIgnored() {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+      RaftNode n1 = cluster.founder("n1", List.of("n1"), ONE_PARTITION).node();
+      cluster.awaitReady();
+      cluster.join("n2", "n1", "n1");
+
+      assertThat(awaitFinding(n1, "node-ignored", "does not take in the node n2").text())
+          .contains("n1, whose place node n2 is to take, was heard");
+    }
+  }
 }

@@ -51,8 +51,9 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
     } else if (!life.started()) {
       warning(Code.NODE_STARTING, "has not started its replicas" + reason)
           .remedy(
-              "It goes on by itself once it has room on its disk, hears the nodes that it needs,"
-                  + " and has the map of the cluster.");
+              (reason.isEmpty() ? "" : "Provide what it waits for. ")
+                  + "A node starts its replicas once it has room on its disk, hears the nodes that"
+                  + " it needs, and has the map of the cluster.");
     } else if (life.stoodStill()) {
       warning(
               Code.NODE_SUSPENDED,

@@ -95,6 +95,14 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
             .at(node)
             .remedy(TWO_CLUSTERS);
       }
+    } else if (other.reason().startsWith(NodeFacts.Ignored.JOINER)) {
+      findings
+          .warning(
+              Code.NODE_IGNORED,
+              "%s does not take in the node %s at %s: %s"
+                  .formatted(node, other.node(), other.address(), other.reason()))
+          .at(node)
+          .remedy("Remove that cause. If the new node has ended meanwhile, start it again.");
     } else if (survey.facts(node).peers().stream()
         .noneMatch(peer -> peer.node().value().equals(other.node()) && isRejected(peer))) {
       findings

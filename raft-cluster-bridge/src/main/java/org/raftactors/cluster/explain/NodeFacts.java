@@ -47,7 +47,11 @@ public record NodeFacts(
    * @param cluster the id of its cluster, if that is another cluster
    * @param reason the problem in words
    */
-  public record Ignored(String node, String address, Optional<String> cluster, String reason) {}
+  public record Ignored(String node, String address, Optional<String> cluster, String reason) {
+
+    /** Begins the reason if the node has asked to join. */
+    public static final String JOINER = "it asks to join, but ";
+  }
 
   /**
    * The node as a whole.

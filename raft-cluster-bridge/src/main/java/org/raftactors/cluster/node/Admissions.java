@@ -10,6 +10,7 @@ import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.explain.NodeFacts.Ignored;
 import org.raftactors.cluster.node.NodeCommand.JoinAnswer;
 import org.raftactors.cluster.node.NodeCommand.JoinRequest;
 import org.raftactors.cluster.settings.RosterNode;
@@ -24,7 +25,7 @@ import org.raftactors.cluster.system.Whereabouts;
 /**
  * Answers nodes that want to join, on any node of the cluster: by the cluster's map, which each
  * request has changed as far as it is still needed. So a request may be lost, come twice or reach
- * several nodes, and gets the same answer in the end. It keeps nothing.
+ * several nodes, and gets the same answer in the end.
  */
 final class Admissions {
 
@@ -82,9 +83,9 @@ final class Admissions {
     Optional<String> older =
         setup.state().releases().gate().keepsOut(request.node(), request.level());
     if (older.isPresent()) {
-      answer(request, null, JoinRefusal.OLDER_RELEASE, older.get());
+      keepOut(request, JoinRefusal.OLDER_RELEASE, older.get());
     } else if (!present.isEmpty()) {
-      answer(request, null, null, present);
+      keepOut(request, null, present);
     } else if (underWay.add(request.node())) {
       context.pipeToSelf(
           setup.changes().change(map -> next(map, request), PATIENCE),
@@ -108,17 +109,30 @@ final class Admissions {
     JoinRequest request = decided.request();
     underWay.remove(request.node());
     if (decided.answer() instanceof SystemAnswer.Refused refused) {
-      answer(request, null, refusal(request, refused.reason()), textOf(refused));
+      keepOut(request, refusal(request, refused.reason()), textOf(refused));
     } else if (!reply(request, decided.cluster())) {
       Throwable failure = decided.failure();
-      answer(
-          request,
-          null,
-          null,
-          failure == null
-              ? "its system partition is taking the node in"
-              : String.valueOf(Restoration.reason(failure)));
+      if (failure == null) {
+        ignored().accepted(request.node(), address(request));
+        answer(request, null, null, "its system partition is taking the node in");
+      } else {
+        keepOut(request, null, String.valueOf(Restoration.reason(failure)));
+      }
     }
+  }
+
+  /** Tells the node why it is not taken in, and notes the reason for explanations. */
+  private void keepOut(JoinRequest request, @Nullable JoinRefusal refusal, String text) {
+    ignored().add(request.node(), address(request), Optional.empty(), Ignored.JOINER + text);
+    answer(request, null, refusal, text);
+  }
+
+  private IgnoredNodes ignored() {
+    return setup.state().presence().ignored();
+  }
+
+  private static String address(JoinRequest request) {
+    return request.host() + ":" + request.port();
   }
 
   /** The map of a new cluster has level 0 for each node, until that has written its own into it. */
@@ -161,6 +175,7 @@ final class Admissions {
         && map.system().replicaOn(known.id()) == null) {
       return false;
     }
+    ignored().accepted(request.node(), address(request));
     answer(request, cluster, null, "");
     return true;
   }
