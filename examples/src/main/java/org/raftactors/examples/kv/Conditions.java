@@ -14,14 +14,14 @@ import org.raftactors.ProposalResult;
 /**
  * The conditional headers of a request (RFC 9110, section 13). The service issues no entity tags,
  * so only the wildcard can match a key. A condition of a write is decided by the command itself,
- * when it is applied. A write whose condition no command can decide is refused.
+ * when it is applied. A write whose condition no command can decide is refused. Keys have no dates,
+ * so conditions on dates must be ignored.
  *
  * @param ifMatch the value of {@code If-Match}
  * @param ifNoneMatch the value of {@code If-None-Match}
- * @param hasDate true if the request has {@code If-Unmodified-Since}
  * @param isPartial true if the request has {@code Content-Range}
  */
-record Conditions(Match ifMatch, Match ifNoneMatch, boolean hasDate, boolean isPartial) {
+record Conditions(Match ifMatch, Match ifNoneMatch, boolean isPartial) {
 
   /** The value of {@code If-Match} or {@code If-None-Match}. */
   enum Match {
@@ -37,14 +37,11 @@ record Conditions(Match ifMatch, Match ifNoneMatch, boolean hasDate, boolean isP
     }
   }
 
-  static final Conditions NONE = new Conditions(Match.NO_HEADER, Match.NO_HEADER, false, false);
+  static final Conditions NONE = new Conditions(Match.NO_HEADER, Match.NO_HEADER, false);
 
   private static final List<AsciiString> HEADERS =
       List.of(
-          HttpHeaderNames.IF_MATCH,
-          HttpHeaderNames.IF_NONE_MATCH,
-          HttpHeaderNames.IF_UNMODIFIED_SINCE,
-          HttpHeaderNames.CONTENT_RANGE);
+          HttpHeaderNames.IF_MATCH, HttpHeaderNames.IF_NONE_MATCH, HttpHeaderNames.CONTENT_RANGE);
 
   private static final String USE_CAS = ": use POST /kv/{key}/cas";
 
@@ -56,7 +53,6 @@ record Conditions(Match ifMatch, Match ifNoneMatch, boolean hasDate, boolean isP
     return new Conditions(
         Match.of(headers.apply("If-Match")),
         Match.of(headers.apply("If-None-Match")),
-        !headers.apply("If-Unmodified-Since").isEmpty(),
         !headers.apply("Content-Range").isEmpty());
   }
 
@@ -75,14 +71,11 @@ record Conditions(Match ifMatch, Match ifNoneMatch, boolean hasDate, boolean isP
       return unsupported("Content-Range is not supported: a write replaces the whole value");
     } else if (ifMatch == Match.TAGS) {
       return Optional.of(NO_TAG_MATCHES);
-    } else if (hasDate) {
-      return unsupported("If-Unmodified-Since is not supported, as keys have no dates" + USE_CAS);
     } else if (ifMatch == Match.WILDCARD && !(write instanceof KvCommand.Delete)) {
       return unsupported("among writes, only DELETE supports If-Match: *" + USE_CAS);
-    } else if (ifNoneMatch != Match.NO_HEADER && command(write).equals(write)) {
+    } else if (ifNoneMatch == Match.WILDCARD && command(write).equals(write)) {
       return unsupported(
-          "among writes, only a PUT of UTF-8 text supports If-None-Match, and only with *"
-              + USE_CAS);
+          "among writes, only a PUT of UTF-8 text supports If-None-Match: *" + USE_CAS);
     }
     return Optional.empty();
   }

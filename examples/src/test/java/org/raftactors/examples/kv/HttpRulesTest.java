@@ -76,18 +76,26 @@ class HttpRulesTest {
     assertThat(status("DELETE /kv/a", "", "If-Match: \"1\"")).isEqualTo(412);
     assertThat(status("POST /kv/a/add", "{\"by\":1}", "If-Match: \"1\"")).isEqualTo(412);
     for (String header :
-        List.of(
-            "If-Match: *",
-            "If-None-Match: \"*\"",
-            "If-None-Match: *\r\nIf-Match: *",
-            "If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT",
-            "Content-Range: bytes 5-5/11")) {
+        List.of("If-Match: *", "If-None-Match: *\r\nIf-Match: *", "Content-Range: bytes 5-5/11")) {
       assertThat(status("PUT /kv/a", "v", header)).as(header).isEqualTo(400);
     }
     assertThat(status("PUT /kv/a", "\u00ff", "If-None-Match: *")).isEqualTo(400);
     assertThat(status("DELETE /kv/a", "", "If-None-Match: *")).isEqualTo(400);
     assertThat(status("POST /kv/a/add", "{\"by\":1}", "If-None-Match: *")).isEqualTo(400);
     assertThat(backend.asked).isNotDone();
+  }
+
+  /** RFC 9110, sections 13.1.2 and 13.1.4: keys have neither entity tags nor dates. */
+  @Test
+  void write_isApplied_ifItsConditionHoldsForEveryKey() throws Exception {
+    for (String header :
+        List.of("If-None-Match: \"*\"", "If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT")) {
+      assertThat(status("PUT /kv/a", "first", header)).as(header).isEqualTo(200);
+      assertThat(status("PUT /kv/a", "second", header)).as(header).isEqualTo(200);
+      assertThat(ask("GET /kv/a", "")).endsWith("\r\nsecond");
+      assertThat(status("DELETE /kv/a", "", header)).as(header).isEqualTo(200);
+      assertThat(status("GET /kv/a", "")).isEqualTo(404);
+    }
   }
 
   @Test
