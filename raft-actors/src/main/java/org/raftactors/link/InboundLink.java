@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.codec.PeerFrames;
@@ -25,13 +24,9 @@ final class InboundLink implements Runnable {
 
   private static final int BUFFER_BYTES = 256 << 10;
 
-  /** Far above what replicas send at once; a length beyond it is none. */
-  static final int MAX_FRAME_BYTES = 256 << 20;
-
-  /** Memory that a length alone can claim. A longer frame gets more as its bytes arrive. */
-  private static final int TRUSTED_BYTES = 4 << 20;
-
   private final Wire wire;
+  private final long maxFrameBytes;
+  private final LongFrames longFrames;
   private final Consumer<PeerMessage> receiver;
   private final Consumer<InboundLink> onEnd;
   private final ByteBuffer in;
@@ -41,11 +36,20 @@ final class InboundLink implements Runnable {
    * A link whose greeting was right.
    *
    * @param wire blocking
+   * @param maxFrameBytes a longer frame ends the link
+   * @param longFrames the budget of all links for frames that exceed their buffers
    * @param receiver gets the messages, on the thread that runs this
    * @param onEnd told at the end
    */
-  InboundLink(Wire wire, Consumer<PeerMessage> receiver, Consumer<InboundLink> onEnd) {
+  InboundLink(
+      Wire wire,
+      long maxFrameBytes,
+      LongFrames longFrames,
+      Consumer<PeerMessage> receiver,
+      Consumer<InboundLink> onEnd) {
     this.wire = wire;
+    this.maxFrameBytes = maxFrameBytes;
+    this.longFrames = longFrames;
     this.in = wire.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     this.receiver = receiver;
     this.onEnd = onEnd;
@@ -82,8 +86,10 @@ final class InboundLink implements Runnable {
   private void takeFrames() throws IOException {
     while (in.remaining() >= PeerFrames.LENGTH_BYTES) {
       int length = in.getInt(in.position());
-      if (length < 0 || length > MAX_FRAME_BYTES) {
-        throw new DecodeException("a frame of " + length + " bytes");
+      if (length < 0 || length > maxFrameBytes) {
+        throw new DecodeException(
+            "a frame of %d bytes, but the limit is %d (a higher pekko.remote.artery.advanced.maximum-frame-size raises it)"
+                .formatted(length, maxFrameBytes));
       }
       if (in.remaining() - PeerFrames.LENGTH_BYTES < length
           && length <= BUFFER_BYTES - PeerFrames.LENGTH_BYTES) {
@@ -92,9 +98,20 @@ final class InboundLink implements Runnable {
       in.position(in.position() + PeerFrames.LENGTH_BYTES);
       if (length == 0) {
         answerPing();
-      } else {
+      } else if (length <= BUFFER_BYTES) {
         takeMessage(frame(length));
+      } else {
+        takeLongMessage(length);
       }
+    }
+  }
+
+  private void takeLongMessage(int length) throws IOException {
+    longFrames.claim(wire.channel(), length);
+    try {
+      takeMessage(frame(length));
+    } finally {
+      longFrames.release(wire.channel());
     }
   }
 
@@ -115,15 +132,11 @@ final class InboundLink implements Runnable {
 
   /** Each frame has an array of its own, which the entries in it keep. */
   private byte[] frame(int length) throws IOException {
-    byte[] bytes = new byte[Math.min(length, TRUSTED_BYTES)];
+    byte[] bytes = new byte[length];
     int there = Math.min(length, in.remaining());
     in.get(bytes, 0, there);
     ByteBuffer rest = ByteBuffer.wrap(bytes).position(there);
     while (rest.position() < length) {
-      if (rest.position() == bytes.length) {
-        bytes = Arrays.copyOf(bytes, Math.min(length, 2 * bytes.length));
-        rest = ByteBuffer.wrap(bytes).position(rest.position());
-      }
       // The JDK reads through a direct buffer of the size that is asked for, and keeps that.
       rest.limit(Math.min(bytes.length, rest.position() + BUFFER_BYTES));
       if (wire.read(rest) < 0) {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import org.raftactors.codec.MessagePart;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param outboundHost from where to connect; empty: the system decides
  * @param port to listen on, 0 for any
  * @param maxPendingBytes that wait for one link
+ * @param maxFrameBytes longest frame that is accepted
  * @param timeout a link that does not answer for so long is given up; at most twice the time that a
  *     leader may be silent, so that its heartbeats take another way before others elect
  */
@@ -26,9 +28,13 @@ record LinkSettings(
     String outboundHost,
     int port,
     long maxPendingBytes,
+    long maxFrameBytes,
     Duration timeout) {
 
   private static final Logger logger = LoggerFactory.getLogger(LinkSettings.class);
+
+  /** A message holds a single entry of up to 16 MiB, or else fits a frame of remoting. */
+  static final int LEAST_FRAME_LIMIT = MessagePart.MAX_PAYLOAD_BYTES + (1 << 20);
 
   private static final String PATH = "raft-actors.replication-link";
   private static final String ARTERY = "pekko.remote.artery";
@@ -51,6 +57,7 @@ record LinkSettings(
         config.getString(ARTERY + ".advanced.tcp.outbound-client-hostname"),
         own.getInt("port"),
         own.getBytes("max-pending-bytes"),
+        Math.max(LEAST_FRAME_LIMIT, config.getBytes(ARTERY + ".advanced.maximum-frame-size")),
         withinElections(config, own.getDuration("timeout")));
   }
 

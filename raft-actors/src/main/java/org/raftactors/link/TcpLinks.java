@@ -31,11 +31,17 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   /** Runs of other actor systems that are remembered: far more than a cluster has nodes. */
   private static final int MAX_LINKS = 10_000;
 
-  /** Limit for incoming links, each of which has a thread. Each other node opens one. */
-  private static final int MAX_INBOUND = 1024;
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+  /**
+   * Limit for incoming links, each of which has a thread and up to 600 KiB of buffers. Each other
+   * node opens one.
+   */
+  private static final long MAX_INBOUND = Math.min(1024, HEAP_BYTES / (2 << 20));
 
   private final LinkAddress address;
   private final LinkSettings settings;
+  private final LongFrames longFrames;
   private final LinkLoop loop;
   private final Map<Attachment, ActorRef<RaftPartition.Command>> replicas =
       new ConcurrentHashMap<>();
@@ -56,6 +62,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   TcpLinks(String host, LinkSettings settings, @Nullable NodeTls tls, Executor blocking)
       throws IOException {
     this.settings = settings;
+    this.longFrames = new LongFrames(HEAP_BYTES / 8, settings.timeout());
     ServerSocketChannel server = ServerSocketChannel.open();
     try {
       server.bind(new InetSocketAddress(settings.bindHost(), settings.port()));
@@ -110,7 +117,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
 
   @Override
   public void accepted(Wire wire) {
-    InboundLink link = new InboundLink(wire, this::deliver, inbound::remove);
+    InboundLink link =
+        new InboundLink(wire, settings.maxFrameBytes(), longFrames, this::deliver, inbound::remove);
     if (inbound.size() >= MAX_INBOUND) {
       link.close();
       throttled.warn("a replication link is refused, because {} are open already", MAX_INBOUND);

@@ -55,7 +55,8 @@ class FuzzedLinkPortTest {
 
   private TcpLinks links(@Nullable NodeTls tls) throws IOException {
     String host = LOCAL.getHostAddress();
-    LinkSettings settings = new LinkSettings(true, host, host, 0, 1 << 20, CEILING);
+    LinkSettings settings =
+        new LinkSettings(true, host, host, 0, 1 << 20, LinkSettings.LEAST_FRAME_LIMIT, CEILING);
     TcpLinks made = new TcpLinks(host, settings, tls, task -> new Thread(task).start());
     resources.add(made);
     return made;

@@ -49,7 +49,8 @@ class TcpLinksTest {
   private final TestInbox<RaftPartition.Command> inbox = TestInbox.create();
 
   private TcpLinks links(Duration timeout) throws IOException {
-    LinkSettings settings = new LinkSettings(true, HOST, HOST, 0, PENDING, timeout);
+    LinkSettings settings =
+        new LinkSettings(true, HOST, HOST, 0, PENDING, LinkSettings.LEAST_FRAME_LIMIT, timeout);
     TcpLinks made = new TcpLinks(HOST, settings, null, Runnable::run);
     resources.add(made);
     return made;
@@ -233,6 +234,27 @@ class TcpLinksTest {
     assertThat(other.send(small(4))).isTrue();
     assertThat(received(inbox, 4))
         .containsExactlyInAnyOrder(small(1), small(3), small(3), small(4));
+  }
+
+  @Test
+  void frameLongerThanAnyMessage_endsItsLink_beforeItsBytesArrive() throws IOException {
+    TcpLinks to = links();
+    try (Socket socket = new Socket(LOCAL, to.address().port())) {
+      socket.setSoTimeout((int) CEILING.toMillis());
+      write(socket, LinkGreeting.to(to.address()));
+      write(socket, ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putInt(0, 18 << 20));
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void largestEntry_arrives() throws IOException {
+    TcpLinks to = links();
+    to.attach(GROUP, TWO, inbox.getRef());
+    ReplicaLinks.Link link = links().to(to.address());
+    PeerMessage largest = large(1, 16 << 20);
+    awaitOpen(() -> link.send(largest));
+    assertThat(bytes((PeerMessage) received(inbox, 1).get(0))).isEqualTo(bytes(largest));
   }
 
   /** A node of the next release may say something new while this one waits for its upgrade. */

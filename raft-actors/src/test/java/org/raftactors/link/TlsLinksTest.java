@@ -44,7 +44,8 @@ class TlsLinksTest {
   private OutboundLink link;
 
   private TcpLinks links(@Nullable NodeTls tls) throws IOException {
-    LinkSettings settings = new LinkSettings(true, HOST, HOST, 0, 64 << 20, CEILING);
+    LinkSettings settings =
+        new LinkSettings(true, HOST, HOST, 0, 64 << 20, LinkSettings.LEAST_FRAME_LIMIT, CEILING);
     TcpLinks made = new TcpLinks(HOST, settings, tls, task -> new Thread(task).start());
     all.add(made);
     return made;
