@@ -20,6 +20,11 @@ final class RemotingConnections {
   /** Limit for the other connections. Each node opens up to three. */
   static final int MAX_ESTABLISHED = 2048;
 
+  /** A small heap lowers the two limits, to one connection for each so many bytes. */
+  private static final int HEAP_PER_NEW = 512 << 10;
+
+  private static final int HEAP_PER_ESTABLISHED = 256 << 10;
+
   /** An entry of the table, whose fields the table guards. */
   static final class Connection {
     private final Consumer<String> close;
@@ -32,22 +37,31 @@ final class RemotingConnections {
     }
   }
 
+  private final long maxNew;
+  private final long maxEstablished;
   private final long maxUnfinishedBytes;
   private final Set<Connection> fresh = new LinkedHashSet<>();
   private final Set<Connection> established = new LinkedHashSet<>();
   private long unfinishedBytes;
   private long reads;
 
-  RemotingConnections(long maxUnfinishedBytes) {
-    this.maxUnfinishedBytes = maxUnfinishedBytes;
+  /**
+   * Makes an empty table whose limits fit the heap.
+   *
+   * @param leastUnfinishedBytes room for unfinished frames if an eighth of the heap is less
+   */
+  RemotingConnections(long heapBytes, long leastUnfinishedBytes) {
+    maxNew = Math.min(MAX_NEW, heapBytes / HEAP_PER_NEW);
+    maxEstablished = Math.min(MAX_ESTABLISHED, heapBytes / HEAP_PER_ESTABLISHED);
+    maxUnfinishedBytes = Math.max(heapBytes / 8, leastUnfinishedBytes);
   }
 
   synchronized void opened(Connection connection) {
     fresh.add(connection);
-    if (fresh.size() > MAX_NEW) {
+    if (fresh.size() > maxNew) {
       evict(
           fresh.iterator().next(),
-          "it is the oldest of more than " + MAX_NEW + " connections that have sent no message");
+          "it is the oldest of more than " + maxNew + " connections that have sent no message");
     }
   }
 
@@ -56,10 +70,10 @@ final class RemotingConnections {
     connection.lastHeard = ++reads;
     if (hasFrame && fresh.remove(connection)) {
       established.add(connection);
-      if (established.size() > MAX_ESTABLISHED) {
+      if (established.size() > maxEstablished) {
         evict(
             Collections.min(established, Comparator.comparingLong(each -> each.lastHeard)),
-            "it has been idle the longest of more than " + MAX_ESTABLISHED + " connections");
+            "it has been idle the longest of more than " + maxEstablished + " connections");
       }
     }
     if (established.contains(connection) || fresh.contains(connection)) {

@@ -62,7 +62,9 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
             config.getBytes(ADVANCED + "maximum-frame-size"),
             config.getBytes(ADVANCED + "maximum-large-frame-size"));
     longestFrame = Math.toIntExact(Math.max(configured, LEAST_FRAME_LIMIT));
-    connections = new RemotingConnections(4L * longestFrame);
+    connections =
+        new RemotingConnections(
+            Runtime.getRuntime().maxMemory(), Math.max(4 * configured, longestFrame));
   }
 
   /** Guards the connections that a system accepts from now on, if its remoting uses TCP. */

@@ -16,7 +16,10 @@ class RemotingLimitsTest {
 
   private static final ByteString GREETING = ByteString.fromString("AKKA\1");
 
-  private final RemotingConnections table = new RemotingConnections(100);
+  private static final int HEAP = 1 << 30;
+  private static final int BUDGET = HEAP / 8;
+
+  private RemotingConnections table = new RemotingConnections(HEAP, 8 << 20);
   private final List<String> closed = new ArrayList<>();
 
   private static ByteString frame(int length, int bytes) {
@@ -68,18 +71,39 @@ class RemotingLimitsTest {
   }
 
   @Test
+  void largeMessagesOfManyNodes_closeNoConnection_whileTheyFitTheHeap() {
+    table = new RemotingConnections(HEAP, 4 * (10 << 20));
+    for (int i = 0; i < 12; i++) {
+      table.received(open("node " + i), true, 10 << 20);
+    }
+    assertThat(closed).isEmpty();
+  }
+
+  @Test
+  void smallHeap_lowersTheNumbersOfConnections() {
+    table = new RemotingConnections(64 << 20, 8 << 20);
+    for (int i = 0; i <= 256; i++) {
+      table.received(open("idle " + i), true, 0);
+    }
+    for (int i = 0; i <= 128; i++) {
+      open("silent " + i);
+    }
+    assertThat(closed).containsExactly("idle 0", "silent 0");
+  }
+
+  @Test
   void unfinishedFrames_shareOneBudget() {
     Connection stalled = open("stalled");
     Connection node = open("node");
-    table.received(stalled, false, 90);
+    table.received(stalled, false, BUDGET - 10);
     table.received(node, true, 10);
     assertThat(closed).isEmpty();
     table.received(node, true, 11);
-    table.received(stalled, false, 95);
+    table.received(stalled, false, BUDGET - 5);
     table.closed(stalled);
-    table.received(node, true, 100);
+    table.received(node, true, BUDGET);
     assertThat(closed).containsExactly("stalled");
-    table.received(node, true, 101);
+    table.received(node, true, BUDGET + 1);
     assertThat(closed).containsExactly("stalled", "node");
   }
 }
