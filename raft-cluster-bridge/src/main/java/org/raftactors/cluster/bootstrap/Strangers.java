@@ -26,7 +26,8 @@ public final class Strangers {
   /**
    * Decides whether a founder must stop because an existing cluster knows its id by another store.
    * The founder is a node without a record, or the only node of its cluster. Once its settings say
-   * that its own cluster exists, it does not stop.
+   * that its own cluster exists, it does not stop. Neither does a cluster that was created from a
+   * backup: an operator made it on purpose, and nodes of the old cluster may return at any time.
    *
    * @param mine the founder's own greeting
    * @param other the greeting of a node that is not among the founder's initial nodes
@@ -36,6 +37,7 @@ public final class Strangers {
   public static Optional<String> claim(
       NodeIdentity own, Greeting mine, Greeting other, Optional<String> remembered) {
     if (!own.expected().allowsEmpty()
+        || mine.record().filter(record -> !record.origin().isEmpty()).isPresent()
         || !other.activated()
         || clusterOf(mine).equals(clusterOf(other))) {
       return Optional.empty();

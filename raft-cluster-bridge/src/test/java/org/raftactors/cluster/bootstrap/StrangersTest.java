@@ -47,6 +47,14 @@ class StrangersTest {
   }
 
   @Test
+  void restoredCluster_goesOn_whenANodeOfTheOldClusterReturns() {
+    Optional<NodeRecord> restored =
+        Optional.of(new NodeRecord("second", 1, Map.of("n1", "new"), "backup"));
+
+    assertThat(claim(true, restored, record("first", "n1", "old"), "")).isEmpty();
+  }
+
+  @Test
   void secondCluster_stops_unlessItsSettingsSayThatItExists() {
     Optional<NodeRecord> first = record("first", "n1", "old");
 
