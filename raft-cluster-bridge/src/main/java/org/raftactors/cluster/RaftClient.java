@@ -77,7 +77,7 @@ public final class RaftClient<C, Q, R> {
   private final NodeState node;
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
-  private final Duration deadline;
+  private final DefaultDeadline deadline;
 
   private final HostedRequests<C, R> hosted;
   private final boolean typed;
@@ -86,7 +86,8 @@ public final class RaftClient<C, Q, R> {
   /** The partition that gets all requests; null if they go by their keys. */
   private final @Nullable MappedPartition named;
 
-  RaftClient(NodeState node, ClientEngine engine, Codecs<C, Q, R> codecs, Duration deadline) {
+  RaftClient(
+      NodeState node, ClientEngine engine, Codecs<C, Q, R> codecs, DefaultDeadline deadline) {
     this.node = node;
     this.engine = engine;
     this.codecs = codecs;
@@ -121,7 +122,7 @@ public final class RaftClient<C, Q, R> {
    * @return the outcome
    */
   public CompletionStage<ProposalResult<R>> propose(String key, C command) {
-    return propose(key, command, deadline);
+    return propose(key, command, deadline.get());
   }
 
   /**
@@ -403,7 +404,7 @@ public final class RaftClient<C, Q, R> {
    * @return the answer, or why there is none
    */
   public CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level) {
-    return read(key, query, level, deadline);
+    return read(key, query, level, deadline.get());
   }
 
   /**

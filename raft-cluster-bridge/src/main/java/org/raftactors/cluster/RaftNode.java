@@ -243,7 +243,8 @@ public final class RaftNode implements Extension {
             routes.forClients(),
             partitionSettings.core().maxEntryBytes());
     lifecycle.closeWithNode(engine);
-    return new RaftClient<>(state, engine, application.codecs(), settings.client().deadline());
+    DefaultDeadline deadline = new DefaultDeadline(state, settings, system.settings().config());
+    return new RaftClient<>(state, engine, application.codecs(), deadline);
   }
 
   /**
