@@ -208,7 +208,7 @@ public final class HostedState {
   }
 
   /**
-   * Leaves a timer pending, but no longer counts it as due at this replica.
+   * Leaves a timer pending, but does not count it as due at this replica for up to a minute.
    *
    * @param timer as {@link #due} has given it
    */

@@ -210,8 +210,7 @@ public final class HostedTable {
    * {@return time of the log at which the next timer is due, {@link Long#MAX_VALUE} without one}
    */
   public long nextDueMillis() {
-    Deferred first = state == null ? null : state.timers.pending.first();
-    return first == null ? Long.MAX_VALUE : first.dueMillis();
+    return state == null ? Long.MAX_VALUE : state.timers.nextDueMillis();
   }
 
   /**
@@ -261,8 +260,8 @@ public final class HostedTable {
   }
 
   /**
-   * Stops offering a timer as due. The timer stays pending: it is in each image, can be cancelled
-   * or replaced, and fires by the entry of another leader.
+   * Stops offering a timer as due, for a minute at most. The timer stays pending: it is in each
+   * image, can be cancelled or replaced, and fires by the entry of another leader.
    *
    * @param timer as {@link #due} has given it
    */

@@ -73,6 +73,12 @@ final class Schedule {
     aside.add(deferred);
   }
 
+  /** Undoes each {@link #setAside}. */
+  void takeBack() {
+    byDue.addAll(aside);
+    aside.clear();
+  }
+
   int sizeAside() {
     return aside.size();
   }

@@ -11,7 +11,13 @@ import org.raftactors.core.log.LogEntry;
 
 /** The pending timers of a table. They go by the time of the log. */
 final class Timers {
+  /** Longest time for which a timer stays aside. A codec may have failed only for a moment. */
+  private static final long ASIDE_MILLIS = 60_000;
+
   final Schedule pending = new Schedule();
+
+  /** Time of the log at which the timers that were set aside are due again. Not replicated. */
+  private long asideUntil;
 
   Outcome set(SetTimer entry, Id owner, LogEntry at) {
     Key key = new Key(entry.position(), entry.timer());
@@ -76,7 +82,18 @@ final class Timers {
     }
   }
 
+  long nextDueMillis() {
+    Deferred first = pending.first();
+    return Math.min(
+        first == null ? Long.MAX_VALUE : first.dueMillis(),
+        pending.sizeAside() == 0 ? Long.MAX_VALUE : asideUntil);
+  }
+
   List<Fire> due(long logMillis, int maxCount, long maxBytes) {
+    if (logMillis >= asideUntil) {
+      pending.takeBack();
+      asideUntil = logMillis + ASIDE_MILLIS;
+    }
     List<Fire> due = new ArrayList<>();
     long bytes = 0;
     for (Deferred timer : pending.inOrder()) {
