@@ -1,6 +1,7 @@
 package org.raftactors.examples.kv;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -238,15 +239,22 @@ record NodeArguments(
 
   /** The whole configuration of the actor system. */
   Config config() {
-    return new NodeConfig(
-            nodeId,
-            host,
-            port,
-            bind,
-            seeds.stream().map(Seed::toString).toList(),
-            dataDir,
-            partitions)
-        .load(more());
+    Config config =
+        new NodeConfig(
+                nodeId,
+                host,
+                port,
+                bind,
+                seeds.stream().map(Seed::toString).toList(),
+                dataDir,
+                partitions)
+            .load(more());
+    // People grow clusters of this service on one machine, too, so a loopback address is no sign of
+    // a test.
+    String delay = "raft-actors.node.founding-delay";
+    return config.getValue(delay).unwrapped().equals("auto")
+        ? config.withValue(delay, ConfigValueFactory.fromAnyRef("6s"))
+        : config;
   }
 
   private Map<String, Object> more() {

@@ -51,6 +51,11 @@ public record NodeSettings(
 
   private static final String PATH = "raft-actors.node";
 
+  /** Longer than the 5.5 s after which remoting retries a connection. */
+  private static final Duration FOUNDING_DELAY = Duration.ofSeconds(6);
+
+  private static final String ON_LOOPBACK = ".*@(localhost|127(\\.[0-9]+){3}|\\[::1]):[0-9]+";
+
   private static final Set<String> KEYS =
       Set.of(
           "node-id",
@@ -128,8 +133,13 @@ public record NodeSettings(
 
   /** Reads the time for which a node that is to found a cluster alone listens first. */
   public static Duration foundingDelay(Config config) {
-    return new ConfigReader(config, PATH)
-        .duration("founding-delay", Duration.ZERO, Duration.ofHours(1));
+    ConfigReader reader = new ConfigReader(config, PATH);
+    if (!reader.is("founding-delay", "auto")) {
+      return reader.duration("founding-delay", Duration.ZERO, Duration.ofHours(1));
+    }
+    boolean isLocal =
+        reader.texts("initial-nodes").stream().allMatch(node -> node.matches(ON_LOOPBACK));
+    return isLocal ? Duration.ZERO : FOUNDING_DELAY;
   }
 
   private static void checkRoster(

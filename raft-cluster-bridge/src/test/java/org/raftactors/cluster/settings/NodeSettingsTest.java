@@ -100,4 +100,18 @@ class NodeSettingsTest {
         .hasMessageContaining(named)
         .hasMessageContaining(rule);
   }
+
+  @Test
+  void loneFounder_waitsForAnExistingCluster_unlessItsAddressIsLoopback() {
+    assertThat(foundingDelayAt("127.0.0.1")).isZero();
+    assertThat(foundingDelayAt("localhost")).isZero();
+    assertThat(foundingDelayAt("n1.example")).hasSeconds(6);
+  }
+
+  private static Duration foundingDelayAt(String host) {
+    return NodeSettings.foundingDelay(
+        ConfigFactory.parseString(
+                "raft-actors.node.initial-nodes = [\"n1@%s:2551\"]".formatted(host))
+            .withFallback(ConfigFactory.defaultReference()));
+  }
 }
