@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.cluster.TestCluster.LONG;
@@ -109,6 +110,22 @@ class StandbyTest {
     }
     try (NodeData data = NodeData.open(directory.resolve("n1"))) {
       assertThat(data.verify()).isEmpty();
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void filesThatRootWrites_belongToTheOwnerOfTheStandby() throws IOException {
+    Path root = Files.createDirectory(directory.resolve("standby"));
+    Files.setAttribute(root, "unix:uid", 65534);
+    add(0);
+    follow();
+    standby().promote(directory.resolve("n1"));
+
+    try (Stream<Path> files = Files.walk(root)) {
+      assertThat(files)
+          .hasSize(5)
+          .allSatisfy(each -> assertThat(Files.getAttribute(each, "unix:uid")).isEqualTo(65534));
     }
   }
 

@@ -1,5 +1,10 @@
 package org.raftactors.cluster.backup;
 
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.LinkOption;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,6 +36,8 @@ public record StandbyDirectory(Path root) {
   /** Note with the name of the backup that the standby was promoted with. */
   public static final String PROMOTED = "PROMOTED";
 
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyDirectory.class);
+
   private Path copies() {
     return root.resolve("backups");
   }
@@ -55,9 +62,28 @@ public record StandbyDirectory(Path root) {
   /** Copies a backup in place of a damaged copy, or of none, and checks it. */
   public BackupLabel fetch(BackupStore store, BackupName name) throws IOException {
     NodeDirectory.create(copies());
+    giveToOwner(copies());
     try (InputStream stream = store.get(name.toString())) {
       Files.deleteIfExists(file(name));
-      return fitting(name, BackupFile.write(stream, file(name)).label());
+      BackupLabel label = BackupFile.write(stream, file(name)).label();
+      giveToOwner(file(name));
+      return fitting(name, label);
+    }
+  }
+
+  /**
+   * Gives a new file to the owner of the standby, since only the owner of a file may read it. If
+   * root kept a copy for itself, a promotion by the user of the service would take an older copy.
+   */
+  private void giveToOwner(Path file) {
+    try {
+      UserPrincipal owner = Files.getOwner(root);
+      if (!Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+        Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setOwner(owner);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} stays with this user, who may not give files away", file, e);
     }
   }
 
@@ -98,6 +124,7 @@ public record StandbyDirectory(Path root) {
       try {
         Files.writeString(
             draft, text.get() + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        giveToOwner(draft);
         Files.move(draft, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(draft);
