@@ -465,7 +465,8 @@ public final class RaftNode implements Extension {
       return CompletableFuture.completedStage(new NodeHealth(false, false, List.of(problem)));
     }
     if (!state.started().isDone()) {
-      String reason = state.waitsFor().isEmpty() ? "" : ": " + state.waitsFor();
+      String wait = Health.beforeTheStart(system, state);
+      String reason = wait.isEmpty() ? "" : ": " + wait;
       return CompletableFuture.completedStage(
           new NodeHealth(
               true, false, List.of("the node has not started its replicas yet" + reason)));

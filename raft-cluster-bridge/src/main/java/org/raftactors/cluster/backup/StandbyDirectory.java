@@ -1,17 +1,15 @@
 package org.raftactors.cluster.backup;
 
-import java.nio.file.attribute.UserPrincipal;
-import java.nio.file.attribute.FileOwnerAttributeView;
-import java.nio.file.LinkOption;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +19,8 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of a standby: copies of backups, and notes of one line. Each gets its name when it is

@@ -312,7 +312,7 @@ final class Group {
                 survey
                     .facts(member.node())
                     .disk()
-                    .filter(disk -> disk.full() || disk.stuck())
+                    .filter(disk -> disk.full() || disk.stuck() || !disk.failure().isEmpty())
                     .flatMap(disk -> survey.diskTrouble(member.node())));
   }
 }

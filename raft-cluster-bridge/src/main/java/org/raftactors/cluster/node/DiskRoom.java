@@ -1,6 +1,7 @@
 package org.raftactors.cluster.node;
 
 import org.raftactors.cluster.explain.NodeAnswer;
+import org.raftactors.cluster.explain.NodeFacts;
 
 /** The room on the disk of a node, by what it allows the replicas there to do. */
 enum DiskRoom {
@@ -10,6 +11,8 @@ enum DiskRoom {
   LOW,
   /** They store no writes. */
   NONE,
+  /** The store is not open, for a reason other than a full disk. */
+  UNUSABLE,
   /** The node has not answered in time. */
   UNTOLD;
 
@@ -20,10 +23,15 @@ enum DiskRoom {
         || kind == NodeAnswer.Kind.ONLY_HEARD) {
       return UNTOLD;
     }
-    return answer
-        .facts()
-        .disk()
-        .map(disk -> disk.full() ? NONE : disk.low() ? LOW : ENOUGH)
-        .orElse(ENOUGH);
+    return answer.facts().disk().map(DiskRoom::of).orElse(ENOUGH);
+  }
+
+  private static DiskRoom of(NodeFacts.Disk disk) {
+    if (disk.full()) {
+      return NONE;
+    } else if (!disk.failure().isEmpty()) {
+      return UNUSABLE;
+    }
+    return disk.low() ? LOW : ENOUGH;
   }
 }

@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -17,6 +18,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /** Tells whether a replica keeps its node from being ready, and why. */
@@ -38,6 +40,11 @@ public final class Health {
       List<String> expected,
       @Nullable RocksDbStore store) {
     List<String> problems = new ArrayList<>(expected);
+    if (store != null) { // a replica that sleeps does not notice
+      store
+          .whyUnavailable()
+          .ifPresent(why -> problems.add("the node cannot use its store: " + why.getMessage()));
+    }
     for (PartitionStatus each : replicas) {
       missingState(each, snapshotDirectory).or(() -> problem(each)).ifPresent(problems::add);
     }
@@ -51,6 +58,17 @@ public final class Health {
       problems.add(MissedEnd.text(store));
     }
     return List.copyOf(problems);
+  }
+
+  /** The reason why the replicas have not started; empty if it is just a matter of time. */
+  public static String beforeTheStart(ActorSystem<?> system, NodeState state) {
+    return state.waitsFor().isEmpty() && !state.started().isDone()
+        ? Monitor.get(system)
+            .setbacks(ClusterMap.SYSTEM)
+            .receiveFailure()
+            .map(why -> "it has failed to receive the map of the cluster: " + why)
+            .orElse("")
+        : state.waitsFor();
   }
 
   /** Lists what the map and the absence of nodes tell against readiness. */

@@ -148,6 +148,8 @@ record Majority(
     DiskRoom room = disks.get(node);
     if (room == DiskRoom.NONE) {
       return Optional.of(node + " has a full disk and stores no writes");
+    } else if (room == DiskRoom.UNUSABLE) {
+      return Optional.of(node + " cannot use its store");
     }
     return room == DiskRoom.UNTOLD && !without.isEmpty()
         ? Optional.of(node + " has not told whether its disk has room")

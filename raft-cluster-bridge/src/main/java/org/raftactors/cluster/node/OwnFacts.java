@@ -118,7 +118,7 @@ record OwnFacts(ActorSystem<?> system, NodeState state, Supplier<@Nullable Rocks
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
-        stopped ? state.refused().getNow("") : state.waitsFor(),
+        stopped ? state.refused().getNow("") : Health.beforeTheStart(system, state),
         !state.standstill().isRuledOut(),
         state.map().version(),
         overloaded() - overloadedBefore,

@@ -307,7 +307,8 @@ class DiagnosisTest {
             "WARNING disk-full n1",
             "WARNING disk-failing n2",
             "WARNING disk-slow n2",
-            "WARNING data-damaged n2");
+            "WARNING data-damaged n2",
+            "WARNING no-spare-voter");
   }
 
   @Test

@@ -215,6 +215,13 @@ class MajorityTest {
   }
 
   @Test
+  void voterWithAClosedStore_doesNotCount() {
+    Majority all =
+        answering(leader, second, third).withDisks(Map.of(new NodeId("n3"), DiskRoom.UNUSABLE));
+    assertThat(all.problem(without("n1")).orElseThrow()).endsWith("n3 cannot use its store");
+  }
+
+  @Test
   void onlyVoterWithRoomToLead_cannotBeSpared() {
     Majority all =
         answering(leader, second, third)
