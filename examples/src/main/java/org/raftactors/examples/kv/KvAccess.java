@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ import org.raftactors.admin.auth.TokenGuard;
  */
 @ChannelHandler.Sharable
 final class KvAccess extends ChannelInboundHandlerAdapter {
+
+  /** Load balancers ask for these under any host name, and the answers hold no data. */
+  private static final Pattern HEALTH = Pattern.compile("/health/(live|ready|leader)(\\?.*)?");
 
   private final @Nullable TokenGuard tokens;
 
@@ -60,7 +64,7 @@ final class KvAccess extends ChannelInboundHandlerAdapter {
     }
     Optional<HttpResponse> refusal =
         BrowserGuard.otherOrigin(method, name -> headers.get(name, ""));
-    return refusal.isPresent() || hostNames == null
+    return refusal.isPresent() || hostNames == null || HEALTH.matcher(head.uri()).matches()
         ? refusal
         : hostNames.foreignHost(headers.get(HttpHeaderNames.HOST, ""));
   }

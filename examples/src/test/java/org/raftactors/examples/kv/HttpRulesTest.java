@@ -133,6 +133,7 @@ class HttpRulesTest {
 
   @Test
   void foreignHostName_readsNothing_onLoopbackWithoutTokens() throws Exception {
+    assertThat(status("GET /health/live", "", "Host: balancer.example:8443")).isNotEqualTo(403);
     for (String host : List.of("site.test:8081", "127.0.0.1.site.test:1", "site.test.:8081")) {
       assertThat(ask("GET /kv/a", "", "Host: " + host))
           .startsWith("HTTP/1.1 403 ")
