@@ -70,6 +70,15 @@ final class SleepWatches {
       this.node = node;
     }
 
+    /**
+     * As in a cluster of this release. Otherwise the leader would wake every few seconds to let ids
+     * expire.
+     */
+    @Override
+    public boolean admitsThirdReleaseEntries() {
+      return true;
+    }
+
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
       return Optional.empty();
