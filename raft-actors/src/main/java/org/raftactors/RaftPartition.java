@@ -10,9 +10,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.PartitionParent;
 import org.raftactors.actor.ReplicaBlueprint;
 import org.raftactors.actor.ReplicaEnvironment;
+import org.raftactors.actor.SharedSettings;
 import org.raftactors.actor.StorageDiscard;
 import org.raftactors.actor.UndeliveredRequests;
 import org.raftactors.core.membership.ReplicaId;
@@ -158,5 +160,17 @@ public final class RaftPartition {
    */
   public static void refuseUndelivered(ActorSystem<?> system, PartitionSettings settings) {
     system.systemActorOf(UndeliveredRequests.create(settings), "raft-undelivered", Props.empty());
+  }
+
+  /**
+   * Checks the settings that all replicas of an actor system share. Without this call, a wrong
+   * value is noticed only when the first replica starts.
+   *
+   * @param system an actor system with remoting
+   * @throws IllegalArgumentException naming the setting that is wrong
+   */
+  @InternalApi
+  public static void checkSharedSettings(ActorSystem<?> system) {
+    SharedSettings.check(system);
   }
 }

@@ -19,7 +19,6 @@ import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.actor.SharedSettings;
 import org.raftactors.cluster.backup.NodeRestoration;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.balance.LeaderBalancing;
@@ -125,7 +124,7 @@ final class NodeLifecycle {
     FactsActor.start(system, state, this::store);
     // Not on a dispatcher that the application blocks, too: its threads may all wait for this node.
     return CompletableFuture.completedFuture(system)
-        .thenAccept(SharedSettings::check)
+        .thenAccept(RaftPartition::checkSharedSettings)
         .thenCompose(
             checked ->
                 CompletableFuture.supplyAsync(
