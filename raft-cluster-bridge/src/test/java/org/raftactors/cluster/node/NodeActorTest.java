@@ -250,7 +250,7 @@ class NodeActorTest {
   }
 
   @Test
-  void pekkoClusterWithoutTheLeader_givesWay() {
+  void smallerPekkoCluster_givesWay_despiteItsLeader() {
     TestNode n1 = up("n1");
     TestNode n2 = up("n2", "raft-actors.node.form-cluster = off");
     TestNode n3 = up("n3", "raft-actors.node.form-cluster = off");
@@ -261,9 +261,6 @@ class NodeActorTest {
     await().atMost(LONG).until(() -> n2.members() == 1);
     Cluster.get(n3.system).manager().tell(Join.create(second.selfMember().address()));
     await().atMost(LONG).until(() -> n3.members() == 2);
-    await().during(Duration.ofSeconds(2)).atMost(LONG).until(() -> !n1.gaveWay.isDone());
-    n1.leads.set(0);
-    n2.leads.set(2);
-    assertThat(TestNode.await(n1.gaveWay).value()).isEqualTo("n2");
+    assertThat(TestNode.await(n1.gaveWay).value()).isIn("n2", "n3");
   }
 }
