@@ -175,7 +175,7 @@ final class ChaosCluster implements AutoCloseable {
 
   /** Number of snapshots delivered to nodes that needed one, as far as the nodes' logs say. */
   long snapshotsSent() throws IOException {
-    return count(" has ended: the receiver says DELIVERED");
+    return count("sent its snapshot at index ");
   }
 
   private long count(String text) throws IOException {
