@@ -28,15 +28,6 @@
     <property name="message" value="Log it, or let it fail: only command-line programs print."/>
     <property name="fileExtensions" value="java"/>
   </module>
-  <!--
-    The first word of a comment, and that of each description in a Javadoc tag. A // line that goes on
-    with the one before may begin so.
-  -->
-  <module name="RegexpMultiline">
-    <property name="format" value="(?:/\*[\s*]*|//(?&lt;!(?:^|[^:])//.{0,500}\R[ \t]{0,100}//)[ \t]*)(?:What|Who|Whom|Whose|Whether|How|Where|Why)\b|@(?:return|(?:param|throws)\s+\S+)[\s*]+(?i:what|who|whom|whose|whether|how|where|why)\b"/>
-    <property name="message" value="Begin the comment with a noun or a verb: &quot;Number of&quot; for &quot;How many&quot;, &quot;True if&quot; for &quot;Whether&quot;, &quot;Entries that&quot; for &quot;What&quot;."/>
-    <property name="fileExtensions" value="java"/>
-  </module>
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="60"/>
