@@ -1,0 +1,250 @@
+package org.raftactors.process;
+
+import com.typesafe.config.Config;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Internal, and not part of the API. Supplies everything that the runtime takes from its process
+ * and that differs from run to run, so that a simulation can run real nodes from a seed.
+ *
+ * <p>A simulation implements the abstract methods, and passes {@link #asSetup()} to each actor
+ * system of the simulated process. Every other actor system uses {@link #real()}. Keep the
+ * environment in a final field instead of looking it up for each request. All methods are
+ * thread-safe.
+ */
+public abstract class ProcessEnvironment implements Extension {
+
+  private static final class Replacement extends Setup {
+    private final ProcessEnvironment environment;
+
+    private Replacement(ProcessEnvironment environment) {
+      this.environment = environment;
+    }
+  }
+
+  private static final class Id extends AbstractExtensionId<ProcessEnvironment> {
+    @Override
+    public ProcessEnvironment createExtension(ExtendedActorSystem system) {
+      return system
+          .settings()
+          .setup()
+          .get(Replacement.class)
+          .map(replacement -> replacement.environment)
+          .orElseGet(ProcessEnvironment::real);
+    }
+  }
+
+  private static final Id ID = new Id();
+
+  private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+  private final AtomicLong numbers = new AtomicLong();
+
+  /** Creates the environment of a process that has just started. */
+  protected ProcessEnvironment() {}
+
+  /** Returns the environment of a typed or classic actor system. */
+  public static ProcessEnvironment of(ClassicActorSystemProvider system) {
+    return ID.get(system);
+  }
+
+  /** Returns the environment of this JVM, for public entry points that have no actor system. */
+  public static ProcessEnvironment real() {
+    return RealProcess.INSTANCE;
+  }
+
+  /** Returns the part of an {@code ActorSystemSetup} that makes a system use this environment. */
+  public final Setup asSetup() {
+    return new Replacement(this);
+  }
+
+  /** Reads the monotonic clock. As with {@link System#nanoTime}, only differences have meaning. */
+  public abstract long nanoTime();
+
+  /** Reads the wall clock, in milliseconds since 1970. */
+  public abstract long currentTimeMillis();
+
+  /** Returns a fast generator that all threads may share. Its numbers are not secret. */
+  public abstract RandomGenerator random();
+
+  /** Returns a generator for ids that must be unique among all processes and hard to guess. */
+  public abstract RandomGenerator secureRandom();
+
+  /**
+   * Returns a future that completes after a delay, which may be zero or negative. Cancelling the
+   * future releases the timer. Its dependents run on the thread of the timer, and must not block.
+   */
+  public abstract CompletableFuture<Void> timer(long delayNanos);
+
+  /** Returns the executor for short tasks that would otherwise run in the common pool. */
+  public abstract Executor executor();
+
+  /** Blocks the calling thread until the future is done, whether or not it has failed. */
+  protected abstract void block(CompletableFuture<?> future) throws InterruptedException;
+
+  /** Runs a task that may block on a new thread. */
+  public abstract void startThread(String name, boolean daemon, Runnable task);
+
+  /** Converts text to a path of the file system of this process, as {@link Path#of} does. */
+  public abstract Path path(String path);
+
+  /** Returns the existing directory in which temporary files are created by default. */
+  public abstract Path temporaryDirectory();
+
+  /** Returns the largest size that the heap can have, in bytes. */
+  public abstract long maxHeapBytes();
+
+  /** Returns the number of available processors. */
+  public abstract int processors();
+
+  /** Starts a further actor system without user actors, which has this environment. */
+  public abstract ActorSystem<Void> newActorSystem(String name, Config config);
+
+  /** Reads the wall clock. */
+  public Instant now() {
+    return Instant.ofEpochMilli(currentTimeMillis());
+  }
+
+  /** Returns a random UUID of version 4, drawn from {@link #secureRandom()}. */
+  public UUID randomUuid() {
+    RandomGenerator random = secureRandom();
+    long high = (random.nextLong() & ~0xf000L) | 0x4000L;
+    long low = (random.nextLong() >>> 2) | Long.MIN_VALUE;
+    return new UUID(high, low);
+  }
+
+  /** Returns a positive number that this process has not used before, for unique names. */
+  public final long nextNumber() {
+    return numbers.incrementAndGet();
+  }
+
+  /**
+   * Returns the one instance of a type that all actor systems of this process share. This takes the
+   * place of a static field. The first caller creates the instance, so a simulation can put its own
+   * instance here before it starts an actor system. If two first callers race, one instance is
+   * dropped.
+   */
+  public final <T> T shared(Class<T> type, Supplier<? extends T> create) {
+    Object known = shared.get(type);
+    if (known == null) {
+      // Not computeIfAbsent, since the supplier may ask for another shared instance.
+      T created = create.get();
+      known = shared.putIfAbsent(type, created);
+      if (known == null) {
+        return created;
+      }
+    }
+    return type.cast(known);
+  }
+
+  /** Returns an executor that passes each task to {@link #executor()} after a delay. */
+  public final Executor delayed(Duration delay) {
+    return delayed(delay, executor());
+  }
+
+  /** Returns an executor that passes each task to another executor after a delay. */
+  public final Executor delayed(Duration delay, Executor executor) {
+    long nanos = TimeUnit.NANOSECONDS.convert(delay);
+    return task -> {
+      var unused = timer(nanos).thenRun(() -> executor.execute(task));
+    };
+  }
+
+  /** Fails the future with a {@link TimeoutException} unless it is done in time, and returns it. */
+  public final <T extends @Nullable Object> CompletableFuture<T> orTimeout(
+      CompletableFuture<T> future, Duration timeout) {
+    unlessDone(future, timeout, () -> future.completeExceptionally(new TimeoutException()));
+    return future;
+  }
+
+  /** Completes the future with a value unless it is done in time, and returns it. */
+  public final <T extends @Nullable Object> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, T value, Duration timeout) {
+    unlessDone(future, timeout, () -> future.complete(value));
+    return future;
+  }
+
+  private void unlessDone(CompletableFuture<?> future, Duration timeout, Runnable action) {
+    if (!future.isDone()) {
+      CompletableFuture<Void> timer = timer(TimeUnit.NANOSECONDS.convert(timeout));
+      var unusedAction = timer.thenRun(action);
+      var unusedRelease = future.whenComplete((result, failure) -> timer.cancel(false));
+    }
+  }
+
+  /** Blocks until the stage is done, and returns or throws as {@link CompletableFuture#join}. */
+  public final <T extends @Nullable Object> T join(CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    boolean interrupted = false;
+    while (!future.isDone()) {
+      try {
+        block(future);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return future.join();
+  }
+
+  /** Blocks until the stage is done, and returns or throws as {@link CompletableFuture#get()}. */
+  public final <T extends @Nullable Object> T get(CompletionStage<T> stage)
+      throws InterruptedException, ExecutionException {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    if (!future.isDone()) {
+      block(future);
+    }
+    return future.get();
+  }
+
+  /** Blocks as {@link #get(CompletionStage)} does, but no longer than the timeout. */
+  public final <T extends @Nullable Object> T get(CompletionStage<T> stage, Duration timeout)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    if (!await(future, timeout)) {
+      throw new TimeoutException();
+    }
+    return future.get();
+  }
+
+  /** Blocks until the future is done or the timeout has passed, and returns whether it is done. */
+  public final boolean await(CompletableFuture<?> future, Duration timeout)
+      throws InterruptedException {
+    if (!future.isDone()) {
+      CompletableFuture<Void> timer = timer(TimeUnit.NANOSECONDS.convert(timeout));
+      try {
+        block(CompletableFuture.anyOf(future, timer));
+      } finally {
+        timer.cancel(false);
+      }
+    }
+    return future.isDone();
+  }
+
+  /** Blocks the calling thread for a while. */
+  public final void sleep(Duration duration) throws InterruptedException {
+    await(new CompletableFuture<Void>(), duration);
+  }
+}

@@ -1,0 +1,110 @@
+package org.raftactors.process;
+
+import com.typesafe.config.Config;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** The environment of this JVM, and the only implementation outside of simulations. */
+final class RealProcess extends ProcessEnvironment {
+
+  static final RealProcess INSTANCE = new RealProcess();
+
+  private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
+  private final RandomGenerator secureRandom = new SecureRandom();
+  private final Executor executor = new CompletableFuture<Void>().defaultExecutor();
+
+  private RealProcess() {}
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public long currentTimeMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return secureRandom;
+  }
+
+  @Override
+  public UUID randomUuid() {
+    return UUID.randomUUID();
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // null is the only value of Void
+  public CompletableFuture<Void> timer(long delayNanos) {
+    return new CompletableFuture<Void>().completeOnTimeout(null, delayNanos, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public Executor executor() {
+    return executor;
+  }
+
+  @Override
+  protected void block(CompletableFuture<?> future) throws InterruptedException {
+    try {
+      future.get();
+    } catch (ExecutionException | CancellationException e) {
+      // The future is done, and the caller reads its outcome.
+    }
+  }
+
+  @Override
+  public void startThread(String name, boolean daemon, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(daemon);
+    thread.start();
+  }
+
+  @Override
+  public Path path(String path) {
+    return Path.of(path);
+  }
+
+  @Override
+  public Path temporaryDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
+  @Override
+  public int processors() {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
+  @Override
+  public ActorSystem<Void> newActorSystem(String name, Config config) {
+    return ActorSystem.create(Behaviors.empty(), name, config);
+  }
+}

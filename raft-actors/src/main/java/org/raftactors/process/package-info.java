@@ -1,0 +1,8 @@
+/**
+ * Internal, and not part of the API. Everything that the runtime takes from its process and that
+ * differs from run to run: clocks, randomness, timers, threads and paths. A simulation replaces it.
+ */
+@NullMarked
+package org.raftactors.process;
+
+import org.jspecify.annotations.NullMarked;
