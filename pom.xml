@@ -23,6 +23,7 @@
     <module>raft-cluster-bridge/admin</module>
     <module>raft-cluster-bridge/metrics</module>
     <module>examples</module>
+    <module>examples/tools</module>
   </modules>
 
   <properties>
@@ -45,6 +46,7 @@
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <netty.version>4.2.22.Final</netty.version>
+    <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.18.0</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -188,6 +190,11 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -10,7 +10,7 @@
 
   <artifactId>raft-actors-examples</artifactId>
   <name>Raft Actors examples</name>
-  <description>Runnable programs: the replicated key-value service and the benchmark.</description>
+  <description>Runnable programs: the replicated key-value service, and examples of embedding the library.</description>
 
   <dependencies>
     <dependency>
@@ -58,10 +58,6 @@
       <artifactId>netty-codec-http</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
@@ -107,6 +103,32 @@
                   <directory>${project.build.directory}/lib</directory>
                 </fileset>
               </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The helpers that the tests of the module tools share. The jar has its own folder, so that no script or image takes it. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>helpers-of-the-tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves the jar even with -Dmaven.test.skip, so it must exist then, too. -->
+              <skip>false</skip>
+              <outputDirectory>${project.build.directory}/test-helpers</outputDirectory>
+              <includes>
+                <include>**/process/Programs*</include>
+                <include>**/process/SharedClasses.class</include>
+                <include>**/reference/ReferencePage.class</include>
+                <include>**/released/Released.class</include>
+                <include>released/*.txt</include>
+                <include>logback-test.xml</include>
+                <include>reference.conf</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
@@ -181,31 +203,16 @@
           <useManifestOnlyJar>false</useManifestOnlyJar>
           <!-- A short test is the last, so that no processor idles for long. -->
           <runOrder>reversealphabetical</runOrder>
-          <!-- A test that -Dit.test names belongs to only one of the two executions. -->
+          <forkCount>2</forkCount>
+          <!-- A test that -Dit.test names may belong to the module tools. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
         </configuration>
         <executions>
-          <!-- These keep two processors busy by themselves, and judge how long answers take. -->
-          <execution>
-            <id>alone</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <groups>alone</groups>
-              <summaryFile>${project.build.directory}/failsafe-reports/alone-summary.xml</summaryFile>
-            </configuration>
-          </execution>
           <execution>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
-            <configuration>
-              <excludedGroups>alone</excludedGroups>
-              <forkCount>2</forkCount>
-            </configuration>
           </execution>
         </executions>
       </plugin>

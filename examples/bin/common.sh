@@ -34,14 +34,16 @@ own_jar() {
   jar_of examples
 }
 
+# With $with_tools, the benchmark and the chaos runner must be built, too.
 is_built() {
+  [ -z "${with_tools:-}" ] || [ -n "$(jar_of examples/tools)" ] || return 1
   [ -n "$(own_jar)" ] && ls "$target"/lib/raft-cluster-bridge-*.jar >/dev/null 2>&1
 }
 
 # True if a jar is missing, or a source is younger than what was built from it, by Maven or by build below.
 is_stale() {
   local module jar younger
-  for module in raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/metrics examples; do
+  for module in raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/metrics examples examples/tools; do
     jar="$(jar_of "$module")"
     [ -n "$jar" ] || return 0
     younger=(-newer "$jar")
@@ -99,12 +101,14 @@ translate_log_level() {
   export KV_LOG_LEVEL="$level"
 }
 
-# Replaces this process by a program of the examples. With $with_ca, that can make certificates.
+# Replaces this process by a program of the examples. With $with_ca, the program can make certificates.
+# With $with_tools, it can be one of examples/tools. Their jars come last, because the JVM uses the
+# archive of classes only if the class path begins like that of a node.
 run_program() {
   use_utf8
   [ -z "${KV_LOG_LEVEL+set}" ] || translate_log_level
   find_java
   need_built
   # shellcheck disable=SC2086 # JAVA_OPTS is a list of words
-  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_ca:+:$target/lib/ca/*}" "$@"
+  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}" "$@"
 }

@@ -59,7 +59,7 @@ class ScriptsIT {
 
   @Test
   void scripts_showHelpAndRefuseBadLines() throws Exception {
-    for (String script : List.of("demo", "kv", "kv-admin", "kv-node", "kv-cluster", "benchmark")) {
+    for (String script : List.of("demo", "kv", "kv-admin", "kv-node", "kv-cluster")) {
       Ended help = run(Map.of(), script, "--help");
       assertThat(help.status()).as(help.output()).isZero();
       assertThat(help.output()).startsWith("Usage: " + script);
@@ -89,8 +89,7 @@ class ScriptsIT {
 
   @Test
   void badCommandLines_endWithTheReleasedExitCodes() throws Exception {
-    Map<String, Integer> released =
-        Map.of("kv-node", 2, "kv", 2, "kv-admin", 2, "benchmark", 2, "simulate", 2, "chaos", 64);
+    Map<String, Integer> released = Map.of("kv-node", 2, "kv", 2, "kv-admin", 2, "simulate", 2);
     for (Map.Entry<String, Integer> each : released.entrySet()) {
       assertThat(run(Map.of(), each.getKey(), "--spoon").status())
           .as(each.getKey())

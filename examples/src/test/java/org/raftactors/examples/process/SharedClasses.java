@@ -1,15 +1,19 @@
 package org.raftactors.examples.process;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The build's archive of classes, for the JVMs of all scripts that tests start. */
 public final class SharedClasses {
 
+  /** Tests run in the folder of their module, which is {@code examples} or its {@code tools}. */
+  private static final Path BIN = Path.of(Files.isDirectory(Path.of("bin")) ? "bin" : "../bin");
+
   private SharedClasses() {}
 
   /** Returns the options for a JVM that a script of bin starts. */
   public static String options() {
-    Path archive = ClassArchive.of(Path.of("bin", "kv-node")).toAbsolutePath();
+    Path archive = ClassArchive.of(BIN.resolve("kv-node")).toAbsolutePath();
     return NodeProcess.SHORT_LIVED + " -XX:SharedArchiveFile=" + archive;
   }
 }

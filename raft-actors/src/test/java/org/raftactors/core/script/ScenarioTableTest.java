@@ -32,7 +32,8 @@ class ScenarioTableTest {
               "raft-persistence-rocksdb",
               "raft-cluster-bridge",
               "raft-cluster-bridge/metrics",
-              "examples")
+              "examples",
+              "examples/tools")
           .map(module -> Path.of("..", module, "src", "test", "java"))
           .toList();
 

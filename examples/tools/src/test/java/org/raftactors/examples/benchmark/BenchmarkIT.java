@@ -37,7 +37,7 @@ class BenchmarkIT {
     if (!arguments.contains("--class-archive")) {
       arguments.addAll(List.of(SharedClasses.options().split(" ")));
     }
-    arguments.add(0, Path.of("bin", "benchmark").toString());
+    arguments.add(0, Path.of("..", "bin", "benchmark").toString());
     Path out = output.resolve("out");
     Path err = output.resolve("err");
     ProcessBuilder builder =

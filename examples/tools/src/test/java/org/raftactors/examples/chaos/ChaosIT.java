@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.Test;
  * snapshots are taken and sent all the time; {@code -Dchaos.seed} draws another one. Longer runs,
  * with all kinds of faults, are for the command line: {@code bin/chaos}.
  */
-@Tag("alone")
 class ChaosIT {
 
   @Test
@@ -21,7 +19,7 @@ class ChaosIT {
 
     ChaosOptions options =
         ChaosOptions.parse(
-            Path.of("bin", "chaos-node"),
+            Path.of("..", "bin", "chaos-node"),
             "--nodes",
             "3",
             "--seconds",
