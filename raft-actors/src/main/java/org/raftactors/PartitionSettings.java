@@ -6,6 +6,8 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.SavedSnapshot;
+import org.raftactors.settings.PartitionSection;
+import org.raftactors.settings.SettingNames;
 
 /**
  * The settings of a partition, as they stand in {@code raft-actors.partition} and are documented
@@ -50,7 +52,7 @@ public record PartitionSettings(
     long keptResultsBytes) {
 
   /** Path of the settings in the configuration. */
-  static final String PATH = "raft-actors.partition";
+  static final String PATH = PartitionSection.PATH;
 
   /**
    * Settings with the defaults of {@code hosted-entries} and {@code kept-results-bytes}.
@@ -121,6 +123,8 @@ public record PartitionSettings(
    * @throws IllegalArgumentException naming the key, its value and the rule that it breaks
    */
   public static PartitionSettings of(Config config) {
-    return PartitionSettingsReader.read(config);
+    PartitionSettings settings = PartitionSection.read(config);
+    SettingNames.warn(config);
+    return settings;
   }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * The memory that the replicas of an actor system have for the results of requests that may be sent
@@ -22,7 +23,7 @@ final class ResultBudget implements Extension {
   }
 
   private static final Id ID = new Id();
-  private static final String MEMORY = "raft-actors.kept-results.memory";
+  private static final String PATH = "raft-actors.kept-results";
   private static final int PART_OF_HEAP = 8;
 
   private final long memory;
@@ -30,10 +31,8 @@ final class ResultBudget implements Extension {
   private final AtomicLong usedBytes = new AtomicLong();
 
   private ResultBudget(Config config) {
-    this.memory =
-        config.getString(MEMORY).equals("auto")
-            ? Runtime.getRuntime().maxMemory() / PART_OF_HEAP
-            : config.getBytes(MEMORY);
+    long auto = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+    this.memory = SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", 0, auto);
   }
 
   static ResultBudget get(ActorSystem<?> system) {

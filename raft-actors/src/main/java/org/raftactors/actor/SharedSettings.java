@@ -21,21 +21,15 @@ public final class SharedSettings {
    * @throws IllegalArgumentException naming the setting that is wrong
    */
   public static void check(ActorSystem<?> system) {
-    read("tables", () -> TableBudget.get(system));
-    read("kept-results", () -> ResultBudget.get(system));
-    read("tails", () -> TailBudget.get(system));
-    read("starts", () -> StartLimiter.get(system));
-    read("snapshots", () -> SnapshotLimits.get(system));
-    read("replication-link", () -> LinksOfSystem.checkSettings(system.settings().config()));
-  }
-
-  /** Adds the section to the message, since a value that cannot be parsed names only its key. */
-  private static void read(String section, Runnable reading) {
     try {
-      reading.run();
+      TableBudget.get(system);
+      ResultBudget.get(system);
+      TailBudget.get(system);
+      StartLimiter.get(system);
+      SnapshotLimits.get(system);
+      LinksOfSystem.checkSettings(system.settings().config());
     } catch (ConfigException e) {
-      throw new IllegalArgumentException(
-          "a setting of raft-actors." + section + " is wrong: " + e.getMessage(), e);
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 }

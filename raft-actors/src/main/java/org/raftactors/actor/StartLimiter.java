@@ -1,6 +1,5 @@
 package org.raftactors.actor;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,6 +18,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StartProgress;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.settings.SettingsReader;
 import org.raftactors.snapshot.TimerLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -212,30 +212,16 @@ public final class StartLimiter implements Extension {
 
   private StartLimiter(ActorSystem<?> system) {
     this.system = system;
-    Config config = system.settings().config().getConfig(PATH);
-    int most = config.getInt("max-concurrent");
-    if (most < 1) {
-      throw bad(config, "max-concurrent", "must be at least 1");
-    }
+    SettingsReader in = SettingsReader.ofExtension(system.settings().config(), PATH);
+    int most = in.number("max-concurrent");
     this.journals = new Places(most);
     this.machines = new Places(most);
-    this.reportEvery = TimerLimit.cut(duration(config, "report-every"));
-    this.stuckAfter = duration(config, "stuck-after");
-    if (stuckAfter.isZero()) {
-      throw bad(config, "stuck-after", "must be greater than zero");
-    }
-  }
-
-  private static Duration duration(Config config, String key) {
-    Duration value = config.getDuration(key);
-    if (value.isNegative()) {
-      throw bad(config, key, "must not be negative");
-    }
-    return value;
-  }
-
-  private static ConfigException bad(Config config, String key, String rule) {
-    return new ConfigException.BadValue(config.getValue(key).origin(), PATH + "." + key, rule);
+    this.reportEvery =
+        TimerLimit.cut(
+            in.duration("report-every", value -> !value.isNegative(), "of zero or more"));
+    this.stuckAfter =
+        in.duration(
+            "stuck-after", value -> value.compareTo(Duration.ZERO) > 0, "greater than zero");
   }
 
   /**

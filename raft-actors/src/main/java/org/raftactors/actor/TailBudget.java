@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * The memory that the replicas of an actor system have for the tails of their logs: an equal share
@@ -16,7 +17,7 @@ public final class TailBudget implements Extension {
   private static final class Id extends ExtensionId<TailBudget> {
     @Override
     public TailBudget createExtension(ActorSystem<?> system) {
-      return new TailBudget(system.settings().config().getConfig(PATH));
+      return new TailBudget(system.settings().config());
     }
   }
 
@@ -30,16 +31,8 @@ public final class TailBudget implements Extension {
   private volatile long share;
 
   private TailBudget(Config config) {
-    this.memory =
-        config.getString("memory").equals("auto")
-            ? Runtime.getRuntime().maxMemory() / PART_OF_HEAP
-            : config.getBytes("memory");
-    if (memory < LEAST_SHARE) {
-      throw new ConfigException.BadValue(
-          config.getValue("memory").origin(),
-          PATH + ".memory",
-          "must be auto, or at least 64 KiB, and is " + config.getString("memory"));
-    }
+    long auto = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+    this.memory = SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", LEAST_SHARE, auto);
     this.share = memory;
   }
 

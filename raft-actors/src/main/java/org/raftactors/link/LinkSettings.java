@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.security.Security;
+import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +39,6 @@ record LinkSettings(
 
   private static final String PATH = "raft-actors.replication-link";
   private static final String ARTERY = "pekko.remote.artery";
-  private static final long MIN_PENDING = 1 << 20;
-  private static final int MAX_PORT = 65535;
 
   /**
    * Reads them.
@@ -49,35 +48,36 @@ record LinkSettings(
    * @throws ConfigException naming the key that is wrong
    */
   static LinkSettings of(Config config, String host) {
-    check(config);
-    Config own = config.getConfig(PATH);
+    SettingsReader in = SettingsReader.ofExtension(config, PATH);
     return new LinkSettings(
-        isEnabled(config, own),
+        isEnabled(config, in),
         bindHost(config.getString(ARTERY + ".bind.hostname"), host),
         config.getString(ARTERY + ".advanced.tcp.outbound-client-hostname"),
-        own.getInt("port"),
-        own.getBytes("max-pending-bytes"),
+        port(in),
+        maxPendingBytes(in),
         Math.max(LEAST_FRAME_LIMIT, config.getBytes(ARTERY + ".advanced.maximum-frame-size")),
-        withinElections(config, own.getDuration("timeout")));
+        withinElections(config, timeout(in)));
   }
 
   /** Throws a {@link ConfigException} that names the key if a setting of the links is wrong. */
   static void check(Config config) {
-    Config own = config.getConfig(PATH);
-    int port = own.getInt("port");
-    if (port < 0 || port > MAX_PORT) {
-      throw bad(own, "port", "must be 0, for any port, or a port up to 65535");
-    }
-    long pending = own.getBytes("max-pending-bytes");
-    if (pending < MIN_PENDING) {
-      throw bad(own, "max-pending-bytes", "must be at least 1 MiB");
-    }
-    Duration timeout = own.getDuration("timeout");
-    if (timeout.compareTo(Duration.ofMillis(100)) < 0
-        || timeout.compareTo(Duration.ofMinutes(1)) > 0) {
-      throw bad(own, "timeout", "must be from 100 ms to 1 min");
-    }
-    var unused = isEnabled(config, own);
+    SettingsReader in = SettingsReader.ofExtension(config, PATH);
+    port(in);
+    maxPendingBytes(in);
+    timeout(in);
+    isEnabled(config, in);
+  }
+
+  private static int port(SettingsReader in) {
+    return in.number("port", 0, 65535);
+  }
+
+  private static long maxPendingBytes(SettingsReader in) {
+    return in.size("max-pending-bytes", 1 << 20);
+  }
+
+  private static Duration timeout(SettingsReader in) {
+    return in.duration("timeout", Duration.ofMillis(100), Duration.ofMinutes(1));
   }
 
   /**
@@ -115,20 +115,14 @@ record LinkSettings(
     }
   }
 
-  private static boolean isEnabled(Config config, Config own) {
-    String enabled = own.getString("enabled");
-    return switch (enabled) {
-      case "on", "true", "yes" -> true;
-      case "off", "false", "no" -> false;
-      // Links must bypass neither the encryption of Pekko's remoting nor a test's network faults.
-      case "auto" ->
-          (config.getString(ARTERY + ".transport").equals("tcp") || Security.hasTls(config))
-              && !config.getBoolean(ARTERY + ".advanced.test-mode");
-      default -> throw bad(own, "enabled", "must be auto, on or off");
-    };
-  }
-
-  private static ConfigException bad(Config own, String key, String rule) {
-    return new ConfigException.BadValue(own.getValue(key).origin(), PATH + "." + key, rule);
+  private static boolean isEnabled(Config config, SettingsReader in) {
+    if (!in.is("enabled", "auto")) {
+      String rule = "auto, on or off";
+      return in.text("enabled", value -> value.matches("on|true|yes|off|false|no"), rule)
+          .matches("on|true|yes");
+    }
+    // Links must bypass neither the encryption of Pekko's remoting nor a test's network faults.
+    return (config.getString(ARTERY + ".transport").equals("tcp") || Security.hasTls(config))
+        && !config.getBoolean(ARTERY + ".advanced.test-mode");
   }
 }

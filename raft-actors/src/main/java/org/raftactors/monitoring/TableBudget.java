@@ -1,7 +1,6 @@
 package org.raftactors.monitoring;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.core.hosted.TableUsage;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * The heap that all replicas of an actor system, leaders and followers, have for request ids,
@@ -26,8 +26,10 @@ public final class TableBudget implements Extension {
     }
   }
 
+  private static final String PATH = "raft-actors.tables";
+
   /** The name of the setting. */
-  public static final String SETTING = "raft-actors.tables.memory";
+  public static final String SETTING = PATH + ".memory";
 
   private static final Id ID = new Id();
   private static final int PART_OF_HEAP = 4;
@@ -46,15 +48,8 @@ public final class TableBudget implements Extension {
   }
 
   static long bytesOf(Config config) {
-    if (config.getString(SETTING).equals("auto")) {
-      return Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
-    } else if (config.getBytes(SETTING) < LEAST_BYTES) {
-      throw new ConfigException.BadValue(
-          config.getValue(SETTING).origin(),
-          SETTING,
-          "must be auto, or at least 64 KiB, and is " + config.getString(SETTING));
-    }
-    return config.getBytes(SETTING);
+    long auto = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+    return SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", LEAST_BYTES, auto);
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,10 +55,9 @@ public final class Security implements Extension {
 
   private static final Logger logger = LoggerFactory.getLogger(Security.class);
   private static final Id ID = new Id();
-  private static final String INTERVAL = "raft-actors.security.reload-interval";
   private static final String PATH = "raft-actors.security";
-  private static final List<String> KEYS =
-      List.of(
+  private static final Set<String> KEYS =
+      Set.of(
           "plain-text",
           "reload-interval",
           "tls.ca",
@@ -80,11 +81,9 @@ public final class Security implements Extension {
     this.config = config;
     this.clock = clock;
     checkKeys(config);
-    interval = config.getDuration(INTERVAL);
-    if (interval.toMillis() < 10 || interval.compareTo(Duration.ofHours(1)) > 0) {
-      throw new IllegalArgumentException(
-          INTERVAL + " = " + config.getString(INTERVAL) + " must be from 10 ms to 1 h");
-    }
+    interval =
+        SettingsReader.of(config, PATH)
+            .duration("reload-interval", Duration.ofMillis(10), Duration.ofHours(1));
     refusals = new Refusals(clock);
     plainText = new PlainText(config);
     tls = hasTls(config) ? new NodeTls(config, clock, refusals) : null;
@@ -131,8 +130,7 @@ public final class Security implements Extension {
     for (var setting : config.getConfig(PATH).entrySet()) {
       if (!KEYS.contains(setting.getKey())) {
         throw new IllegalArgumentException(
-            "%s.%s is no setting; the settings of %s are %s"
-                .formatted(PATH, setting.getKey(), PATH, String.join(", ", KEYS)));
+            SettingsReader.noSetting(PATH, Set.of(setting.getKey()), KEYS));
       }
     }
   }

@@ -7,6 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Resources that the snapshots of all partitions of an actor system share: threads that may block,
@@ -39,30 +40,15 @@ public final class SnapshotLimits implements Extension {
   /** For what is lent. Apart, since the replicas' clocks begin elsewhere. */
   private final SendRate lending;
 
-  private SnapshotLimits(Config config, Executor blocking) {
+  private SnapshotLimits(SettingsReader in, Executor blocking) {
     this.blocking = blocking;
-    this.writes = new Permits(number(config, "max-concurrent-writes"));
-    this.sends = new Permits(number(config, "max-concurrent-sends"));
-    this.receives = new Permits(number(config, "max-concurrent-receives"));
-    long bytes = config.getBytes("send-bytes-per-second");
-    if (bytes < MIN_RATE) {
-      throw bad(config, "send-bytes-per-second", "must be at least 64 KiB");
-    }
+    this.writes = new Permits(in.number("max-concurrent-writes"));
+    this.sends = new Permits(in.number("max-concurrent-sends"));
+    this.receives = new Permits(in.number("max-concurrent-receives"));
+    long bytes = in.size("send-bytes-per-second", MIN_RATE);
     this.bytesPerSecond = bytes;
     this.rate = new SendRate(bytes);
     this.lending = new SendRate(bytes);
-  }
-
-  private static int number(Config config, String key) {
-    int value = config.getInt(key);
-    if (value < 1) {
-      throw bad(config, key, "must be at least 1");
-    }
-    return value;
-  }
-
-  private static ConfigException bad(Config config, String key, String rule) {
-    return new ConfigException.BadValue(config.getValue(key).origin(), PATH + "." + key, rule);
   }
 
   /**
@@ -75,7 +61,7 @@ public final class SnapshotLimits implements Extension {
    * @throws ConfigException naming the key that is wrong
    */
   public static SnapshotLimits of(Config config, Executor blocking) {
-    return new SnapshotLimits(config.getConfig(PATH), blocking);
+    return new SnapshotLimits(SettingsReader.ofExtension(config, PATH), blocking);
   }
 
   /**

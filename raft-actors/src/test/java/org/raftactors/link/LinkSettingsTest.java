@@ -71,8 +71,8 @@ class LinkSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "enabled, perhaps, must be auto",
-    "port, -1, must be 0",
-    "port, 65536, must be 0",
+    "port, -1, from 0 to 65535",
+    "port, 65536, from 0 to 65535",
     "max-pending-bytes, 1 KiB, at least 1 MiB",
     "timeout, 99 ms, from 100 ms",
     "timeout, 61 s, from 100 ms"

@@ -43,6 +43,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
+import org.raftactors.settings.SettingNames;
 import org.raftactors.snapshot.TimerLimit;
 
 /**
@@ -159,6 +160,7 @@ public final class RaftNode implements Extension {
     Config config = system.settings().config();
     this.settings = NodeSettings.read(config);
     this.partitionSettings = StorageSettings.partitionSettings(config);
+    SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());
     this.state = new NodeState(settings);
     this.routes =

@@ -1,14 +1,22 @@
 package org.raftactors.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.cluster.TestCluster.done;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
-/** The settings that all replicas of a node share are checked before the first replica starts. */
+/** A node checks its settings before the first replica starts, and reports each problem once. */
 class WrongLimitsTest {
 
   @TempDir Path directory;
@@ -28,6 +36,32 @@ class WrongLimitsTest {
       assertThatThrownBy(() -> done(cluster.up("n1", setting).started()))
           .hasCauseInstanceOf(NodeStartException.class)
           .hasMessageContainingAll(section, key);
+    }
+  }
+
+  @Test
+  void doubtfulSettings_areLoggedOnce() {
+    Logger logger = (Logger) LoggerFactory.getLogger("org.raftactors");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      String settings =
+          """
+          raft-actors.tails.memry = 1 MiB
+          raft-actors.starts.stuck-after = 90000
+          raft-actors.persistence.rocksdb.store.close-timeout = 90000
+          """;
+      done(cluster.up("n1", settings).started());
+    } finally {
+      logger.detachAppender(log);
+    }
+    for (String key : List.of("tails.memry", "starts.stuck-after", "store.close-timeout")) {
+      assertThat(log.list)
+          .as(key)
+          .filteredOn(line -> line.getFormattedMessage().contains(key))
+          .hasSize(1);
     }
   }
 }

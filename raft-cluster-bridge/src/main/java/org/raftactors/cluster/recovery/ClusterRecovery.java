@@ -21,6 +21,7 @@ import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.recovery.EntrySpool;
+import org.raftactors.settings.SettingNames;
 import org.raftactors.snapshot.LocalSnapshotStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,7 @@ public final class ClusterRecovery {
                 .getConfig(store)
                 .withFallback(config.getConfig(RocksDbStores.DEFAULT_STORE_PATH)),
             "mark-directory");
+    SettingNames.warn(config);
     String kind = StorageSettings.partitionSettings(config).snapshots().store();
     if (!kind.equals(LocalSnapshotStore.Factory.class.getName())) {
       throw new IllegalArgumentException(

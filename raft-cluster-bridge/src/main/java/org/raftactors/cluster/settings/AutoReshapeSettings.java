@@ -3,7 +3,7 @@ package org.raftactors.cluster.settings;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Settings of splits and merges by load and size; {@code raft-actors.reshaping.automatic} explains
@@ -41,27 +41,15 @@ public record AutoReshapeSettings(
 
   /** Reads and checks the section. */
   public static AutoReshapeSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, PATH);
-    reader.allowOnly(
-        Set.of(
-            "split",
-            "merge",
-            "split-above-requests",
-            "split-above-bytes",
-            "merge-below-requests",
-            "merge-below-bytes",
-            "sustain",
-            "cool-down",
-            "min-partitions",
-            "max-partitions"));
+    SettingsReader reader = SettingsReader.of(config, PATH);
     Duration sustain = reader.duration("sustain", Duration.ofMillis(100), Duration.ofDays(1));
     AutoReshapeSettings settings =
         new AutoReshapeSettings(
             reader.flag("split"),
             reader.flag("merge"),
-            reader.number("split-above-requests", 1, Integer.MAX_VALUE),
+            reader.number("split-above-requests"),
             reader.size("split-above-bytes", 1_024),
-            reader.number("merge-below-requests", 1, Integer.MAX_VALUE),
+            reader.number("merge-below-requests"),
             reader.size("merge-below-bytes", 1),
             sustain,
             reader.duration("cool-down", sustain, Duration.ofDays(30)),
@@ -69,18 +57,19 @@ public record AutoReshapeSettings(
                 ? Optional.empty()
                 : Optional.of(reader.number("min-partitions", 1, MOST_PARTITIONS)),
             reader.number("max-partitions", 1, MOST_PARTITIONS));
+    reader.refuseOtherKeys();
     if (settings.split && settings.merge) {
-      checkGap("requests", settings.mergeRequests, settings.splitRequests);
-      checkGap("bytes", settings.mergeBytes, settings.splitBytes);
+      checkGap(reader, "requests", settings.mergeRequests, settings.splitRequests);
+      checkGap(reader, "bytes", settings.mergeBytes, settings.splitBytes);
     }
     return settings;
   }
 
-  private static void checkGap(String unit, long merge, long split) {
-    if (merge > split / GAP) {
-      throw new IllegalArgumentException(
-          "%s.merge-below-%s = %d must be at most 1/%d of split-above-%s = %d, or splits and merges would undo each other"
-              .formatted(PATH, unit, merge, GAP, unit, split));
-    }
+  private static void checkGap(SettingsReader reader, String unit, long merge, long split) {
+    reader.check(
+        merge <= split / GAP,
+        "merge-below-" + unit,
+        "at most 1/%d of split-above-%s = %d, or splits and merges would undo each other"
+            .formatted(GAP, unit, split));
   }
 }

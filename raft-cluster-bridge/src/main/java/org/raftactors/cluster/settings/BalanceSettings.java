@@ -2,7 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Settings of the spreading of leaders; {@code raft-actors.leader-balancing} explains each.
@@ -17,13 +17,15 @@ public record BalanceSettings(
 
   /** Reads and checks the section. */
   public static BalanceSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, "raft-actors.leader-balancing");
-    reader.allowOnly(Set.of("enabled", "stability", "cool-down", "transfers-per-round"));
+    SettingsReader reader = SettingsReader.of(config, "raft-actors.leader-balancing");
     Duration stability = reader.duration("stability", Duration.ofMillis(100), Duration.ofHours(1));
-    return new BalanceSettings(
-        reader.flag("enabled"),
-        stability,
-        reader.duration("cool-down", stability, Duration.ofDays(1)),
-        reader.number("transfers-per-round", 2, 256));
+    var settings =
+        new BalanceSettings(
+            reader.flag("enabled"),
+            stability,
+            reader.duration("cool-down", stability, Duration.ofDays(1)),
+            reader.number("transfers-per-round", 2, 256));
+    reader.refuseOtherKeys();
+    return settings;
   }
 }

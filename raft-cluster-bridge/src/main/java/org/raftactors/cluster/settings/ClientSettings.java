@@ -2,7 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Settings of a client; {@code raft-actors.node.client} explains each.
@@ -31,45 +31,29 @@ public record ClientSettings(
   private static final String PATH = "raft-actors.node.client";
 
   static ClientSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, PATH);
-    reader.allowOnly(
-        Set.of(
-            "deadline",
-            "max-in-flight",
-            "max-in-flight-bytes",
-            "read-attempt-timeout",
-            "back-off-min",
-            "back-off-max",
-            "suspect-after",
-            "give-up-grace",
-            "linger",
-            "exactly-once"));
+    SettingsReader reader = SettingsReader.of(config, PATH);
     var unused = ExactlyOnceSettings.read(config); // a mistake there is found before a store opens
     Duration milli = Duration.ofMillis(1);
     Duration minute = Duration.ofMinutes(1);
     Duration backOffMin = reader.duration("back-off-min", milli, minute);
     Duration backOffMax = reader.duration("back-off-max", milli, minute);
-    if (backOffMax.compareTo(backOffMin) < 0) {
-      throw new IllegalArgumentException(
-          reader.key("back-off-max")
-              + " = "
-              + backOffMax.toMillis()
-              + " ms must not be less than "
-              + reader.key("back-off-min")
-              + " = "
-              + backOffMin.toMillis()
-              + " ms");
-    }
-    return new ClientSettings(
-        reader.duration("deadline", milli, Duration.ofHours(1)),
-        reader.number("max-in-flight", 1, 10_000_000),
-        reader.sizeOrAuto(
-            "max-in-flight-bytes", Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8)),
-        reader.duration("read-attempt-timeout", milli, minute),
-        backOffMin,
-        backOffMax,
-        reader.duration("suspect-after", Duration.ofMillis(10), minute),
-        reader.duration("give-up-grace", Duration.ZERO, minute),
-        reader.duration("linger", Duration.ZERO, Duration.ofSeconds(1)));
+    reader.check(
+        backOffMax.compareTo(backOffMin) >= 0,
+        "back-off-max",
+        "at least back-off-min = " + backOffMin.toMillis() + " ms");
+    var settings =
+        new ClientSettings(
+            reader.duration("deadline", milli, Duration.ofHours(1)),
+            reader.number("max-in-flight", 1, 10_000_000),
+            reader.sizeOrAuto(
+                "max-in-flight-bytes", 1, Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8)),
+            reader.duration("read-attempt-timeout", milli, minute),
+            backOffMin,
+            backOffMax,
+            reader.duration("suspect-after", Duration.ofMillis(10), minute),
+            reader.duration("give-up-grace", Duration.ZERO, minute),
+            reader.duration("linger", Duration.ZERO, Duration.ofSeconds(1)));
+    reader.refuseOtherKeys("exactly-once");
+    return settings;
   }
 }

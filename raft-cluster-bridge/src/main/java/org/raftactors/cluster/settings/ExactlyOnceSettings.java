@@ -2,7 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Settings of sessions, request ids, tickets and timers; {@code
@@ -17,11 +17,13 @@ public record ExactlyOnceSettings(
 
   /** Reads and checks the section. */
   public static ExactlyOnceSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, "raft-actors.node.client.exactly-once");
-    reader.allowOnly(Set.of("deadline", "session-time-to-live", "id-time-to-live"));
-    return new ExactlyOnceSettings(
-        reader.duration("deadline", Duration.ofMillis(1), Duration.ofHours(1)),
-        reader.duration("session-time-to-live", Duration.ofSeconds(1), Duration.ofDays(30)),
-        reader.duration("id-time-to-live", Duration.ofMinutes(1), Duration.ofDays(30)));
+    SettingsReader reader = SettingsReader.of(config, "raft-actors.node.client.exactly-once");
+    var settings =
+        new ExactlyOnceSettings(
+            reader.duration("deadline", Duration.ofMillis(1), Duration.ofHours(1)),
+            reader.duration("session-time-to-live", Duration.ofSeconds(1), Duration.ofDays(30)),
+            reader.duration("id-time-to-live", Duration.ofMinutes(1), Duration.ofDays(30)));
+    reader.refuseOtherKeys();
+    return settings;
   }
 }

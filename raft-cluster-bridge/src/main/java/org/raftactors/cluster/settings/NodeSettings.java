@@ -2,8 +2,8 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Set;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * The checked settings of a node; {@code raft-actors.node} explains each.
@@ -56,30 +56,30 @@ public record NodeSettings(
 
   private static final String ON_LOOPBACK = ".*@(localhost|127(\\.[0-9]+){3}|\\[::1]):[0-9]+";
 
-  private static final Set<String> KEYS =
-      Set.of(
-          "node-id",
-          "zone",
-          "initial-nodes",
-          "partitions",
-          "eager-partitions",
-          "background-starts-per-second",
-          "bootstrap",
-          "founding-delay",
-          "cluster-id",
-          "join",
-          "replaces",
-          "join-timeout",
-          "repair-after",
-          "hello-interval",
-          "hand-over-timeout",
-          "describe-timeout",
-          "form-cluster",
-          "split-grace",
-          "dispatcher",
-          "journal",
-          "snapshot",
-          "client");
+  private static final String[] KEYS = {
+    "node-id",
+    "zone",
+    "initial-nodes",
+    "partitions",
+    "eager-partitions",
+    "background-starts-per-second",
+    "bootstrap",
+    "founding-delay",
+    "cluster-id",
+    "join",
+    "replaces",
+    "join-timeout",
+    "repair-after",
+    "hello-interval",
+    "hand-over-timeout",
+    "describe-timeout",
+    "form-cluster",
+    "split-grace",
+    "dispatcher",
+    "journal",
+    "snapshot",
+    "client"
+  };
 
   /** Configuration path of the dispatcher that partitions run on; Pekko reads what is there. */
   public static final String DISPATCHER = PATH + ".dispatcher";
@@ -91,15 +91,15 @@ public record NodeSettings(
    * @throws IllegalArgumentException naming the key, the value and the rule
    */
   public static NodeSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, PATH);
-    reader.allowOnly(KEYS);
+    SettingsReader reader = SettingsReader.of(config, PATH);
+    reader.refuseOtherKeys(KEYS); // first, since a misspelt key explains a missing value
     NodeId self;
     try {
       self = new NodeId(reader.text("node-id"));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(reader.key("node-id") + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException(reader.path("node-id") + ": " + e.getMessage(), e);
     }
-    Roster roster = Roster.parse(reader.key("initial-nodes"), reader.texts("initial-nodes"));
+    Roster roster = Roster.parse(reader.path("initial-nodes"), reader.texts("initial-nodes"));
     Duration tenMillis = Duration.ofMillis(10);
     JoinSettings join =
         new JoinSettings(
@@ -126,14 +126,14 @@ public record NodeSettings(
         reader.duration("split-grace", tenMillis, Duration.ofHours(1)),
         ClientSettings.read(config),
         SleepSettings.read(config),
-        reader.label("zone", 255),
+        reader.text("zone", NodeSettings::isLabel, "one line of at most 255 characters").strip(),
         PlacementSettings.read(config),
         ReshapeSettings.read(config));
   }
 
   /** Reads the time for which a node that is to found a cluster alone listens first. */
   public static Duration foundingDelay(Config config) {
-    ConfigReader reader = new ConfigReader(config, PATH);
+    SettingsReader reader = SettingsReader.of(config, PATH);
     if (!reader.is("founding-delay", "auto")) {
       return reader.duration("founding-delay", Duration.ZERO, Duration.ofHours(1));
     }
@@ -142,33 +142,37 @@ public record NodeSettings(
     return isLocal ? Duration.ZERO : FOUNDING_DELAY;
   }
 
+  private static boolean isLabel(String text) {
+    return text.strip().length() <= 255 && text.strip().chars().noneMatch(Character::isISOControl);
+  }
+
   private static void checkRoster(
-      ConfigReader reader, NodeId self, Roster roster, JoinSettings join) {
+      SettingsReader reader, NodeId self, Roster roster, JoinSettings join) {
     if (!join.wanted() && roster.node(self).isEmpty()) {
       throw new IllegalArgumentException(
           "%s = %s must be one of %s = %s; or set %s = on, if the node is to join their cluster"
               .formatted(
-                  reader.key("node-id"),
+                  reader.path("node-id"),
                   self,
-                  reader.key("initial-nodes"),
+                  reader.path("initial-nodes"),
                   roster,
-                  reader.key("join")));
+                  reader.path("join")));
     } else if (join.wanted() && roster.othersThan(self).isEmpty()) {
       throw new IllegalArgumentException(
           "%s = %s must name nodes of the cluster that node %s is to join"
-              .formatted(reader.key("initial-nodes"), roster, self));
+              .formatted(reader.path("initial-nodes"), roster, self));
     } else if (!join.replaces().isEmpty() && !join.replaces().matches("[a-zA-Z0-9_-]{1,64}")) {
       throw new IllegalArgumentException(
           "%s = '%s' must be the id of a node: 1 to 64 letters, digits, underscores or hyphens"
-              .formatted(reader.key("replaces"), join.replaces()));
+              .formatted(reader.path("replaces"), join.replaces()));
     } else if (join.replaces().equals(self.value())) {
       throw new IllegalArgumentException(
           "%s = %s must be another node than this one: a node whose data is gone comes back under a new id"
-              .formatted(reader.key("replaces"), join.replaces()));
+              .formatted(reader.path("replaces"), join.replaces()));
     } else if (!join.replaces().isEmpty() && !join.wanted()) {
       throw new IllegalArgumentException(
           "%s = %s needs %s = on"
-              .formatted(reader.key("replaces"), join.replaces(), reader.key("join")));
+              .formatted(reader.path("replaces"), join.replaces(), reader.path("join")));
     }
   }
 

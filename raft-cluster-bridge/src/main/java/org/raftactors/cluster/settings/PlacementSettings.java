@@ -2,7 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Settings of the placement of replicas; {@code raft-actors.placement} explains each.
@@ -15,20 +15,16 @@ public record PlacementSettings(
     MoveLimits limits, Duration manualMoveHold, Duration reportInterval) {
 
   static PlacementSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, "raft-actors.placement");
-    reader.allowOnly(
-        Set.of(
-            "max-moves",
-            "max-moves-into-node",
-            "max-moves-out-of-node",
-            "manual-move-hold",
-            "report-interval"));
-    return new PlacementSettings(
-        new MoveLimits(
-            reader.number("max-moves", 1, 64),
-            reader.number("max-moves-into-node", 1, 64),
-            reader.number("max-moves-out-of-node", 1, 64)),
-        reader.duration("manual-move-hold", Duration.ZERO, Duration.ofDays(365)),
-        reader.duration("report-interval", Duration.ofMillis(100), Duration.ofMinutes(10)));
+    SettingsReader reader = SettingsReader.of(config, "raft-actors.placement");
+    var settings =
+        new PlacementSettings(
+            new MoveLimits(
+                reader.number("max-moves", 1, 64),
+                reader.number("max-moves-into-node", 1, 64),
+                reader.number("max-moves-out-of-node", 1, 64)),
+            reader.duration("manual-move-hold", Duration.ZERO, Duration.ofDays(365)),
+            reader.duration("report-interval", Duration.ofMillis(100), Duration.ofMinutes(10)));
+    reader.refuseOtherKeys();
+    return settings;
   }
 }

@@ -2,7 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * Settings of splits and merges; {@code raft-actors.reshaping} explains each.
@@ -15,22 +15,19 @@ public record ReshapeSettings(
     Duration giveUpAfter, long mergeMaxBytes, AutoReshapeSettings automatic) {
 
   static ReshapeSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, "raft-actors.reshaping");
-    reader.allowOnly(Set.of("give-up-after", "merge-max-bytes", "automatic"));
+    SettingsReader reader = SettingsReader.of(config, "raft-actors.reshaping");
     AutoReshapeSettings automatic = AutoReshapeSettings.read(config);
     long mergeMaxBytes = reader.size("merge-max-bytes", 1);
-    if (automatic.merge() && automatic.mergeBytes() > mergeMaxBytes) {
-      throw new IllegalArgumentException(
-          "%s = %d must be at most %s = %d"
-              .formatted(
-                  reader.key("automatic.merge-below-bytes"),
-                  automatic.mergeBytes(),
-                  reader.key("merge-max-bytes"),
-                  mergeMaxBytes));
-    }
-    return new ReshapeSettings(
-        reader.duration("give-up-after", Duration.ofMillis(100), Duration.ofDays(1)),
-        mergeMaxBytes,
-        automatic);
+    reader.check(
+        !automatic.merge() || automatic.mergeBytes() <= mergeMaxBytes,
+        "automatic.merge-below-bytes",
+        "at most " + reader.path("merge-max-bytes") + " = " + mergeMaxBytes);
+    var settings =
+        new ReshapeSettings(
+            reader.duration("give-up-after", Duration.ofMillis(100), Duration.ofDays(1)),
+            mergeMaxBytes,
+            automatic);
+    reader.refuseOtherKeys("automatic");
+    return settings;
   }
 }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.raftactors.settings.SettingsReader;
 
 /**
  * The section {@code raft-actors.sleep}.
@@ -14,12 +15,14 @@ import java.util.Set;
 public record SleepSettings(Optional<Duration> after, int wakesPerSecond) {
 
   static SleepSettings read(Config config) {
-    ConfigReader reader = new ConfigReader(config, "raft-actors.sleep");
-    reader.allowOnly(Set.of("after", "wakes-per-second"));
-    return new SleepSettings(
-        Set.of("off", "false").contains(reader.text("after"))
-            ? Optional.empty()
-            : Optional.of(reader.duration("after", Duration.ofMillis(10), Duration.ofDays(1))),
-        reader.number("wakes-per-second", 1, Integer.MAX_VALUE));
+    SettingsReader reader = SettingsReader.of(config, "raft-actors.sleep");
+    var settings =
+        new SleepSettings(
+            Set.of("off", "false").contains(reader.text("after"))
+                ? Optional.empty()
+                : Optional.of(reader.duration("after", Duration.ofMillis(10), Duration.ofDays(1))),
+            reader.number("wakes-per-second"));
+    reader.refuseOtherKeys();
+    return settings;
   }
 }

@@ -10,6 +10,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.settings.PartitionSection;
 import org.raftactors.snapshot.LocalSnapshotStore;
 
 /**
@@ -32,7 +33,7 @@ public final class StorageSettings {
     Config with = withPlugin(config, "journal-plugin-id", NodePlugins.JOURNAL);
     with = withPlugin(with, "snapshot-plugin-id", NodePlugins.SNAPSHOT);
     with = withPlugin(with, "read-journal-plugin-id", RocksDbStores.READ_JOURNAL_PLUGIN_ID);
-    return PartitionSettings.of(withSnapshotReserve(withSnapshotDirectory(with)));
+    return PartitionSection.read(withSnapshotReserve(withSnapshotDirectory(with)));
   }
 
   private static Config withSnapshotReserve(Config config) {

@@ -90,7 +90,7 @@ class NodeSettingsTest {
         "partition-count = 3                   | partition-count | is no setting",
         "client.max-in-flight = 0              | client.max-in-flight = 0 | from 1 to",
         "client.retries = 3                    | client.retries | is no setting",
-        "client.back-off-max = 1ms             | back-off-max = 1 ms | back-off-min = 10 ms",
+        "client.back-off-max = 1ms             | back-off-max = 1ms | back-off-min = 10 ms",
         "client.deadline = 0s                  | client.deadline = 0s | from 1 ms",
         "client.deadline = null                | client.deadline = (missing) | a duration"
       })

@@ -1,4 +1,4 @@
-package org.raftactors;
+package org.raftactors.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * dispatchers, stores, and whatever another setting names by its path. Their content, and that of
  * the plugins and dispatchers of the modules, is not looked at.
  */
-final class SettingNames {
+public final class SettingNames {
 
   private static final Logger LOG = LoggerFactory.getLogger(SettingNames.class);
 
@@ -38,8 +38,11 @@ final class SettingNames {
     this.config = config;
   }
 
-  /** Warns of all that is found: an application may keep settings of its own here. */
-  static void check(Config config) {
+  /**
+   * Logs a warning for each unknown name and each doubtful value. Unknown names are not refused,
+   * since an application may keep settings of its own here. Call it once for each start.
+   */
+  public static void warn(Config config) {
     Config reference = reference();
     if (config.isResolved()) {
       SettingValues.doubts(config, reference).forEach(LOG::warn);
@@ -87,14 +90,7 @@ final class SettingNames {
       }
     }
     if (!unknown.isEmpty()) {
-      problems.add(
-          path
-              + "."
-              + String.join(", ", unknown)
-              + " is no setting; the settings of "
-              + path
-              + " are "
-              + String.join(", ", new TreeSet<>(known.keySet())));
+      problems.add(SettingsReader.noSetting(path, unknown, known.keySet()));
     }
   }
 

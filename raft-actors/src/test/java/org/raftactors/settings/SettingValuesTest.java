@@ -1,4 +1,4 @@
-package org.raftactors;
+package org.raftactors.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -69,7 +69,7 @@ class SettingValuesTest {
   @ValueSource(
       strings = {"fetch-timeout = 10 min", "fetch-timeout = 1h30m", "max-entry-bytes = 1mb"})
   void unknownUnit_isRefused_withTheKnownUnits(String line) {
-    assertThatThrownBy(() -> PartitionSettingsReader.read(with("raft-actors.partition." + line)))
+    assertThatThrownBy(() -> PartitionSection.read(with("raft-actors.partition." + line)))
         .hasMessageContaining("unit");
   }
 }

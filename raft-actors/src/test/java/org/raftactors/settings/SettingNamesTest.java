@@ -1,4 +1,4 @@
-package org.raftactors;
+package org.raftactors.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.raftactors;
+package org.raftactors.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
