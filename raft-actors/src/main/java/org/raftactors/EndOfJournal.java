@@ -3,7 +3,6 @@ package org.raftactors;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -20,6 +19,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.raftactors.core.write.Written;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Writes {@link Written#END} behind all that stands in a journal, whatever that is, and stops. A
@@ -31,8 +31,6 @@ final class EndOfJournal extends EventSourcedBehavior<EndOfJournal.Write, Writte
   enum Write {
     NOW
   }
-
-  private static final AtomicLong NUMBER = new AtomicLong();
 
   private final ActorContext<Write> context;
   private final PartitionSettings settings;
@@ -64,7 +62,8 @@ final class EndOfJournal extends EventSourcedBehavior<EndOfJournal.Write, Writte
     Behavior<Write> writer =
         Behaviors.setup(
             context -> new EndOfJournal(context, settings, persistenceId, tags, written));
-    system.systemActorOf(writer, "raft-end-" + NUMBER.incrementAndGet(), Props.empty());
+    system.systemActorOf(
+        writer, "raft-end-" + ProcessEnvironment.of(system).nextNumber(), Props.empty());
     return written;
   }
 

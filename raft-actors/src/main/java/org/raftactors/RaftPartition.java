@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.PartitionParent;
 import org.raftactors.actor.ReplicaBlueprint;
@@ -65,10 +66,7 @@ public final class RaftPartition {
       StateMachineFactory<C, Q, R> factory,
       LogStore logStore,
       Map<ReplicaId, ActorRef<Command>> peers) {
-    ReplicaBlueprint<C, Q, R> blueprint =
-        new ReplicaBlueprint<>(
-            settings, spec, codecs, factory, logStore, ReplicaEnvironment.ofProduction());
-    return PartitionParent.create(blueprint, peers);
+    return create(settings, spec, codecs, factory, logStore, ReplicaLookup.NONE, peers);
   }
 
   /**
@@ -92,9 +90,24 @@ public final class RaftPartition {
       StateMachineFactory<C, Q, R> factory,
       LogStore logStore,
       ReplicaLookup lookup) {
-    ReplicaEnvironment environment = ReplicaEnvironment.ofProduction().with(lookup);
-    return PartitionParent.create(
-        new ReplicaBlueprint<>(settings, spec, codecs, factory, logStore, environment), Map.of());
+    return create(settings, spec, codecs, factory, logStore, lookup, Map.of());
+  }
+
+  private static <C, Q, R> Behavior<Command> create(
+      PartitionSettings settings,
+      ReplicaSpec spec,
+      Codecs<C, Q, R> codecs,
+      StateMachineFactory<C, Q, R> factory,
+      LogStore logStore,
+      ReplicaLookup lookup,
+      Map<ReplicaId, ActorRef<Command>> peers) {
+    return Behaviors.setup(
+        context -> {
+          ReplicaEnvironment environment = ReplicaEnvironment.of(context.getSystem()).with(lookup);
+          return PartitionParent.create(
+              new ReplicaBlueprint<>(settings, spec, codecs, factory, logStore, environment),
+              peers);
+        });
   }
 
   /**

@@ -23,6 +23,7 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.stream.OpenStreams;
 
@@ -67,6 +68,7 @@ public final class LeaderWorkers {
   }
 
   private final ActorContext<Object> context;
+  private final ProcessEnvironment process;
   private final TimerScheduler<Object> timers;
   private final PartitionSettings settings;
   private final BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas;
@@ -84,6 +86,7 @@ public final class LeaderWorkers {
       Draining draining,
       LeaderWork work) {
     this.context = context;
+    this.process = ProcessEnvironment.of(context.getSystem());
     this.timers = timers;
     this.settings = settings;
     this.replicas = replicas;
@@ -179,7 +182,7 @@ public final class LeaderWorkers {
         || !OpenStreams.get(context.getSystem()).follow(partition)) {
       return false;
     }
-    long now = System.nanoTime();
+    long now = process.nanoTime();
     long since = worker.drainingSince.orElse(now);
     worker.drainingSince = OptionalLong.of(since);
     if (now - since >= draining.longest().toNanos()) {
@@ -209,7 +212,7 @@ public final class LeaderWorkers {
     byActor.put(actor, worker);
     worker.actor = actor;
     worker.due = false;
-    worker.startedAt = System.nanoTime();
+    worker.startedAt = process.nanoTime();
   }
 
   private Behavior<Object> onTerminated(Terminated signal) {
@@ -218,7 +221,7 @@ public final class LeaderWorkers {
     worker.actor = null;
     if (signal instanceof ChildFailed) { // Pekko has logged the cause
       Duration max = settings.restartBackoffMax();
-      if (System.nanoTime() - worker.startedAt > max.toNanos()) {
+      if (process.nanoTime() - worker.startedAt > max.toNanos()) {
         worker.backoff = settings.restartBackoffMin();
       }
       timers.startSingleTimer(partition, new BackedOff(partition), TimerLimit.cut(worker.backoff));

@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -48,7 +49,8 @@ final class Leaderships implements Extension {
   }
 
   private synchronized void began(ActorRef<RaftPartition.Command> replica, Leadership leadership) {
-    led.computeIfAbsent(leadership.partition(), id -> new HashMap<>(2)).put(replica, leadership);
+    led.computeIfAbsent(leadership.partition(), id -> new LinkedHashMap<>(2))
+        .put(replica, leadership);
     listeners.forEach(listener -> listener.accept(leadership.partition()));
   }
 
@@ -63,7 +65,7 @@ final class Leaderships implements Extension {
 
   /** The leaders by their stable references. A system may hold several replicas of a partition. */
   synchronized Map<ActorRef<RaftPartition.Command>, Leadership> of(PartitionId partition) {
-    return Map.copyOf(led.getOrDefault(partition, Map.of()));
+    return new LinkedHashMap<>(led.getOrDefault(partition, Map.of()));
   }
 
   /** Tells a listener the partitions that are led now, and each change. It must not block. */

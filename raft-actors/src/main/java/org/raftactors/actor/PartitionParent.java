@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -193,7 +194,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                         granted,
                         getContext().getSelf(),
                         newHost,
-                        Map.copyOf(peers),
+                        Collections.unmodifiableMap(new HashMap<>(peers)),
                         gate == null ? OptionalLong.empty() : OptionalLong.of(spawnedAt))),
                 REPLICA,
                 DispatcherSelector.sameAsParent());

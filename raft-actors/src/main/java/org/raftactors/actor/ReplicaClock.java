@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
+import org.raftactors.process.ProcessEnvironment;
 
 /** The time, so that tests can have their own. */
 public interface ReplicaClock {
@@ -31,11 +32,12 @@ public interface ReplicaClock {
   }
 
   /**
-   * The machine's clocks.
+   * The clocks of a process.
    *
+   * @param process supplies the time
    * @return a clock that all replicas of a process share
    */
-  static ReplicaClock ofSystem() {
-    return SystemClock.INSTANCE;
+  static ReplicaClock of(ProcessEnvironment process) {
+    return process.shared(SystemClock.class, () -> new SystemClock(process));
   }
 }

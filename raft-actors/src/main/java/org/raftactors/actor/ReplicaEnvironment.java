@@ -1,6 +1,5 @@
 package org.raftactors.actor;
 
-import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -10,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.link.LinksOfSystem;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -33,7 +33,7 @@ public record ReplicaEnvironment(
     ReplicaLookup lookup) {
 
   /**
-   * In this process.
+   * For a replica in this JVM, outside of any simulation.
    *
    * @param clock the time
    * @param electionRandom makes the generator of election timeouts
@@ -47,7 +47,14 @@ public record ReplicaEnvironment(
       EndListener ends,
       Function<ActorSystem<?>, SnapshotLimits> limits,
       Function<ActorSystem<?>, ReplicaLinks> links) {
-    this(clock, electionRandom, ends, limits, links, Tenancies.ofProcess(), ReplicaLookup.NONE);
+    this(
+        clock,
+        electionRandom,
+        ends,
+        limits,
+        links,
+        Tenancies.of(ProcessEnvironment.real()),
+        ReplicaLookup.NONE);
   }
 
   /**
@@ -74,16 +81,23 @@ public record ReplicaEnvironment(
   }
 
   /**
-   * The machine's clock, and generators that no two replicas share.
-   *
-   * @return environment of one replica
+   * Returns the environment for a replica of an actor system. All replicas of a process have the
+   * same, so a simulation can put its own into {@link ProcessEnvironment#shared} beforehand.
    */
-  public static ReplicaEnvironment ofProduction() {
+  public static ReplicaEnvironment of(ActorSystem<?> system) {
+    ProcessEnvironment process = ProcessEnvironment.of(system);
+    return process.shared(ReplicaEnvironment.class, () -> standard(process));
+  }
+
+  /** Returns the clocks of a process, and election generators that no two replicas share. */
+  public static ReplicaEnvironment standard(ProcessEnvironment process) {
     return new ReplicaEnvironment(
-        ReplicaClock.ofSystem(),
-        () -> new SplittableRandom(new SecureRandom().nextLong()),
+        ReplicaClock.of(process),
+        () -> new SplittableRandom(process.secureRandom().nextLong()),
         cause -> {},
         SnapshotLimits::get,
-        LinksOfSystem::get);
+        LinksOfSystem::get,
+        Tenancies.of(process),
+        ReplicaLookup.NONE);
   }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -18,7 +19,8 @@ final class ResultBudget implements Extension {
   private static final class Id extends ExtensionId<ResultBudget> {
     @Override
     public ResultBudget createExtension(ActorSystem<?> system) {
-      return new ResultBudget(system.settings().config());
+      return new ResultBudget(
+          system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes());
     }
   }
 
@@ -30,8 +32,8 @@ final class ResultBudget implements Extension {
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicLong usedBytes = new AtomicLong();
 
-  private ResultBudget(Config config) {
-    long auto = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+  private ResultBudget(Config config, long heapBytes) {
+    long auto = heapBytes / PART_OF_HEAP;
     this.memory = SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", 0, auto);
   }
 

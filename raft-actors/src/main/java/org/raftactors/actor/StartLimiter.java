@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StartProgress;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 import org.raftactors.snapshot.TimerLimit;
 import org.slf4j.Logger;
@@ -191,7 +192,7 @@ public final class StartLimiter implements Extension {
 
   private final ThrottledLog repeated = new ThrottledLog(logger);
   private final ActorSystem<?> system;
-  private final ReplicaClock clock = ReplicaClock.ofSystem();
+  private final ReplicaClock clock;
   private final Duration reportEvery;
   private final Duration stuckAfter;
   private final Places journals;
@@ -212,6 +213,7 @@ public final class StartLimiter implements Extension {
 
   private StartLimiter(ActorSystem<?> system) {
     this.system = system;
+    this.clock = ReplicaClock.of(ProcessEnvironment.of(system));
     SettingsReader in = SettingsReader.ofExtension(system.settings().config(), PATH);
     int most = in.number("max-concurrent");
     this.journals = new Places(most);

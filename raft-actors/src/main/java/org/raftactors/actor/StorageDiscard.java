@@ -1,9 +1,9 @@
 package org.raftactors.actor;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -11,6 +11,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -42,11 +43,13 @@ public final class StorageDiscard {
       Optional<String> node,
       Supplier<CompletionStage<Done>> end) {
     CompletionStage<Done> ended = end.get();
-    Tenancy turn = Tenancies.ofProcess().request(system, settings, spec, node);
+    ProcessEnvironment process = ProcessEnvironment.of(system);
+    Tenancy turn = Tenancies.of(process).request(system, settings, spec, node);
     return ended
         .thenCompose(
             done ->
                 orStalled(
+                    process,
                     turn.opened()
                         .thenApplyAsync(
                             open -> turn.within(Tenancy.Use.DISCARDING, () -> call(factory, spec)),
@@ -57,10 +60,12 @@ public final class StorageDiscard {
   }
 
   private static CompletionStage<Done> orStalled(
-      CompletionStage<Done> work, Tenancy turn, long nanos) {
-    return work.thenApply(Optional::of)
-        .toCompletableFuture()
-        .completeOnTimeout(Optional.empty(), nanos, TimeUnit.NANOSECONDS)
+      ProcessEnvironment process, CompletionStage<Done> work, Tenancy turn, long nanos) {
+    return process
+        .completeOnTimeout(
+            work.thenApply(Optional::of).toCompletableFuture(),
+            Optional.empty(),
+            Duration.ofNanos(nanos))
         .thenCompose(
             done -> done.isPresent() ? work : CompletableFuture.failedStage(stalled(turn)));
   }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -17,7 +18,8 @@ public final class TailBudget implements Extension {
   private static final class Id extends ExtensionId<TailBudget> {
     @Override
     public TailBudget createExtension(ActorSystem<?> system) {
-      return new TailBudget(system.settings().config());
+      return new TailBudget(
+          system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes());
     }
   }
 
@@ -30,8 +32,8 @@ public final class TailBudget implements Extension {
   private int replicas;
   private volatile long share;
 
-  private TailBudget(Config config) {
-    long auto = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+  private TailBudget(Config config, long heapBytes) {
+    long auto = heapBytes / PART_OF_HEAP;
     this.memory = SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", LEAST_SHARE, auto);
     this.share = memory;
   }

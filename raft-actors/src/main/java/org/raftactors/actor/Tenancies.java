@@ -1,7 +1,6 @@
 package org.raftactors.actor;
 
 import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The {@linkplain Tenancy tenancies} of all replicas of a process, in the order of their asking:
@@ -18,8 +18,6 @@ import org.raftactors.ReplicaSpec;
  * in its state machine.
  */
 public final class Tenancies {
-
-  private static final Tenancies OF_PROCESS = new Tenancies();
 
   /**
    * Names the state machine of a replica.
@@ -38,9 +36,9 @@ public final class Tenancies {
   /** Those of a process that is simulated. */
   public Tenancies() {}
 
-  /** {@return those of this process} */
-  public static Tenancies ofProcess() {
-    return OF_PROCESS;
+  /** Returns the tenancies that all actor systems of a process share. */
+  public static Tenancies of(ProcessEnvironment process) {
+    return process.shared(Tenancies.class, Tenancies::new);
   }
 
   /** Asks for the state machine of a replica, in the name of one incarnation. */
@@ -52,7 +50,7 @@ public final class Tenancies {
   /** The same for any work on the storage of a replica's state machine. */
   Tenancy request(
       ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec, Optional<String> node) {
-    Object place = placeOf(settings.snapshots().directory());
+    Object place = placeOf(ProcessEnvironment.of(system), settings.snapshots().directory());
     String user =
         node.map(name -> spec.clusterId() + "|" + spec.partition() + "@" + name)
             .orElse(spec.persistenceId());
@@ -72,9 +70,9 @@ public final class Tenancies {
     return tenancy;
   }
 
-  private static @Nullable Object placeOf(String directory) {
+  private static @Nullable Object placeOf(ProcessEnvironment process, String directory) {
     try {
-      return directory.isBlank() ? null : Path.of(directory).toAbsolutePath().normalize();
+      return directory.isBlank() ? null : process.path(directory).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
       return directory; // of a store that gives it another meaning
     }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +48,7 @@ public final class BackupArchive {
   private static final String MARK = ".ok";
   private static final int BUFFER_BYTES = 256 << 10;
 
+  private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
   private final BackupStore store;
   private final int keep;
   private final Path workDirectory;
@@ -119,7 +120,7 @@ public final class BackupArchive {
             .findFirst()
             .map(last -> last.time().plusMillis(1))
             .orElse(Instant.EPOCH);
-    Path file = Files.createTempFile(workDirectory, "backup", BackupFile.UNFINISHED);
+    Path file = process.createTempFile(workDirectory, "backup", BackupFile.UNFINISHED);
     BackupName name;
     // On Unix the file loses its name at once, so a crash leaves nothing of it.
     try (FileChannel copy =
@@ -132,7 +133,7 @@ public final class BackupArchive {
       try (InputStream stream = source.open()) {
         backup.fill(stream);
       }
-      name = BackupName.of(backup.verify().label(), notBefore);
+      name = BackupName.of(backup.verify().label(), notBefore, process.randomUuid());
       refuseOtherCluster(name, list(store));
       upload(name, copy);
     }

@@ -29,14 +29,15 @@ public record BackupName(Instant time, String clusterId, String shortId, String 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  static BackupName of(BackupLabel label, Instant notBefore) throws BackupRefusedException {
+  static BackupName of(BackupLabel label, Instant notBefore, UUID upload)
+      throws BackupRefusedException {
     Instant time = label.createdAt().isBefore(notBefore) ? notBefore : label.createdAt();
     String name =
         new BackupName(
                 time,
                 label.clusterId(),
                 label.id().substring(0, ID_DIGITS),
-                UUID.randomUUID().toString().substring(0, 8))
+                upload.toString().substring(0, 8))
             .toString();
     return parse(name)
         .orElseThrow(

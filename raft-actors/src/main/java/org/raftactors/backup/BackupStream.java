@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -33,6 +34,7 @@ public final class BackupStream extends InputStream {
   /** Longest silence on the stream while a snapshot is being taken. */
   private static final long SILENCE_MILLIS = 2_000;
 
+  private final ProcessEnvironment process;
   private final BackupSelection source;
   private final long silenceMillis;
   private final Map<PartitionId, Long> lastSections = new HashMap<>();
@@ -59,10 +61,15 @@ public final class BackupStream extends InputStream {
   }
 
   BackupStream(BackupSource source, long createdAtMillis, long silenceMillis) {
-    this(new FixedSelection(source), createdAtMillis, silenceMillis);
+    this(ProcessEnvironment.ofCaller(), new FixedSelection(source), createdAtMillis, silenceMillis);
   }
 
-  private BackupStream(BackupSelection source, long createdAtMillis, long silenceMillis) {
+  private BackupStream(
+      ProcessEnvironment process,
+      BackupSelection source,
+      long createdAtMillis,
+      long silenceMillis) {
+    this.process = process;
     this.source = source;
     this.silenceMillis = silenceMillis;
     int version = source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
@@ -81,7 +88,8 @@ public final class BackupStream extends InputStream {
    * @return the backup
    */
   public static BackupStream of(BackupSelection selection, long createdAtMillis) {
-    return new BackupStream(selection, createdAtMillis, SILENCE_MILLIS);
+    return new BackupStream(
+        ProcessEnvironment.ofCaller(), selection, createdAtMillis, SILENCE_MILLIS);
   }
 
   @Override
@@ -149,7 +157,7 @@ public final class BackupStream extends InputStream {
 
   private void await(CompletableFuture<Optional<BackupSelection.Taken>> future) throws IOException {
     try {
-      Optional<BackupSelection.Taken> taken = future.get(silenceMillis, TimeUnit.MILLISECONDS);
+      Optional<BackupSelection.Taken> taken = process.get(future, Duration.ofMillis(silenceMillis));
       awaited = null;
       taken.ifPresentOrElse(this::begin, this::finish);
     } catch (TimeoutException e) {

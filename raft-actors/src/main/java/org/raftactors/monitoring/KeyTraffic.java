@@ -1,13 +1,14 @@
 package org.raftactors.monitoring;
 
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Uniform sample of the key positions that the clients of an actor system ask for. Its size depends
@@ -27,7 +28,8 @@ public final class KeyTraffic implements Extension {
   private static final class Id extends ExtensionId<KeyTraffic> {
     @Override
     public KeyTraffic createExtension(ActorSystem<?> system) {
-      return new KeyTraffic(System.nanoTime());
+      ProcessEnvironment process = ProcessEnvironment.of(system);
+      return new KeyTraffic(process.nanoTime(), process.random());
     }
   }
 
@@ -42,9 +44,11 @@ public final class KeyTraffic implements Extension {
   private static final int WIDEST_STRIDE = 64;
   private static final Id ID = new Id();
 
+  private final RandomGenerator random;
   private volatile Window open;
 
-  KeyTraffic(long now) {
+  KeyTraffic(long now, RandomGenerator random) {
+    this.random = random;
     open = new Window(now, 1);
   }
 
@@ -65,7 +69,7 @@ public final class KeyTraffic implements Extension {
    */
   public void saw(long position) {
     Window window = open;
-    ThreadLocalRandom random = ThreadLocalRandom.current();
+
     if ((random.nextInt() & (window.stride() - 1)) == 0) {
       long before = window.offered().getAndIncrement();
       long slot = before < KEPT ? before : random.nextLong(before + 1);

@@ -20,6 +20,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RejectReason;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -38,7 +39,7 @@ public final class Monitor implements Extension {
   private static final class Id extends ExtensionId<Monitor> {
     @Override
     public Monitor createExtension(ActorSystem<?> system) {
-      return new Monitor(system.name());
+      return new Monitor(system.name(), ProcessEnvironment.of(system));
     }
   }
 
@@ -51,17 +52,20 @@ public final class Monitor implements Extension {
   private final Map<RejectReason, LongAdder> rejections = new EnumMap<>(RejectReason.class);
   private final Map<Distribution, Histogram> histograms = new EnumMap<>(Distribution.class);
   private final Map<PartitionId, ReplicaMonitor> replicas = new ConcurrentHashMap<>();
-  private final Set<ReplicaMonitor> active = ConcurrentHashMap.newKeySet();
+  private final Set<ReplicaMonitor> active;
   private final RecentEvents events = new RecentEvents(EVENTS_KEPT);
 
   /** Guarded by {@link #events}. */
   private long lastEvent;
 
   private volatile String node;
+  private final ProcessEnvironment process;
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
       (partition, replica) -> Optional.empty();
 
-  Monitor(String node) {
+  Monitor(String node, ProcessEnvironment process) {
+    this.process = process;
+    this.active = process.newConcurrentSet();
     this.node = node;
     for (Counter counter : Counter.values()) {
       counters.put(counter, new LongAdder());
@@ -236,7 +240,7 @@ public final class Monitor implements Extension {
   public void report(Level level, String text) {
     log(
         level,
-        list(System.currentTimeMillis(), NodeEvent.Kind.NODE, Optional.empty(), 0, text),
+        list(process.currentTimeMillis(), NodeEvent.Kind.NODE, Optional.empty(), 0, text),
         null);
   }
 

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.core.hosted.TableUsage;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -22,7 +23,8 @@ public final class TableBudget implements Extension {
   private static final class Id extends ExtensionId<TableBudget> {
     @Override
     public TableBudget createExtension(ActorSystem<?> system) {
-      return new TableBudget(bytesOf(system.settings().config()));
+      return new TableBudget(
+          bytesOf(system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes()));
     }
   }
 
@@ -47,8 +49,8 @@ public final class TableBudget implements Extension {
     this.bytes = bytes;
   }
 
-  static long bytesOf(Config config) {
-    long auto = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+  static long bytesOf(Config config, long heapBytes) {
+    long auto = heapBytes / PART_OF_HEAP;
     return SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", LEAST_BYTES, auto);
   }
 

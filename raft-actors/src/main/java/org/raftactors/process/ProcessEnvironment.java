@@ -1,14 +1,19 @@
 package org.raftactors.process;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ProcessEnvironment implements Extension {
 
+  /** Work for {@link #call}. */
+  @FunctionalInterface
+  public interface Task<T extends @Nullable Object, E extends Exception> {
+    /** Does the work. */
+    T call() throws E;
+  }
+
   private static final class Replacement extends Setup {
     private final ProcessEnvironment environment;
 
@@ -56,6 +68,13 @@ public abstract class ProcessEnvironment implements Extension {
   }
 
   private static final Id ID = new Id();
+  private static final ThreadLocal<ProcessEnvironment> OF_CALLER =
+      ThreadLocal.withInitial(ProcessEnvironment::real);
+
+  /** Ends a timer early. Cancelling would record a stack trace each time. */
+  @SuppressWarnings("StaticAssignmentOfThrowable")
+  private static final CompletionException RELEASED =
+      new CompletionException("the timer is no longer needed", null);
 
   private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -68,7 +87,16 @@ public abstract class ProcessEnvironment implements Extension {
     return ID.get(system);
   }
 
-  /** Returns the environment of this JVM, for public entry points that have no actor system. */
+  /**
+   * Returns the environment for a public entry point that has no actor system, such as a recovery
+   * or the inspection of a stopped node. It is {@link #real()} except within {@link #call}. The
+   * entry point reads it once, and passes it on.
+   */
+  public static ProcessEnvironment ofCaller() {
+    return OF_CALLER.get();
+  }
+
+  /** Returns the environment of this JVM. */
   public static ProcessEnvironment real() {
     return RealProcess.INSTANCE;
   }
@@ -76,6 +104,17 @@ public abstract class ProcessEnvironment implements Extension {
   /** Returns the part of an {@code ActorSystemSetup} that makes a system use this environment. */
   public final Setup asSetup() {
     return new Replacement(this);
+  }
+
+  /** Runs a task on this thread, during which {@link #ofCaller()} returns this environment. */
+  public final <T extends @Nullable Object, E extends Exception> T call(Task<T, E> task) throws E {
+    ProcessEnvironment before = OF_CALLER.get();
+    OF_CALLER.set(this);
+    try {
+      return task.call();
+    } finally {
+      OF_CALLER.set(before);
+    }
   }
 
   /** Reads the monotonic clock. As with {@link System#nanoTime}, only differences have meaning. */
@@ -91,8 +130,9 @@ public abstract class ProcessEnvironment implements Extension {
   public abstract RandomGenerator secureRandom();
 
   /**
-   * Returns a future that completes after a delay, which may be zero or negative. Cancelling the
-   * future releases the timer. Its dependents run on the thread of the timer, and must not block.
+   * Returns a future that completes after a delay, which may be zero or negative. Completing or
+   * cancelling the future releases the timer. Its dependents run on the thread of the timer, and
+   * must not block.
    */
   public abstract CompletableFuture<Void> timer(long delayNanos);
 
@@ -131,6 +171,29 @@ public abstract class ProcessEnvironment implements Extension {
     long high = (random.nextLong() & ~0xf000L) | 0x4000L;
     long low = (random.nextLong() >>> 2) | Long.MIN_VALUE;
     return new UUID(high, low);
+  }
+
+  /** Creates an empty file with a new name, as {@link Files#createTempFile} does. */
+  public Path createTempFile(Path directory, String prefix, String suffix) throws IOException {
+    String unique = Long.toUnsignedString(secureRandom().nextLong());
+    return Files.createFile(directory.resolve(prefix + unique + suffix));
+  }
+
+  /**
+   * Returns a thread-safe set for elements that are hashed by identity. In a simulation it keeps
+   * the order of insertion, since identity hashes differ from run to run.
+   */
+  public <T> Set<T> newConcurrentSet() {
+    return new CopyOnWriteArraySet<>();
+  }
+
+  /**
+   * Returns a thread-safe set that may drop elements which nothing else refers to. Iterate over a
+   * copy of it. In a simulation it keeps every element, and the order of insertion, so that no run
+   * depends on the garbage collector.
+   */
+  public <T> Set<T> newWeakSet() {
+    return newConcurrentSet();
   }
 
   /** Returns a positive number that this process has not used before, for unique names. */
@@ -188,7 +251,8 @@ public abstract class ProcessEnvironment implements Extension {
     if (!future.isDone()) {
       CompletableFuture<Void> timer = timer(TimeUnit.NANOSECONDS.convert(timeout));
       var unusedAction = timer.thenRun(action);
-      var unusedRelease = future.whenComplete((result, failure) -> timer.cancel(false));
+      var unusedRelease =
+          future.whenComplete((result, failure) -> timer.completeExceptionally(RELEASED));
     }
   }
 
@@ -237,7 +301,7 @@ public abstract class ProcessEnvironment implements Extension {
       try {
         block(CompletableFuture.anyOf(future, timer));
       } finally {
-        timer.cancel(false);
+        timer.completeExceptionally(RELEASED);
       }
     }
     return future.isDone();

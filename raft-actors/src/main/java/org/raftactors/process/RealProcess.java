@@ -1,12 +1,18 @@
 package org.raftactors.process;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Set;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -91,6 +97,21 @@ final class RealProcess extends ProcessEnvironment {
   @Override
   public Path temporaryDirectory() {
     return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  @Override
+  public Path createTempFile(Path directory, String prefix, String suffix) throws IOException {
+    return Files.createTempFile(directory, prefix, suffix);
+  }
+
+  @Override
+  public <T> Set<T> newConcurrentSet() {
+    return ConcurrentHashMap.newKeySet();
+  }
+
+  @Override
+  public <T> Set<T> newWeakSet() {
+    return Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   }
 
   @Override

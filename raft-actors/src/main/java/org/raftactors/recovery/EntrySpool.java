@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Entries in a temporary file, on their way from a store that is open for reading to the same store
@@ -31,10 +31,10 @@ public final class EntrySpool implements Closeable {
   private final DataOutputStream out;
   private @Nullable DataInputStream in;
 
-  private EntrySpool(Path directory) throws IOException {
+  private EntrySpool(ProcessEnvironment process, Path directory) throws IOException {
     file =
         FileChannel.open(
-            Files.createTempFile(directory, "recovery", ".tmp"),
+            process.createTempFile(directory, "recovery", ".tmp"),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE);
@@ -50,8 +50,9 @@ public final class EntrySpool implements Closeable {
    * @return the entries, to be closed
    * @throws IOException if they cannot be read or written
    */
-  public static EntrySpool of(Path directory, List<UsableLog> logs) throws IOException {
-    EntrySpool spool = new EntrySpool(directory);
+  public static EntrySpool of(ProcessEnvironment process, Path directory, List<UsableLog> logs)
+      throws IOException {
+    EntrySpool spool = new EntrySpool(process, directory);
     try {
       for (UsableLog log : logs) {
         spool.add(log);

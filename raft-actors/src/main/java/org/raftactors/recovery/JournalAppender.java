@@ -3,7 +3,6 @@ package org.raftactors.recovery;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.PostStop;
@@ -21,6 +20,7 @@ import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.raftactors.PartitionSettings;
 import org.raftactors.core.Effect;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Appends events to a journal that no actor runs on, for one thread that may block. Each event is
@@ -34,10 +34,9 @@ public final class JournalAppender implements AutoCloseable {
 
   private record Stop() implements Request {}
 
-  private static final AtomicLong NUMBER = new AtomicLong();
-
   private final CompletableFuture<Long> opened = new CompletableFuture<>();
   private final CompletableFuture<Long> failed = new CompletableFuture<>();
+  private final ProcessEnvironment process;
   private final String persistenceId;
   private final PartitionSettings settings;
   private final ActorRef<Request> actor;
@@ -50,12 +49,13 @@ public final class JournalAppender implements AutoCloseable {
    * @param persistenceId of the events
    */
   public JournalAppender(ActorSystem<?> system, PartitionSettings settings, String persistenceId) {
+    this.process = ProcessEnvironment.of(system);
     this.persistenceId = persistenceId;
     this.settings = settings;
     this.actor =
         system.systemActorOf(
             Behaviors.<Request>setup(Writer::new),
-            "raft-append-" + NUMBER.incrementAndGet(),
+            "raft-append-" + process.nextNumber(),
             Props.empty());
   }
 
@@ -84,7 +84,7 @@ public final class JournalAppender implements AutoCloseable {
 
   private long await(CompletableFuture<Long> answer) throws IOException {
     try {
-      return answer.applyToEither(failed, number -> number).join();
+      return process.join(answer.applyToEither(failed, number -> number));
     } catch (CompletionException e) {
       throw new IOException(
           "journal " + persistenceId + " cannot be written: " + e.getMessage(), e);

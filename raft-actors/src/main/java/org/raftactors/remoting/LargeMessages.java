@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +26,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 import scala.util.Try;
 
@@ -59,22 +59,27 @@ public final class LargeMessages implements Extension {
       MessagePart.MAX_PAYLOAD_BYTES + MessagePart.ENVELOPE_BYTES / 2;
 
   /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
-  private static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
+  private final long maxBytes;
 
-  private static final long MAX_READ_BYTES = MAX_BYTES / 4;
+  private final long maxReadBytes;
 
   /** Time after which a message counts as lost, and its memory as free. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(20);
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(LargeMessages.class));
   private final ActorSystem<?> system;
+  private final ProcessEnvironment process;
   private final long frameRoom;
   private final long largeFrameRoom;
-  private final Reassembly arriving = new Reassembly(MAX_BYTES);
+  private final Reassembly arriving;
   private final AtomicLong leavingBytes = new AtomicLong();
 
   private LargeMessages(ActorSystem<?> system) {
     this.system = system;
+    this.process = ProcessEnvironment.of(system);
+    this.maxBytes = Math.min(128 << 20, process.maxHeapBytes() / 8);
+    this.maxReadBytes = maxBytes / 4;
+    this.arriving = new Reassembly(maxBytes);
     Config config = system.settings().config();
     boolean remoting = system.address().hasGlobalScope();
     this.frameRoom = remoting ? room(config, "maximum-frame-size") : Long.MAX_VALUE;
@@ -171,7 +176,7 @@ public final class LargeMessages implements Extension {
    * @param lost sent instead if the other side takes no parts, or too much is on its way
    */
   public <T> void answerCommand(ActorRef<T> to, T answer, long payloadBytes, T lost) {
-    if (!answer(to, answer, payloadBytes, lost, MAX_BYTES)) {
+    if (!answer(to, answer, payloadBytes, lost, maxBytes)) {
       log.warn(
           "a result of {} bytes for {} is lost: too many large ones are on their way",
           payloadBytes,
@@ -191,7 +196,7 @@ public final class LargeMessages implements Extension {
    * @param busy sent instead if too much is on its way
    */
   public <T> void answerRead(ActorRef<T> to, T answer, long payloadBytes, T tooLarge, T busy) {
-    if (!answer(to, answer, payloadBytes, tooLarge, MAX_READ_BYTES)) {
+    if (!answer(to, answer, payloadBytes, tooLarge, maxReadBytes)) {
       to.tell(busy);
     }
   }
@@ -203,7 +208,7 @@ public final class LargeMessages implements Extension {
    * @return false if too much is on its way
    */
   public boolean hasRoomForRead(long payloadBytes) {
-    return fits(leavingBytes.get(), payloadBytes, MAX_READ_BYTES);
+    return fits(leavingBytes.get(), payloadBytes, maxReadBytes);
   }
 
   /** One answer alone always has room. */
@@ -273,7 +278,7 @@ public final class LargeMessages implements Extension {
     Serializer serializer = serialization.findSerializerFor(message);
     String manifest = Serializers.manifestFor(serializer, message);
     byte[] whole = serialization.serialize(message).get();
-    long id = UUID.randomUUID().getLeastSignificantBits();
+    long id = process.randomUuid().getLeastSignificantBits();
     int size = (int) Math.min(frameRoom, MAX_PART_BYTES);
     for (int offset = 0; ; offset += size) {
       int end = Math.min(whole.length, offset + size);

@@ -23,6 +23,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ public final class Security implements Extension {
   private static final class Id extends AbstractExtensionId<Security> {
     @Override
     public Security createExtension(ExtendedActorSystem system) {
-      Security made = new Security(system.settings().config(), InstantSource.system());
+      Security made = new Security(system.settings().config(), ProcessEnvironment.of(system)::now);
       var unused = system.getWhenTerminated().thenRun(made::stop);
       if (made.tls != null) {
         logger.info(

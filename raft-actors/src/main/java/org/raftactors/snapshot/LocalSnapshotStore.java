@@ -7,10 +7,10 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Snapshots as files of one directory per replica. A draft has the ending {@code .draft}; to
@@ -34,7 +34,9 @@ public final class LocalSnapshotStore implements SnapshotStore {
             "raft-actors.partition.snapshot-directory = \"\": must be set: it has no default");
       }
       long minFreeDisk = settings.snapshots().minFreeDisk();
-      return LocalSnapshotStore.open(Path.of(directory), spec, new RealFiles(), minFreeDisk);
+      ProcessEnvironment process = ProcessEnvironment.of(system);
+      return LocalSnapshotStore.open(
+          process, process.path(directory), spec, new RealFiles(), minFreeDisk);
     }
   }
 
@@ -44,21 +46,27 @@ public final class LocalSnapshotStore implements SnapshotStore {
   /** Tells the openings of a draft apart; no name contains one. */
   private static final char OPENING = '_';
 
-  private static final AtomicLong OPENINGS = new AtomicLong();
-
+  private final ProcessEnvironment process;
   private final Path directory;
   private final FileOperations files;
   private final long minFreeDisk;
 
-  private LocalSnapshotStore(Path directory, FileOperations files, long minFreeDisk) {
+  private LocalSnapshotStore(
+      ProcessEnvironment process, Path directory, FileOperations files, long minFreeDisk) {
+    this.process = process;
     this.directory = directory;
     this.files = files;
     this.minFreeDisk = minFreeDisk;
   }
 
   static LocalSnapshotStore open(
-      Path root, ReplicaSpec spec, FileOperations files, long minFreeDisk) throws IOException {
-    LocalSnapshotStore store = at(root, spec, files, minFreeDisk);
+      ProcessEnvironment process,
+      Path root,
+      ReplicaSpec spec,
+      FileOperations files,
+      long minFreeDisk)
+      throws IOException {
+    LocalSnapshotStore store = at(process, root, spec, files, minFreeDisk);
     files.createDirectories(store.directory);
     return store;
   }
@@ -66,25 +74,31 @@ public final class LocalSnapshotStore implements SnapshotStore {
   /**
    * Opens a directory that belongs to no replica, and makes it if it is missing.
    *
+   * @param process numbers the drafts
    * @param directory holds the files
    * @param minFreeDisk bytes on its disk that must stay free
    * @return the store
    * @throws IOException if the directory cannot be made
    */
-  public static SnapshotStore in(Path directory, long minFreeDisk) throws IOException {
+  public static SnapshotStore in(ProcessEnvironment process, Path directory, long minFreeDisk)
+      throws IOException {
     FileOperations files = new RealFiles();
     files.createDirectories(directory);
-    return new LocalSnapshotStore(directory, files, minFreeDisk);
+    return new LocalSnapshotStore(process, directory, files, minFreeDisk);
   }
 
   /** Touches no file: the directory may be missing. */
   static LocalSnapshotStore at(
-      Path root, ReplicaSpec spec, FileOperations files, long minFreeDisk) {
+      ProcessEnvironment process,
+      Path root,
+      ReplicaSpec spec,
+      FileOperations files,
+      long minFreeDisk) {
     Path directory =
         root.resolve(directoryName(spec.clusterId()))
             .resolve(Long.toString(spec.partition().value()))
             .resolve(Long.toString(spec.self().value()));
-    return new LocalSnapshotStore(directory, files, minFreeDisk);
+    return new LocalSnapshotStore(process, directory, files, minFreeDisk);
   }
 
   /** Any text as the name of a directory that leads nowhere else; different texts differ. */
@@ -154,7 +168,7 @@ public final class LocalSnapshotStore implements SnapshotStore {
 
   @Override
   public Draft draft(String name) throws IOException {
-    String opening = Long.toString(OPENINGS.incrementAndGet());
+    String opening = Long.toString(process.nextNumber());
     Path file = directory.resolve(checked(name) + OPENING + opening + DRAFT);
     FileOperations.Handle handle = null;
     for (String left : draftFiles()) {

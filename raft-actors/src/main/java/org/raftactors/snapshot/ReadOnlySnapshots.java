@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The snapshot files of a replica that does not run. Creates and removes nothing, not even drafts.
@@ -24,7 +25,8 @@ public final class ReadOnlySnapshots {
    * @param spec the replica
    */
   public ReadOnlySnapshots(Path root, ReplicaSpec spec) {
-    this.store = LocalSnapshotStore.at(root, spec, new RealFiles(), 0);
+    this.store =
+        LocalSnapshotStore.at(ProcessEnvironment.ofCaller(), root, spec, new RealFiles(), 0);
     this.snapshots = new Snapshots(spec, store);
   }
 

@@ -6,13 +6,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotSettings;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The disk on which the default store keeps snapshots. Every method blocks, and changes no file.
  *
+ * @param process resolves the directory
  * @param settings name the store, its directory, and the space that must stay free
  */
-public record SnapshotDisk(SnapshotSettings settings) {
+public record SnapshotDisk(ProcessEnvironment process, SnapshotSettings settings) {
 
   /**
    * {@return the bytes that further snapshots may use} That is the highest value if the application
@@ -24,7 +26,7 @@ public record SnapshotDisk(SnapshotSettings settings) {
     if (!isLocal()) {
       return Long.MAX_VALUE;
     }
-    Path existing = Path.of(settings.directory()).toAbsolutePath();
+    Path existing = process.path(settings.directory()).toAbsolutePath();
     while (Files.notExists(existing) && existing.getParent() != null) {
       existing = existing.getParent();
     }
@@ -42,7 +44,8 @@ public record SnapshotDisk(SnapshotSettings settings) {
       return 0;
     }
     SnapshotStore store =
-        LocalSnapshotStore.at(Path.of(settings.directory()), replica, new RealFiles(), 0);
+        LocalSnapshotStore.at(
+            process, process.path(settings.directory()), replica, new RealFiles(), 0);
     long largest = 0;
     try {
       for (String name : store.names()) {

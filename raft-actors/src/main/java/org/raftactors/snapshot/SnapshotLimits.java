@@ -84,10 +84,11 @@ public final class SnapshotLimits implements Extension {
    * Spreads over time what is lent to other nodes for their backups.
    *
    * @param bytes to be sent
+   * @param now the monotonic clock of the process, in nanoseconds
    * @return nanoseconds to wait before they may be sent
    */
-  public long reserveLending(long bytes) {
-    return lending.reserve(bytes, System.nanoTime());
+  public long reserveLending(long bytes, long now) {
+    return lending.reserve(bytes, now);
   }
 
   /**

@@ -5,9 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -29,6 +26,7 @@ import org.raftactors.RangeChange;
 import org.raftactors.RangeChangedException;
 import org.raftactors.Token;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.runtime.BoxedUnit;
@@ -99,9 +97,10 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
 
   private final class Logic extends TimerGraphStageLogic
       implements LogCursor.Transport<ActorRef<RaftPartition.Command>> {
-    private final String reader = UUID.randomUUID().toString();
-    private final LogCursor<ActorRef<RaftPartition.Command>> cursor =
-        new LogCursor<>(partition, start, this, System.nanoTime());
+    // Set in preStart, since a stage has no actor system before.
+    private ProcessEnvironment process;
+    private String reader;
+    private LogCursor<ActorRef<RaftPartition.Command>> cursor;
     private long timerAt;
     private boolean stalled;
     private OptionalLong pushedAt = OptionalLong.empty();
@@ -109,6 +108,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     /** Not null once the partition is gone, and all that was fetched of its log is emitted. */
     private @Nullable PartitionGoneException gone;
 
+    @SuppressWarnings("NullAway.Init")
     Logic() {
       super(shape);
       setHandler(
@@ -123,10 +123,13 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
 
     @Override
     public void preStart() {
+      process = ProcessEnvironment.of(materializer().system());
+      reader = process.randomUuid().toString();
+      cursor = new LogCursor<>(partition, start, this, process.nanoTime());
       openStreams().opened(partition);
       getStageActor(
           received -> {
-            cursor.answered((FollowedPage) received._2(), System.nanoTime());
+            cursor.answered((FollowedPage) received._2(), process.nanoTime());
             step();
             return BoxedUnit.UNIT;
           });
@@ -142,8 +145,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     public void postStop() {
       OpenStreams streams = openStreams();
       if (gone != null && pushedAt.isPresent()) {
-        CompletableFuture.delayedExecutor(SETTLING.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-            .execute(() -> streams.closed(partition));
+        process.delayed(SETTLING, Runnable::run).execute(() -> streams.closed(partition));
       } else {
         streams.closed(partition);
       }
@@ -191,7 +193,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       if (pushedAt.isEmpty()) {
         failStage(failure);
       } else if (isAvailable(out)) {
-        Duration left = SETTLING.minusNanos(System.nanoTime() - pushedAt.getAsLong());
+        Duration left = SETTLING.minusNanos(process.nanoTime() - pushedAt.getAsLong());
         if (left.isNegative()) {
           failStage(failure);
         } else {
@@ -201,7 +203,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     }
 
     private void advance() {
-      long now = System.nanoTime();
+      long now = process.nanoTime();
       LogEvent<C> event = isAvailable(out) ? next(now) : null;
       if (event != null) {
         push(out, event);

@@ -35,6 +35,7 @@ import org.raftactors.core.message.Heartbeat;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** No election timeout ends in these tests: whoever leads has campaigned at once. */
@@ -101,7 +102,7 @@ class DeferredStartTest {
   private final class LeapingClock implements ReplicaClock {
     @Override
     public long nanos() {
-      return ReplicaClock.ofSystem().nanos() + leap.toNanos();
+      return ReplicaClock.of(ProcessEnvironment.real()).nanos() + leap.toNanos();
     }
 
     @Override

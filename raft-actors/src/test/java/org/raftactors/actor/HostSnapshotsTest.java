@@ -52,6 +52,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -109,7 +110,7 @@ class HostSnapshotsTest {
         new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
         partition -> ledgers.get(),
         failure -> false,
-        ReplicaEnvironment.ofProduction());
+        ReplicaEnvironment.standard(ProcessEnvironment.real()));
   }
 
   private static Tenancy tenancy(ReplicaBlueprint<?, ?, ?> blueprint) {

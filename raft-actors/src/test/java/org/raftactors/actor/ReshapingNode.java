@@ -31,6 +31,7 @@ import org.raftactors.TakeSnapshot;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.ReshapeWatch;
@@ -83,7 +84,7 @@ final class ReshapingNode {
     boolean hurries = birth == null && id.value() == 1;
     ReplicaEnvironment environment =
         new ReplicaEnvironment(
-            ReplicaClock.ofSystem(),
+            ReplicaClock.of(ProcessEnvironment.real()),
             () ->
                 birth != null && cluster.childrenAreLate
                     ? new LateFirst()

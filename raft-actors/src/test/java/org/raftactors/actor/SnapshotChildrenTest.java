@@ -36,6 +36,7 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotSender;
@@ -99,7 +100,7 @@ class SnapshotChildrenTest {
               new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
               partition -> make(),
               failure -> false,
-              ReplicaEnvironment.ofProduction());
+              ReplicaEnvironment.standard(ProcessEnvironment.real()));
       self = kit.spawn(behavior(blueprint));
       host = started.receiveMessage(CEILING);
     }

@@ -27,6 +27,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.AppliedDigest;
 
 /** Snapshots name the members as of their own position, whatever was appended since. */
@@ -106,7 +107,7 @@ class SnapshotSourceTest {
               new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
               partition -> new Stored(),
               failure -> false,
-              ReplicaEnvironment.ofProduction());
+              ReplicaEnvironment.standard(ProcessEnvironment.real()));
       Tenancy tenancy = new Tenancies().request(kit.system(), blueprint);
       assertThat(RecoveredStateMachine.of(blueprint, tenancy, durable).origin().configuration())
           .isEqualTo(TWO);

@@ -16,6 +16,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** The deletion of storage takes its turn between the replicas of a partition on one node. */
 class StorageDiscardTest {
@@ -51,7 +52,8 @@ class StorageDiscardTest {
   }
 
   private Tenancy replica(long id) {
-    return Tenancies.ofProcess().request(kit.system(), settings("1h"), spec(id), node);
+    return Tenancies.of(ProcessEnvironment.real())
+        .request(kit.system(), settings("1h"), spec(id), node);
   }
 
   private CompletableFuture<Done> discard(String stallTimeout) {

@@ -50,6 +50,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.ReplicaLinks;
 import org.raftactors.monitoring.TableBudget;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** The budget and the expiry of a lone replica's table, with clocks that the test moves. */
@@ -81,7 +82,8 @@ class TableBudgetTest {
         new ReplicaClock() {
           @Override
           public long nanos() {
-            return ReplicaClock.ofSystem().nanos() + skippedMillis.get() * 1_000_000;
+            return ReplicaClock.of(ProcessEnvironment.real()).nanos()
+                + skippedMillis.get() * 1_000_000;
           }
 
           @Override

@@ -15,6 +15,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Turns of a replica's incarnations at its state machine. */
 class TenanciesTest {
@@ -51,7 +52,7 @@ class TenanciesTest {
             new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
             partition -> new Ledger(),
             failure -> false,
-            ReplicaEnvironment.ofProduction()));
+            ReplicaEnvironment.standard(ProcessEnvironment.real())));
   }
 
   private static boolean isOpen(Tenancy tenancy) {

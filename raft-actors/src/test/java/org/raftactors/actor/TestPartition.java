@@ -56,6 +56,7 @@ import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** Replicas of one partition in one actor system, connected by nothing but their references. */
@@ -288,7 +289,7 @@ final class TestPartition {
     ReplicaId id = spec.self();
     ReplicaEnvironment environment =
         new ReplicaEnvironment(
-            ReplicaClock.ofSystem(),
+            ReplicaClock.of(ProcessEnvironment.real()),
             () -> electionRandom(id),
             cause -> crashes.add(Objects.requireNonNull(cause)),
             SnapshotLimits::get,

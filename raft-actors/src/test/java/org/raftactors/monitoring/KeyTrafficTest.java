@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.raftactors.process.ProcessEnvironment;
 
 class KeyTrafficTest {
   private static final long SECOND = 1_000_000_000;
 
-  private final KeyTraffic traffic = new KeyTraffic(0);
+  private final KeyTraffic traffic = new KeyTraffic(0, ProcessEnvironment.real().random());
 
   @Test
   void fewRequests_areAllKept_untilTheirWindowEnds() {

@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.RejectReason;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.MDC;
 import org.slf4j.event.Level;
 
 class MonitorTest {
 
-  private final Monitor monitor = new Monitor("n1");
+  private final Monitor monitor = new Monitor("n1", ProcessEnvironment.real());
 
   @Test
   void counting_allocatesNothing() {

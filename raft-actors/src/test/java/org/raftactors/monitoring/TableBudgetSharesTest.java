@@ -23,7 +23,9 @@ class TableBudgetSharesTest {
   @Test
   void setting_isRefusedByName_whenItIsTooSmall() {
     assertThatThrownBy(
-            () -> TableBudget.bytesOf(ConfigFactory.parseString(TableBudget.SETTING + " = 100")))
+            () ->
+                TableBudget.bytesOf(
+                    ConfigFactory.parseString(TableBudget.SETTING + " = 100"), 1 << 30))
         .hasMessageContainingAll(TableBudget.SETTING, "64 KiB", "100");
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * A crash before each single operation on the file system, with everything that may be left of what
@@ -22,7 +23,9 @@ class CrashedSnapshotsTest {
   private static final byte[] NEW = Fixtures.state(2, 200_000);
 
   private static Snapshots open(ModelFiles files) throws IOException {
-    return Fixtures.open(LocalSnapshotStore.open(ROOT, Fixtures.spec(Fixtures.ONE), files, 0));
+    return Fixtures.open(
+        LocalSnapshotStore.open(
+            ProcessEnvironment.real(), ROOT, Fixtures.spec(Fixtures.ONE), files, 0));
   }
 
   /** An operation that a crash interrupts. */
@@ -157,7 +160,9 @@ class CrashedSnapshotsTest {
     byte[] raw = Fixtures.raw(sender, info);
     ModelFiles files = new ModelFiles();
     Snapshots snapshots =
-        Fixtures.open(LocalSnapshotStore.open(ROOT, Fixtures.spec(Fixtures.ONE), files, RESERVE));
+        Fixtures.open(
+            LocalSnapshotStore.open(
+                ProcessEnvironment.real(), ROOT, Fixtures.spec(Fixtures.ONE), files, RESERVE));
     Fixtures.write(snapshots, 10, OLD);
     for (long room : new long[] {0, RESERVE, RESERVE + 70_000, RESERVE + raw.length - 1}) {
       files.fullAfter(room);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.SnapshotView;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Really damaged files: found, reported by name, never handed out. */
 class DamagedSnapshotsTest {
@@ -149,7 +150,12 @@ class DamagedSnapshotsTest {
         List.of(Fixtures.header("a/cluster", 8, 10), Fixtures.header("b", 7, 10))) {
       ModelFiles elsewhere = new ModelFiles();
       SnapshotStore store =
-          LocalSnapshotStore.open(Path.of("/other"), Fixtures.spec(Fixtures.ONE), elsewhere, 0);
+          LocalSnapshotStore.open(
+              ProcessEnvironment.real(),
+              Path.of("/other"),
+              Fixtures.spec(Fixtures.ONE),
+              elsewhere,
+              0);
       SnapshotOutput out = new SnapshotOutput(store.draft("0"), header, null, () -> false);
       out.write(state);
       out.finish();

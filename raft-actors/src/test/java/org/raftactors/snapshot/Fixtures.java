@@ -13,6 +13,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Replicas, labels and states for tests. */
 final class Fixtures {
@@ -48,7 +49,8 @@ final class Fixtures {
   }
 
   static Snapshots local(Path root, ReplicaId self) throws IOException {
-    return open(LocalSnapshotStore.open(root, spec(self), new RealFiles(), 0));
+    return open(
+        LocalSnapshotStore.open(ProcessEnvironment.real(), root, spec(self), new RealFiles(), 0));
   }
 
   static Snapshots open(SnapshotStore store) throws IOException {

@@ -7,6 +7,7 @@ import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Snapshots as bytes, for tests of what carries them. */
 public final class SnapshotFiles {
@@ -24,7 +25,8 @@ public final class SnapshotFiles {
     ReplicaSpec spec =
         new ReplicaSpec(
             cluster, new PartitionId(partition), Fixtures.ONE, List.of(Fixtures.ONE, Fixtures.TWO));
-    SnapshotStore store = LocalSnapshotStore.open(root, spec, new RealFiles(), 0);
+    SnapshotStore store =
+        LocalSnapshotStore.open(ProcessEnvironment.real(), root, spec, new RealFiles(), 0);
     try (Snapshots snapshots = new Snapshots(spec, store)) {
       SnapshotInfo info =
           snapshots.write(

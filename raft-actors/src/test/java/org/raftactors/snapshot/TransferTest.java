@@ -32,6 +32,7 @@ import org.raftactors.SnapshotSettings;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.log.Payload;
+import org.raftactors.process.ProcessEnvironment;
 
 /** A sender and a receiver, with a bad link between them, and with ends that end. */
 class TransferTest {
@@ -419,7 +420,8 @@ class TransferTest {
   private record SlowStore(Path root, Semaphore writes) implements SnapshotStore {
 
     private SnapshotStore local() throws IOException {
-      return LocalSnapshotStore.open(root, Fixtures.spec(TWO), new RealFiles(), 0);
+      return LocalSnapshotStore.open(
+          ProcessEnvironment.real(), root, Fixtures.spec(TWO), new RealFiles(), 0);
     }
 
     @Override

@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.KillPoint;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Snapshots in files, with the points between the steps of a file system. */
 public final class KillingSnapshots implements SnapshotStoreFactory {
@@ -16,6 +17,7 @@ public final class KillingSnapshots implements SnapshotStoreFactory {
   public SnapshotStore open(ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec)
       throws IOException {
     return LocalSnapshotStore.open(
+        ProcessEnvironment.real(),
         Path.of(settings.snapshots().directory()),
         spec,
         new Files(new RealFiles()),

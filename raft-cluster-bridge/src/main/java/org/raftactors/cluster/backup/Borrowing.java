@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
@@ -32,6 +33,7 @@ final class Borrowing {
     }
   }
 
+  private final ProcessEnvironment process;
   private final SnapshotSettings settings;
   private final String clusterId;
   private final PartitionId partition;
@@ -56,6 +58,7 @@ final class Borrowing {
       PartitionId partition,
       Duration within,
       BooleanSupplier cancelled) {
+    this.process = ProcessEnvironment.of(system);
     this.settings = settings;
     this.clusterId = clusterId;
     this.partition = partition;
@@ -85,7 +88,8 @@ final class Borrowing {
     @Override
     public long open(long sizeBytes, ByteBuffer end) {
       try {
-        file = NamelessFile.create(settings.directory(), settings.minFreeDisk(), sizeBytes);
+        file =
+            NamelessFile.create(process, settings.directory(), settings.minFreeDisk(), sizeBytes);
         return 0;
       } catch (IOException e) {
         throw new UnsupportedOperationException(NodeDirectory.describe(e), e);

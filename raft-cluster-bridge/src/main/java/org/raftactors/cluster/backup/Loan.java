@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
@@ -19,6 +18,7 @@ import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.TimerLimit;
@@ -67,7 +67,7 @@ public final class Loan<T> {
   private final Duration within;
   private final Destination<T> destination;
   private final BooleanSupplier cancelled;
-  private final long number = ThreadLocalRandom.current().nextLong();
+  private final long number;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
   /** Negative until the lender has the snapshot. */
@@ -93,6 +93,7 @@ public final class Loan<T> {
       Destination<T> destination,
       BooleanSupplier cancelled) {
     this.system = system;
+    this.number = ProcessEnvironment.of(system).random().nextLong();
     this.blocking = SnapshotLimits.get(system).blocking();
     this.timeout = timeout;
     this.lender = lender;

@@ -7,8 +7,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -18,9 +18,8 @@ import org.raftactors.snapshot.SnapshotStore;
 final class NamelessFile implements SnapshotStore.Content {
 
   /** Names are used again by the next run, which clears what a crash may leave of one. */
-  private static final AtomicLong NUMBERS = new AtomicLong();
-
   private final Room room;
+
   private final FileChannel channel;
 
   private NamelessFile(Room room, FileChannel channel) {
@@ -49,15 +48,17 @@ final class NamelessFile implements SnapshotStore.Content {
    * @param sizeBytes size that it will have
    * @throws IOException also if the disk has no room for that
    */
-  static NamelessFile create(String place, long minFreeDisk, long sizeBytes) throws IOException {
-    Path directory = Path.of(place);
+  static NamelessFile create(
+      ProcessEnvironment process, String place, long minFreeDisk, long sizeBytes)
+      throws IOException {
+    Path directory = process.path(place);
     NodeDirectory.create(directory);
     Room room = new Room(directory, Files.getFileStore(directory), minFreeDisk);
     room.check(sizeBytes);
     return new NamelessFile(
         room,
         FileChannel.open(
-            directory.resolve("borrowed-" + NUMBERS.incrementAndGet() + ".tmp"),
+            directory.resolve("borrowed-" + process.nextNumber() + ".tmp"),
             StandardOpenOption.CREATE,
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +28,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
@@ -89,6 +89,7 @@ public final class NodeBackup implements BackupSelection {
   }
 
   private final ActorSystem<?> system;
+  private final ProcessEnvironment process;
   private final SnapshotSettings settings;
   private final Cluster cluster;
   private final SnapshotLender.Snapshots own;
@@ -116,6 +117,7 @@ public final class NodeBackup implements BackupSelection {
       SnapshotLender.Snapshots own,
       Duration within) {
     this.system = system;
+    this.process = ProcessEnvironment.of(system);
     this.settings = settings;
     this.cluster = cluster;
     this.own = own;
@@ -132,7 +134,8 @@ public final class NodeBackup implements BackupSelection {
 
   /** The backup, made while it is read. To be closed, which also ends what is being copied. */
   public InputStream stream() {
-    return new FilterInputStream(BackupStream.of(this, System.currentTimeMillis())) {
+    return new FilterInputStream(
+        process.call(() -> BackupStream.of(this, process.currentTimeMillis()))) {
       @Override
       public void close() throws IOException {
         closed = true;
@@ -200,7 +203,7 @@ public final class NodeBackup implements BackupSelection {
     } catch (IOException e) {
       return failed(partition, e.toString());
     }
-    return awaitChange(partition, System.nanoTime());
+    return awaitChange(partition, process.nanoTime());
   }
 
   /** Closes the snapshot if its header cannot be read. */
@@ -221,16 +224,14 @@ public final class NodeBackup implements BackupSelection {
   private CompletionStage<Optional<Taken>> awaitChange(MappedPartition partition, long since) {
     if (hasChanged(partition) && !closed) {
       return next();
-    } else if (closed || Duration.ofNanos(System.nanoTime() - since).compareTo(within) > 0) {
+    } else if (closed || Duration.ofNanos(process.nanoTime() - since).compareTo(within) > 0) {
       return failed(
           partition,
           "its split, merge or removal has not come to an end within %d s: 'explain' tells why"
               .formatted(within.toSeconds()));
     }
     return CompletableFuture.completedFuture(partition)
-        .thenComposeAsync(
-            again -> awaitChange(again, since),
-            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, blocking));
+        .thenComposeAsync(again -> awaitChange(again, since), process.delayed(PAUSE, blocking));
   }
 
   private boolean hasChanged(MappedPartition partition) {
@@ -246,6 +247,7 @@ public final class NodeBackup implements BackupSelection {
 
   private CompletionStage<SnapshotStore.Content> search(MappedPartition partition) {
     return new SnapshotSearch(
+            process,
             partition.id(),
             within,
             () -> cluster.holders(partition.id()),

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -22,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.TimerLimit;
@@ -60,6 +60,7 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
   private final SnapshotSettings settings;
   private final SnapshotLimits limits;
   private final Executor blocking;
+  private final ProcessEnvironment process;
   private final Map<Long, CompletableFuture<SnapshotStore.Content>> loans = new HashMap<>();
 
   private SnapshotLender(
@@ -73,6 +74,7 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
     this.settings = settings;
     this.limits = SnapshotLimits.get(context.getSystem());
     this.blocking = limits.blocking();
+    this.process = ProcessEnvironment.of(context.getSystem());
   }
 
   /** The behavior of a lender. */
@@ -107,9 +109,9 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
       loans.put(request.loan(), loan);
     }
     keep(request.loan());
-    long silence = settings.resendAfter().toMillis() / 2; // well before it asks again
+    Duration silence = settings.resendAfter().dividedBy(2); // well before it asks again
     CompletableFuture<Lent> size = loan.thenApplyAsync(SnapshotLender::size, blocking);
-    answer(size.completeOnTimeout(Lent.NOT_YET, silence, TimeUnit.MILLISECONDS), request.replyTo());
+    answer(process.completeOnTimeout(size, Lent.NOT_YET, silence), request.replyTo());
     return this;
   }
 
@@ -159,12 +161,11 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
             .exceptionally(SnapshotLender::problem)
             .thenAccept(
                 lent -> {
-                  long wait = limits.reserveLending(lent.bytes().remaining());
+                  long wait = limits.reserveLending(lent.bytes().remaining(), process.nanoTime());
                   if (wait == 0) {
                     to.tell(lent);
                   } else {
-                    CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, blocking)
-                        .execute(() -> to.tell(lent));
+                    process.delayed(Duration.ofNanos(wait), blocking).execute(() -> to.tell(lent));
                   }
                 });
   }

@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -19,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -47,6 +47,7 @@ final class SnapshotSearch {
   private static final Pattern NO_ROOM =
       Pattern.compile("snapshot-min-free-disk|No space left on device");
 
+  private final ProcessEnvironment process;
   private final PartitionId partition;
   private final Duration patience;
   private final Supplier<List<NodeId>> holders;
@@ -59,7 +60,7 @@ final class SnapshotSearch {
   /** Nodes still to be asked before the next pause. */
   private final Deque<NodeId> round = new ArrayDeque<>();
 
-  private long since = System.nanoTime();
+  private long since;
   private int brokenOff;
   private boolean asksAll;
 
@@ -73,12 +74,15 @@ final class SnapshotSearch {
    * @param executor goes on after a pause
    */
   SnapshotSearch(
+      ProcessEnvironment process,
       PartitionId partition,
       Duration within,
       Supplier<List<NodeId>> holders,
       Function<NodeId, CompletionStage<SnapshotStore.Content>> attempt,
       BooleanSupplier cancelled,
       Executor executor) {
+    this.process = process;
+    this.since = process.nanoTime();
     this.partition = partition;
     this.patience = within.compareTo(PATIENCE) < 0 ? within : PATIENCE;
     this.holders = holders;
@@ -126,9 +130,9 @@ final class SnapshotSearch {
       asksAll = true;
     }
     boolean copied = cause instanceof Borrowing.BrokenOff;
-    asksAll |= copied || System.nanoTime() - since >= patience.toNanos() / BEST_ALONE;
+    asksAll |= copied || process.nanoTime() - since >= patience.toNanos() / BEST_ALONE;
     if (copied && ++brokenOff < MOST_BROKEN_OFF) {
-      since = System.nanoTime(); // the copy took its time
+      since = process.nanoTime(); // the copy took its time
     }
     return goOn(cause);
   }
@@ -137,13 +141,11 @@ final class SnapshotSearch {
     if (!round.isEmpty() && !cancelled.getAsBoolean()) {
       return next();
     }
-    if (cancelled.getAsBoolean() || System.nanoTime() - since >= patience.toNanos()) {
+    if (cancelled.getAsBoolean() || process.nanoTime() - since >= patience.toNanos()) {
       return CompletableFuture.failedStage(new IOException(problem(), cause));
     }
     return CompletableFuture.completedFuture(partition)
-        .thenComposeAsync(
-            again -> next(),
-            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor));
+        .thenComposeAsync(again -> next(), process.delayed(PAUSE, executor));
   }
 
   private String problem() {

@@ -19,6 +19,7 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,7 +121,7 @@ public record StandbyDirectory(Path root) {
   public void setNote(String name, Optional<String> text) throws IOException {
     NodeDirectory.create(root);
     if (text.isPresent()) {
-      Path draft = Files.createTempFile(root, name, BackupFile.UNFINISHED);
+      Path draft = ProcessEnvironment.ofCaller().createTempFile(root, name, BackupFile.UNFINISHED);
       try {
         Files.writeString(
             draft, text.get() + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);

@@ -217,7 +217,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
                 replica,
                 replyTo -> new TransferLeadership(target, replyTo),
                 TRANSFER_PATIENCE,
-                getContext().getSystem().scheduler())
+                getContext().getSystem())
             .exceptionally(silence -> TransferOutcome.TIMED_OUT)
             .thenAccept(outcome -> give.replyTo().tell(new Reply(verdict(outcome))));
     return this;

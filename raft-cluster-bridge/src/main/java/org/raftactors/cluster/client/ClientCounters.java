@@ -1,11 +1,9 @@
 package org.raftactors.cluster.client;
 
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,6 +13,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Outcomes that the clients of a node have given to the application, after all retries. Requests of
@@ -25,7 +24,7 @@ public final class ClientCounters implements Extension {
   private static final class Id extends ExtensionId<ClientCounters> {
     @Override
     public ClientCounters createExtension(ActorSystem<?> system) {
-      return new ClientCounters();
+      return new ClientCounters(ProcessEnvironment.of(system));
     }
   }
 
@@ -38,9 +37,11 @@ public final class ClientCounters implements Extension {
   private final Map<UnknownReason, LongAdder> unknown = adders(UnknownReason.class);
 
   /** Requests under way, of each client. Held weakly: applications drop clients without a word. */
-  private final Set<AtomicInteger> underWay = Collections.newSetFromMap(new WeakHashMap<>());
+  private final Set<AtomicInteger> underWay;
 
-  private ClientCounters() {}
+  private ClientCounters(ProcessEnvironment process) {
+    this.underWay = process.newWeakSet();
+  }
 
   /** The counters of an actor system. */
   public static ClientCounters get(ActorSystem<?> system) {

@@ -1,14 +1,11 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +23,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
 
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
@@ -40,14 +38,13 @@ public final class ClientEngine {
 
   private final ClientCounters counters;
   private final KeyTraffic traffic;
-  private final Set<PendingRead> reads = ConcurrentHashMap.newKeySet();
+  private final Set<PendingRead> reads;
   private final Rejections rejections = new Rejections();
   private final Admission admission;
   private final ExactlyOnceSettings exactlyOnce;
 
   /** Held weakly, since sessions are dropped without a word. The timer of an open call holds it. */
-  private final Set<HostedSender> senders =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+  private final Set<HostedSender> senders;
 
   private volatile boolean closed;
 
@@ -58,6 +55,7 @@ public final class ClientEngine {
    */
   public ClientEngine(
       ActorSystem<?> system, ClientSettings settings, Routes routes, int maxRequestBytes) {
+    ProcessEnvironment process = ProcessEnvironment.of(system);
     this.environment =
         new ClientEnvironment(
             settings,
@@ -68,7 +66,10 @@ public final class ClientEngine {
             new Inbox(system.executionContext()),
             system.scheduler(),
             system.executionContext(),
-            System.nanoTime());
+            process,
+            process.nanoTime());
+    this.reads = process.newConcurrentSet();
+    this.senders = process.newWeakSet();
     this.exactlyOnce = ExactlyOnceSettings.read(system.settings().config());
     this.routing = new Routing(environment);
     this.reading = new PendingRead.Client(environment, routing, new LeaseHolders(environment));

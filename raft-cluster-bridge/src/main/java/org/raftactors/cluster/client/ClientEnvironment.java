@@ -1,13 +1,13 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
 import scala.concurrent.ExecutionContextExecutor;
 
@@ -22,6 +22,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param inbox queue of the answers to be handled
  * @param scheduler for timers
  * @param executor for what timers do
+ * @param process supplies the clock, precise timers and randomness
  * @param epoch the monotonic clock's reading when the client was made
  */
 record ClientEnvironment(
@@ -33,11 +34,12 @@ record ClientEnvironment(
     Inbox inbox,
     Scheduler scheduler,
     ExecutionContextExecutor executor,
+    ProcessEnvironment process,
     long epoch) {
 
   /** Monotonic nanoseconds, from 0. */
   long now() {
-    return System.nanoTime() - epoch;
+    return process.nanoTime() - epoch;
   }
 
   /** The most that a message with several commands carries. */
@@ -53,7 +55,7 @@ record ClientEnvironment(
 
   /** For back-off. Used by many threads. */
   RandomGenerator random() {
-    return () -> ThreadLocalRandom.current().nextLong();
+    return process.random();
   }
 
   /** Runs something in the inbox, later. */

@@ -3,14 +3,15 @@ package org.raftactors.cluster.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
+import org.raftactors.process.ProcessEnvironment;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
@@ -27,7 +28,8 @@ public final class DirectAsk {
    * each actor system, so a late answer to a node that has restarted could otherwise be taken for
    * the answer to another read.
    */
-  private record Uniquely<M>(ActorRef<M> actor) implements InternalRecipientRef<M> {
+  private record Uniquely<M>(ActorRef<M> actor, RandomGenerator random)
+      implements InternalRecipientRef<M> {
     @Override
     public void tell(M message) {
       actor.tell(message);
@@ -45,7 +47,7 @@ public final class DirectAsk {
 
     @Override
     public String refPrefix() {
-      return Long.toHexString(ThreadLocalRandom.current().nextLong());
+      return Long.toHexString(random.nextLong());
     }
 
     @Override
@@ -58,11 +60,18 @@ public final class DirectAsk {
 
   /** The same as a stage. All that depends on it directly must be quick. */
   public static <M, A> CompletionStage<A> stage(
-      ActorRef<M> actor, Function<ActorRef<A>, M> message, Duration timeout, Scheduler scheduler) {
+      ActorRef<M> actor,
+      Function<ActorRef<A>, M> message,
+      Duration timeout,
+      ActorSystem<?> system) {
     CompletableFuture<A> stage = new CompletableFuture<>();
     Future<A> answer =
         FutureConverters.asScala(
-            AskPattern.ask(new Uniquely<>(actor), message, timeout, scheduler));
+            AskPattern.ask(
+                new Uniquely<>(actor, ProcessEnvironment.of(system).random()),
+                message,
+                timeout,
+                system.scheduler()));
     answer.onComplete(
         outcome ->
             outcome.isSuccess()
@@ -82,12 +91,16 @@ public final class DirectAsk {
       ActorRef<M> actor,
       Function<ActorRef<A>, M> message,
       Duration timeout,
-      Scheduler scheduler,
+      ClientEnvironment environment,
       Consumer<A> answered,
       Runnable lost) {
     Future<A> answer =
         FutureConverters.asScala(
-            AskPattern.ask(new Uniquely<>(actor), message, timeout, scheduler));
+            AskPattern.ask(
+                new Uniquely<>(actor, environment.random()),
+                message,
+                timeout,
+                environment.scheduler()));
     answer.onComplete(
         outcome -> {
           if (outcome.isSuccess()) {

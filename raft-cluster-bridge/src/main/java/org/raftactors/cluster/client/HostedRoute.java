@@ -188,12 +188,7 @@ final class HostedRoute implements HostedEffects {
         .ifPresent(
             replica ->
                 DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
-                    replica,
-                    Describe::new,
-                    LOOK_TIMEOUT,
-                    environment.scheduler(),
-                    this::described,
-                    () -> {}));
+                    replica, Describe::new, LOOK_TIMEOUT, environment, this::described, () -> {}));
   }
 
   private void described(PartitionStatus status) {

@@ -47,7 +47,7 @@ final class LeaseHolders {
         replica,
         Describe::new,
         environment.settings().readAttemptTimeout(),
-        environment.scheduler(),
+        environment,
         status -> {
           if (status.leader().isPresent()) {
             known.replace(partition, asked, new Known(status.term(), status.leader()));

@@ -285,7 +285,7 @@ final class PartitionClient {
                       ref,
                       Describe::new,
                       LOOK_TIMEOUT,
-                      environment.scheduler(),
+                      environment,
                       PartitionClient.this::described,
                       () -> {}));
     }

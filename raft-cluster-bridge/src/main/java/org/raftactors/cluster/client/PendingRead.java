@@ -141,7 +141,7 @@ final class PendingRead extends Addressed {
                 .large()
                 .fit(replica, new Read(query, level, true, replyTo, fence), query.length()),
         timeout,
-        environment.scheduler(),
+        environment,
         reply -> {
           if (reply instanceof ReadResult.Answered<?> done && level.equals(ReadLevel.LEASE)) {
             client.holders().answered(owner.id(), replica, done.token().term());

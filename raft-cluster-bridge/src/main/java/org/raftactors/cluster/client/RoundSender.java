@@ -1,7 +1,6 @@
 package org.raftactors.cluster.client;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * Runs a client's {@link Rounds}, guarded by this object's lock. Proposals are passed on under the
@@ -49,7 +48,9 @@ final class RoundSender {
     if (dueAt < timerAt) {
       timerAt = dueAt;
       // Pekko's scheduler ticks every 10 ms, which is longer than a round.
-      CompletableFuture.delayedExecutor(dueAt - now, TimeUnit.NANOSECONDS, environment.executor())
+      environment
+          .process()
+          .delayed(Duration.ofNanos(dueAt - now), environment.executor())
           .execute(() -> ring(dueAt));
     }
     return () -> {};

@@ -160,7 +160,7 @@ public final class HandOver {
                 task.replica(),
                 replyTo -> new TransferLeadership(task.successor(), replyTo),
                 Duration.ofNanos(left),
-                system.scheduler())
+                system)
             .exceptionally(failure -> TransferOutcome.TIMED_OUT)
             .thenAcceptAsync(outcome -> ended(task, outcome, lane), system.executionContext())
             .exceptionally(

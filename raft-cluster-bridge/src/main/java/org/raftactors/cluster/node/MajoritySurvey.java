@@ -201,10 +201,7 @@ final class MajoritySurvey {
       MappedPartition partition, MappedReplica replica) {
     MappedNode node = Objects.requireNonNull(map.node(replica.node()));
     return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-            addresses.replica(node, partition, replica.id()),
-            Describe::new,
-            PATIENCE,
-            system.scheduler())
+            addresses.replica(node, partition, replica.id()), Describe::new, PATIENCE, system)
         .handle((status, silence) -> Optional.ofNullable(status));
   }
 

@@ -460,7 +460,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
                 getContext()
                     .pipeToSelf(
                         DirectAsk.<RaftPartition.Command, T>stage(
-                            actor, question, PATIENCE, getContext().getSystem().scheduler()),
+                            actor, question, PATIENCE, getContext().getSystem()),
                         (answer, failure) ->
                             answer == null ? Signal.NOTHING : answered.apply(answer)));
   }

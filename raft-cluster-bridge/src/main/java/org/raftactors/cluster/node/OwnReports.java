@@ -21,6 +21,7 @@ import org.raftactors.monitoring.StateSize;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotDisk;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -40,6 +41,7 @@ final class OwnReports {
     this.monitor = Monitor.get(own.system());
     this.snapshots =
         new SnapshotDisk(
+            ProcessEnvironment.of(own.system()),
             StorageSettings.partitionSettings(own.system().settings().config()).snapshots());
   }
 

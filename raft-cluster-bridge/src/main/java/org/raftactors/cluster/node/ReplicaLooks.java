@@ -72,7 +72,7 @@ record ReplicaLooks(
 
   private CompletableFuture<Optional<PartitionStatus>> describe(PartitionId id) {
     return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-            Objects.requireNonNull(replicas.get(id)), Describe::new, PATIENCE, system.scheduler())
+            Objects.requireNonNull(replicas.get(id)), Describe::new, PATIENCE, system)
         .toCompletableFuture()
         .handle((status, failure) -> Optional.ofNullable(status));
   }

@@ -148,7 +148,7 @@ public final class ReplicaStatuses {
         state.isLarge() ? Monitor.get(system).atRest(id) : Optional.empty();
     return known.isPresent()
         ? CompletableFuture.completedStage(known.get())
-        : DirectAsk.stage(replica, Describe::new, timeout, system.scheduler());
+        : DirectAsk.stage(replica, Describe::new, timeout, system);
   }
 
   private static Optional<PartitionStatus> result(

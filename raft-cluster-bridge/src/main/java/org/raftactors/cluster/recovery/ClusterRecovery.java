@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.recovery.EntrySpool;
 import org.raftactors.settings.SettingNames;
 import org.raftactors.snapshot.LocalSnapshotStore;
@@ -91,8 +91,10 @@ public final class ClusterRecovery {
     }
   }
 
-  private static Optional<Path> path(Config config, String key) {
-    return Optional.of(config.getString(key)).filter(text -> !text.isBlank()).map(Path::of);
+  private Optional<Path> path(Config config, String key) {
+    return Optional.of(config.getString(key))
+        .filter(text -> !text.isBlank())
+        .map(directory.getFileSystem()::getPath);
   }
 
   /**
@@ -141,7 +143,9 @@ public final class ClusterRecovery {
       throws RecoveryRefusedException {
     RecoveryPlanner planner =
         new RecoveryPlanner(survivors.stream().map(SurvivorReport::contents).toList());
-    String id = Plan.PREFIX + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    String id =
+        Plan.PREFIX
+            + HexFormat.of().toHexDigits(ProcessEnvironment.ofCaller().secureRandom().nextLong());
     return new RecoveryPlan(planner.plan(id, acceptedLosses));
   }
 
@@ -181,7 +185,7 @@ public final class ClusterRecovery {
       if (application == null) {
         return false;
       }
-      entries = EntrySpool.of(directory, application.logs());
+      entries = EntrySpool.of(ProcessEnvironment.ofCaller(), directory, application.logs());
     }
     try (entries) {
       application.write(config, entries, done);

@@ -229,7 +229,7 @@ final class PlanAgent extends AbstractBehavior<PlanAgent.Event> {
   private CompletableFuture<Optional<PartitionStatus>> describe(
       ActorRef<RaftPartition.Command> replica) {
     return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-            replica, Describe::new, PATIENCE, getContext().getSystem().scheduler())
+            replica, Describe::new, PATIENCE, getContext().getSystem())
         .toCompletableFuture()
         .handle((status, silence) -> Optional.ofNullable(status));
   }

@@ -21,6 +21,7 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.StagedFiles;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.SnapshotDisk;
 import org.raftactors.snapshot.SnapshotStore;
@@ -54,13 +55,16 @@ public final class Reshaping implements MergeWatch {
       NodeState state,
       Addresses addresses,
       MapChanges changes) {
-    this.files = new StagedFiles(partitions.snapshots(), storeId);
+    this.files = new StagedFiles(ProcessEnvironment.of(system), partitions.snapshots(), storeId);
     this.sealed = new SealedSnapshots(system, partitions, state);
     SourceCopier copier = new SourceCopier(system, partitions.snapshots(), files, state::clusterId);
     StagingParts parts =
         new StagingParts(state, addresses, files, sealed, copier, id -> saved.getOrDefault(id, 0L));
     PlanRoom room =
-        new PlanRoom(new SnapshotDisk(partitions.snapshots()), files, Monitor.get(system)::size);
+        new PlanRoom(
+            new SnapshotDisk(ProcessEnvironment.of(system), partitions.snapshots()),
+            files,
+            Monitor.get(system)::size);
     this.agent = spawn(system, PlanAgent.NAME, PlanAgent.create(parts, room));
     system.systemActorOf(
         SnapshotLender.create(sealed, partitions.snapshots()),

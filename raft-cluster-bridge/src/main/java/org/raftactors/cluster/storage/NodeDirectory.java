@@ -51,7 +51,7 @@ public record NodeDirectory(Path store) {
    * it was configured: beside the store, unless that was the working directory or above it.
    */
   public Path earlierSnapshots() {
-    return earlierSnapshots(Path.of("").toAbsolutePath());
+    return earlierSnapshots(store.getFileSystem().getPath("").toAbsolutePath());
   }
 
   /** The same for a process with another working directory. */
@@ -66,7 +66,7 @@ public record NodeDirectory(Path store) {
         return configured;
       }
     }
-    return Path.of(store + EARLIER_SNAPSHOTS);
+    return store.getFileSystem().getPath(store + EARLIER_SNAPSHOTS);
   }
 
   /** The place of a restored backup. */
@@ -76,7 +76,7 @@ public record NodeDirectory(Path store) {
 
   /** The place of a restored backup in version 0.1. */
   public RestoreArea earlierRestored() {
-    return new RestoreArea(Path.of(store + "-restored"));
+    return new RestoreArea(store.getFileSystem().getPath(store + "-restored"));
   }
 
   /**

@@ -186,7 +186,7 @@ final class SnapshotPlace {
     } else if (!from.toString().endsWith(SNAPSHOT) || Files.mismatch(from, to) < 0) {
       Files.delete(from); // the same, or a part of a transfer that will be repeated
     } else {
-      Path aside = Path.of(to + ".other");
+      Path aside = to.getFileSystem().getPath(to + ".other");
       LOG.warn("{} and {} differ: the first is now {}, and is not used", from, to, aside);
       merge(from, aside);
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.raftactors.SnapshotSettings;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.LocalSnapshotStore;
@@ -22,31 +23,35 @@ import org.raftactors.snapshot.UnusableSnapshotException;
  */
 public final class StagedFiles {
 
+  private final ProcessEnvironment process;
   private final Path directory;
   private final long minFreeDisk;
 
   /**
    * Touches no file yet.
    *
+   * @param process resolves the directory
    * @param settings of the node's snapshots
    * @param storeId tells apart nodes that share a directory for snapshots
    */
-  public StagedFiles(SnapshotSettings settings, String storeId) {
-    this(Path.of(settings.directory()), storeId, settings.minFreeDisk());
+  public StagedFiles(ProcessEnvironment process, SnapshotSettings settings, String storeId) {
+    this(process, process.path(settings.directory()), storeId, settings.minFreeDisk());
   }
 
-  private StagedFiles(Path snapshots, String storeId, long minFreeDisk) {
+  private StagedFiles(
+      ProcessEnvironment process, Path snapshots, String storeId, long minFreeDisk) {
+    this.process = process;
     this.directory = snapshots.resolve("staged-" + storeId);
     this.minFreeDisk = minFreeDisk;
   }
 
   /** Finds the copies of a stopped node, below the directory of its snapshots. */
   public static StagedFiles below(Path snapshots, String storeId) {
-    return new StagedFiles(snapshots, storeId, 0);
+    return new StagedFiles(ProcessEnvironment.ofCaller(), snapshots, storeId, 0);
   }
 
   private SnapshotStore store() throws IOException {
-    return LocalSnapshotStore.in(directory, minFreeDisk);
+    return LocalSnapshotStore.in(process, directory, minFreeDisk);
   }
 
   /** Lists the whole copies by plan, unchecked. Changes nothing. */

@@ -82,7 +82,7 @@ public final class StorageSettings {
           : partitionSettings(withSnapshotDirectory(config, directory.earlierSnapshots()));
     }
     if (hasSnapshotDirectory(config)) {
-      place.check(Path.of(settings.snapshots().directory()).toAbsolutePath());
+      place.check(store.getFileSystem().getPath(settings.snapshots().directory()).toAbsolutePath());
       return settings;
     }
     return partitionSettings(withSnapshotDirectory(config, place.settle()));

@@ -41,6 +41,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
@@ -173,6 +174,7 @@ class BorrowedSnapshotTest {
   private SnapshotStore.Content search(Map<NodeId, ActorRef<LendingMessage>> nodes) {
     return done(
         new SnapshotSearch(
+                ProcessEnvironment.real(),
                 PARTITION,
                 LONG,
                 () -> nodes.keySet().stream().sorted().toList(),

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.process.ProcessEnvironment;
 
 class SnapshotSearchTest {
 
@@ -20,6 +21,7 @@ class SnapshotSearchTest {
     List<NodeId> asked = new CopyOnWriteArrayList<>();
     SnapshotSearch search =
         new SnapshotSearch(
+            ProcessEnvironment.real(),
             new PartitionId(1),
             Duration.ofHours(1),
             () -> List.of(N1, N2),

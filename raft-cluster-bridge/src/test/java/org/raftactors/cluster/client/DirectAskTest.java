@@ -32,7 +32,7 @@ class DirectAskTest {
               "p-1");
       var unused =
           DirectAsk.<ActorRef<String>, String>stage(
-              replica, replyTo -> replyTo, PATIENCE, kit.scheduler());
+              replica, replyTo -> replyTo, PATIENCE, kit.system());
       return seen.receiveMessage(PATIENCE).path().toSerializationFormat();
     } finally {
       kit.shutdownTestKit();

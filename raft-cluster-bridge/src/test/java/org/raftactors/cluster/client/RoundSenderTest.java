@@ -25,6 +25,7 @@ import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** A client without threads, whose timers never ring and whose proposals stay in flight. */
 class RoundSenderTest {
@@ -94,6 +95,7 @@ class RoundSenderTest {
         new Inbox(task -> {}),
         (Scheduler) scheduler,
         null,
+        ProcessEnvironment.real(),
         System.nanoTime());
   }
 

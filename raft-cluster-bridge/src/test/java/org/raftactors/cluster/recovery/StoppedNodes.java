@@ -31,6 +31,7 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.recovery.EntrySpool;
 
 /** Things that happen to the directory of a stopped node. */
@@ -141,7 +142,7 @@ public final class StoppedNodes {
     EntrySpool entries;
     try (NodeFiles files = NodeFiles.open(node)) {
       application = PlanApplication.prepare(plan, files).orElseThrow();
-      entries = EntrySpool.of(node, application.logs());
+      entries = EntrySpool.of(ProcessEnvironment.real(), node, application.logs());
     }
     try (entries) {
       appendUncommitted(node, partition, command);

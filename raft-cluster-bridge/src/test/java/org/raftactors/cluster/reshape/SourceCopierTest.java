@@ -40,6 +40,7 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotLimits;
@@ -67,7 +68,7 @@ class SourceCopierTest {
   @BeforeEach
   void prepare() {
     settings = settings("1 KiB");
-    files = new StagedFiles(settings.snapshots(), "s1");
+    files = new StagedFiles(ProcessEnvironment.real(), settings.snapshots(), "s1");
     copier = new SourceCopier(kit.system(), settings.snapshots(), files, () -> "c");
   }
 
@@ -208,13 +209,13 @@ class SourceCopierTest {
       SourceCopier throttled = new SourceCopier(slow.system(), whole, files, () -> "c");
       SnapshotLender.Snapshots source = snapshot("c", SEAL, 9, 120 << 10);
       done(throttled.fromHere(COPY, source));
-      assertThat(limits.reserveLending(0)).isZero();
+      assertThat(limits.reserveLending(0, System.nanoTime())).isZero();
       files.retain(copy -> false);
 
       ActorRef<LendingMessage> lender = slow.spawn(SnapshotLender.create(source, whole));
       long begun = System.nanoTime();
       done(throttled.from(COPY, lender).begin());
-      long reserved = limits.reserveLending(0) + System.nanoTime() - begun;
+      long reserved = limits.reserveLending(0, System.nanoTime()) + System.nanoTime() - begun;
       // A fifth of a second's bytes may go at once.
       assertThat(Duration.ofNanos(reserved)).isGreaterThan(Duration.ofMillis(120_000 / 64 - 200));
     } finally {
