@@ -14,6 +14,7 @@ import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.process.Stages;
 
 /**
  * Deletes by the messages that every journal and snapshot store understands. A typed persistent
@@ -62,9 +63,10 @@ final class PluginDeletion {
       Function<ActorRef, Object> message,
       PartitionSettings settings) {
     CompletableFuture<Done> result = new CompletableFuture<>();
-    Patterns.askWithReplyTo(plugin, message, settings.fetchTimeout())
-        .whenCompleteAsync(
-            (answer, failure) -> complete(result, answer, failure), system.executionContext());
+    var unused =
+        Stages.plain(Patterns.askWithReplyTo(plugin, message, settings.fetchTimeout()))
+            .whenCompleteAsync(
+                (answer, failure) -> complete(result, answer, failure), system.executionContext());
     return result;
   }
 

@@ -251,8 +251,10 @@ public abstract class ProcessEnvironment implements Extension {
     if (!future.isDone()) {
       CompletableFuture<Void> timer = timer(TimeUnit.NANOSECONDS.convert(timeout));
       var unusedAction = timer.thenRun(action);
+      // The executor is named, since a future from Pekko would choose the common pool.
       var unusedRelease =
-          future.whenComplete((result, failure) -> timer.completeExceptionally(RELEASED));
+          future.whenCompleteAsync(
+              (result, failure) -> timer.completeExceptionally(RELEASED), Runnable::run);
     }
   }
 

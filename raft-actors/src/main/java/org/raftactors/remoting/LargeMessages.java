@@ -27,6 +27,7 @@ import org.raftactors.codec.MessagePart;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.slf4j.LoggerFactory;
 import scala.util.Try;
 
@@ -265,8 +266,9 @@ public final class LargeMessages implements Extension {
 
   private CompletionStage<Optional<ActorRef<MessagePart>>> receiverBeside(ActorRef<?> asker) {
     String path = asker.path().address() + "/system/" + RECEIVER;
-    return Patterns.ask(
-            Adapter.toClassic(system).actorSelection(path), new Identify(RECEIVER), LOST_AFTER)
+    return Stages.plain(
+            Patterns.ask(
+                Adapter.toClassic(system).actorSelection(path), new Identify(RECEIVER), LOST_AFTER))
         .thenApplyAsync(
             identity -> ((ActorIdentity) identity).getActorRef().map(Adapter::toTyped),
             system.executionContext());

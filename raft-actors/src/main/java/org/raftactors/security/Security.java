@@ -24,6 +24,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,7 @@ public final class Security implements Extension {
     @Override
     public Security createExtension(ExtendedActorSystem system) {
       Security made = new Security(system.settings().config(), ProcessEnvironment.of(system)::now);
-      var unused = system.getWhenTerminated().thenRun(made::stop);
+      var unused = Stages.plain(system.getWhenTerminated()).thenRun(made::stop);
       if (made.tls != null) {
         logger.info(
             "TLS is on, with {}, valid until {}",

@@ -23,6 +23,7 @@ import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.backup.StandbyDirectory;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One machine of a cold standby: keeps verified copies of the newest backups of one cluster, so
@@ -42,6 +43,7 @@ public final class Standby {
 
   private record Verified(BackupLabel label, long atNanos) {}
 
+  private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
   private final StandbyDirectory directory;
   private final Map<BackupName, Verified> verified = new ConcurrentHashMap<>();
 
@@ -143,14 +145,14 @@ public final class Standby {
 
   private BackupLabel check(BackupName name) throws IOException {
     Verified known = verified.get(name);
-    boolean trusted = known != null && System.nanoTime() - known.atNanos() < TRUSTED.toNanos();
+    boolean trusted = known != null && process.nanoTime() - known.atNanos() < TRUSTED.toNanos();
     return known != null && trusted && Files.size(directory.file(name)) == known.label().sizeBytes()
         ? known.label()
         : remember(name, directory.verify(name));
   }
 
   private BackupLabel remember(BackupName name, BackupLabel label) {
-    verified.put(name, new Verified(label, System.nanoTime()));
+    verified.put(name, new Verified(label, process.nanoTime()));
     return label;
   }
 

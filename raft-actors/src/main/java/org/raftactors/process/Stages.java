@@ -1,0 +1,30 @@
+package org.raftactors.process;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Internal, and not part of the API. Keeps the stages that Pekko returns off the common pool. */
+public final class Stages {
+
+  private Stages() {}
+
+  /**
+   * Copies the outcome of a stage into an ordinary future. A stage from Pekko wraps a Scala future,
+   * and runs even {@code thenApply} and {@code handle} in the common pool. The dependents of the
+   * copy run on the thread that completes the stage, unless they name an executor.
+   */
+  public static <T> CompletableFuture<T> plain(CompletionStage<T> stage) {
+    CompletableFuture<T> copy = new CompletableFuture<>();
+    var unused =
+        stage.whenCompleteAsync(
+            (result, failure) -> {
+              if (failure == null) {
+                copy.complete(result);
+              } else {
+                copy.completeExceptionally(failure);
+              }
+            },
+            Runnable::run);
+    return copy;
+  }
+}
