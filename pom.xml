@@ -423,6 +423,60 @@
             <quiet>true</quiet>
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             <bottom>Licensed under the Apache License, Version 2.0.</bottom>
+            <!-- The one list of the API. It selects the Javadoc, and ApiList reads it for the Released* tests and for
+                 src-docs/java-api.md. Every other package and public type is marked @InternalApi (ApiBoundaryTest). -->
+            <sourceFileIncludes>
+              <sourceFileInclude>org/raftactors/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/auth/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/cli/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/http/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/cluster/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/inspect/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/metrics/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/persistence/rocksdb/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/persistence/rocksdb/journal/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/persistence/rocksdb/query/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/persistence/rocksdb/query/javadsl/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/persistence/rocksdb/query/scaladsl/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/persistence/rocksdb/snapshot/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/fuzz/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/linearizability/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/simulation/*.java</sourceFileInclude>
+              <!-- Single types of packages that are otherwise internal. -->
+              <sourceFileInclude>org/raftactors/core/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/CoreSettings.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/Role.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/SavedSnapshot.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/TransferOutcome.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/hosted/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/hosted/HostedEntry.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/hosted/Outcome.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/log/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/log/LogPosition.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/log/Payload.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/membership/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/membership/ReplicaId.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/Counter.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/Distribution.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/Histogram.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/Monitor.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/NodeEvent.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/ReplicaSample.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/StateSize.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/security/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/security/RefusalReason.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/security/Security.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/security/SecurityStatus.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/snapshot/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/snapshot/LocalSnapshotStore.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/snapshot/SnapshotHeader.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/snapshot/SnapshotStore.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/snapshot/SnapshotStoreFactory.java</sourceFileInclude>
+            </sourceFileIncludes>
           </configuration>
         </plugin>
       </plugins>

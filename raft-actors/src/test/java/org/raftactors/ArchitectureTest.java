@@ -26,6 +26,9 @@ class ArchitectureTest {
   private static final String TESTKIT = "org.raftactors.testkit..";
   private static final String SIMULATION = "org.raftactors.testkit.simulation..";
 
+  /** Annotations such as {@code InternalApi}, which are not loaded when the code runs. */
+  private static final String MARKS = "org.apache.pekko.annotation";
+
   /** No Pekko, no logger, no thread, no file: what is not listed here is not pure. */
   @ArchTest
   static final ArchRule theCoreUsesCollectionsAndFunctionsOnly =
@@ -47,6 +50,7 @@ class ArchitectureTest {
                   "java.util.random",
                   "java.util.stream",
                   "java.util.zip",
+                  MARKS,
                   "org.jspecify.annotations"));
 
   @ArchTest
@@ -140,6 +144,7 @@ class ArchitectureTest {
                       "java.util.function",
                       "java.util.random",
                       "java.util.stream",
+                      MARKS,
                       "org.jspecify.annotations")
                   .and(not(assignableTo(HashMap.class)))
                   .and(not(assignableTo(HashSet.class)))

@@ -3,7 +3,9 @@
  * Everything here starts with a version and is checked before it becomes an object; nothing here
  * knows what the protocol does with it.
  */
+@InternalApi
 @NullMarked
 package org.raftactors.codec;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package org.raftactors.core;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 
@@ -13,6 +14,7 @@ import org.raftactors.core.log.LogEntry;
  * @param sizeBytes size of the batch in the apply backlog
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, one per batch on the hot path
+@InternalApi
 public record ApplyBatch(List<LogEntry> entries, @Nullable Object[] waiters, long sizeBytes) {
 
   /** {@return the index of the first entry} */

@@ -1,5 +1,6 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -12,5 +13,6 @@ import org.raftactors.core.membership.ReplicaId;
  *     does, or nobody has told
  * @param clockAheadMillis by how much that one is later, less than 0 if it is earlier
  */
+@InternalApi
 public record ClockReport(
     long logAheadMillis, @Nullable ReplicaId furthest, long clockAheadMillis) {}

@@ -1,9 +1,12 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Hears what the core does, for metrics and logs. Called within a step: it must neither call the
  * core nor throw. No decision depends on it.
  */
+@InternalApi
 public interface CoreObserver {
   /** Ignores everything. */
   CoreObserver NONE = new CoreObserver() {};

@@ -1,9 +1,11 @@
 package org.raftactors.core;
 
 import java.util.random.RandomGenerator;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.sleep.SleepWatch;
 
 /** Options of a core that its owner sets. None of them is a step, and none is durable. */
+@InternalApi
 public abstract class CoreOptions extends CoreQueries {
 
   CoreOptions(ReplicaState state, RandomGenerator random) {

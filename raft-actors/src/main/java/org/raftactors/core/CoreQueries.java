@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -20,6 +21,7 @@ import org.raftactors.core.write.HardState;
  * Questions about a core. They change nothing but its reading of the clock. On the core's thread
  * only; what they tell is what is in memory, durable or not.
  */
+@InternalApi
 public abstract class CoreQueries {
 
   final ReplicaState state;

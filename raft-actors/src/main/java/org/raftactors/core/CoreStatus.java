@@ -1,6 +1,7 @@
 package org.raftactors.core;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
@@ -32,6 +33,7 @@ import org.raftactors.core.write.HardState;
  * @param peers the leader's view of the others, empty if not leader
  * @param asleep true while it has no timer and sends nothing
  */
+@InternalApi
 public record CoreStatus(
     Role role,
     HardState hardState,

@@ -1,9 +1,12 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The measured rate at which a queue is worked off. Only time in which the queue holds something
  * counts, and recent time counts most. Not thread-safe; times are monotonic nanoseconds.
  */
+@InternalApi
 public final class DrainRate {
 
   /** Busy time after which earlier samples lose half of their weight. */

@@ -1,6 +1,7 @@
 package org.raftactors.core;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.ReplicaId;
@@ -11,6 +12,7 @@ import org.raftactors.core.message.RaftMessage;
  * order, and everything that they promise is durable already: whoever executes them has no ordering
  * left to get wrong. Writes are not among them, see {@link RaftCore#nextWrite}.
  */
+@InternalApi
 public sealed interface Effect {
 
   /**

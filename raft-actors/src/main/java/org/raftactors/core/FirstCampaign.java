@@ -1,9 +1,12 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Shortcut to the first election of a new partition. Its replicas appear one by one, so the
  * candidate asks for pre-votes at short intervals, for one election timeout. Nothing is durable.
  */
+@InternalApi
 public final class FirstCampaign {
 
   /** Keys wait for a child. */

@@ -1,9 +1,12 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Shortcut to the first election of a replica that is started long after its process. It skips the
  * wait for a timeout, and nothing else: pre-votes and the {@link VotePromise} hold as ever.
  */
+@InternalApi
 public final class LateStart {
 
   private final RaftCore core;

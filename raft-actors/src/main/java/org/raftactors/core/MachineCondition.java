@@ -1,9 +1,12 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Condition of a replica's state machine, which decides whether it can answer clients. In every
  * condition the replica votes and acknowledges entries as usual, since its log is complete.
  */
+@InternalApi
 public enum MachineCondition {
   /** It applies what is committed, and answers. */
   SERVING,

@@ -1,11 +1,13 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Answer to a request to change the members of a partition. Requests are repeated until one is
  * {@link Done}: each tells the members that are wanted, and changes nothing if they are there.
  */
+@InternalApi
 public sealed interface MembersAnswer {
 
   /**

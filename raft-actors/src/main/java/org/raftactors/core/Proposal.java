@@ -1,5 +1,6 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
@@ -13,6 +14,7 @@ import org.raftactors.core.membership.Fence;
  * @param kind of the entry
  * @param generation of the key range that it was routed by, or {@link Fence#UNFENCED}
  */
+@InternalApi
 public record Proposal(Payload payload, Object waiter, EntryKind kind, long generation) {
 
   /**

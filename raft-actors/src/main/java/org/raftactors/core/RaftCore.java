@@ -3,6 +3,7 @@ package org.raftactors.core;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -26,6 +27,7 @@ import org.raftactors.core.write.PendingWrite;
  * <p>Durable when: term, vote and entries with the write that contains them; nothing that promises
  * them leaves before. A crash at any point leaves what the completed writes add up to.
  */
+@InternalApi
 public final class RaftCore extends CoreOptions {
 
   private final RaftStateChecker checker;

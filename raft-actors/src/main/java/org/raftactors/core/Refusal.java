@@ -1,9 +1,12 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The reason of a refusal: what was refused has not happened and never will. A full disk is none of
  * these: {@code ProposalIntake} refuses proposals for it before the core sees them.
  */
+@InternalApi
 public enum Refusal {
   /** This replica does not lead. */
   NOT_LEADER,

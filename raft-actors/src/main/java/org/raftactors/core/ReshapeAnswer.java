@@ -1,8 +1,10 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.Fence;
 
 /** Answer to a change of the fence. The request is repeated until it is {@link Decided}. */
+@InternalApi
 public sealed interface ReshapeAnswer {
 
   /**

@@ -1,6 +1,9 @@
 package org.raftactors.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** The reason why the outcome of a proposal is not known: it may or may not take effect. */
+@InternalApi
 public enum Uncertainty {
   /** Leadership was lost while the entry was under way. */
   LEADERSHIP_LOST,

@@ -3,6 +3,7 @@ package org.raftactors.core;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -23,6 +24,7 @@ import org.raftactors.core.membership.ReplicaId;
  * @param followerSilenceNanos for each follower of a leader, the time since its last answer or,
  *     without any, since the election
  */
+@InternalApi
 public record Vitals(
     MachineCondition machine,
     long electionTimeoutNanos,

@@ -4,7 +4,9 @@
  * indexes. A message crosses two threads instead of six. Whatever has no link goes by remoting;
  * what is lost with a link, replicas send again as they would after any loss.
  */
+@InternalApi
 @NullMarked
 package org.raftactors.link;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 package org.raftactors.monitoring;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Decides which throwables of the application's code the library handles. Every call of a state
  * machine, factory, codec, snapshot view, leader's work or listener catches {@link Throwable} and
@@ -9,6 +11,7 @@ package org.raftactors.monitoring;
  * without declaring them, their placeholders for missing code throw errors of their own, and Pekko
  * ends the process for a {@link LinkageError} or {@link StackOverflowError} that reaches it.
  */
+@InternalApi
 public final class ApplicationFailures {
 
   private ApplicationFailures() {}

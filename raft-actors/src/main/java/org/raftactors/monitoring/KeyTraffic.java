@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -15,6 +16,7 @@ import org.raftactors.process.ProcessEnvironment;
  * on neither the load nor the number of partitions. Any thread adds to it, and the node ends its
  * windows; applications have no use for it.
  */
+@InternalApi
 public final class KeyTraffic implements Extension {
 
   /**

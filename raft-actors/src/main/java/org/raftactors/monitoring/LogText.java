@@ -1,10 +1,12 @@
 package org.raftactors.monitoring;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes text and exceptions of others fit for the log. */
+@InternalApi
 public final class LogText {
 
   /** At TRACE, messages of the application's exceptions are logged. */

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -19,6 +20,7 @@ import org.slf4j.event.Level;
  * The writing side of the {@link Monitor} for one replica; applications have no use for it. It
  * outlives the replica's crashes. The replica publishes while it runs, and its parent in between.
  */
+@InternalApi
 public final class ReplicaMonitor {
 
   private static final int EVENTS_KEPT = 16;

@@ -1,6 +1,7 @@
 package org.raftactors.monitoring;
 
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Work that a replica cannot do, although it serves.
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param receiveFailure reason why it did not get the last snapshot that its leader sent; empty
  *     after a success
  */
+@InternalApi
 public record Setbacks(
     int unreadableTimers, Optional<String> snapshotFailure, Optional<String> receiveFailure) {
 

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
@@ -18,6 +19,7 @@ import org.raftactors.settings.SettingsReader;
  * budget decides nothing about an entry that is in the log, so nodes may have different budgets.
  * Thread-safe; nothing is durable.
  */
+@InternalApi
 public final class TableBudget implements Extension {
 
   private static final class Id extends ExtensionId<TableBudget> {

@@ -2,6 +2,7 @@ package org.raftactors.monitoring;
 
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -13,6 +14,7 @@ import org.slf4j.helpers.MessageFormatter;
  * A repetition has the same format, subject and class of root cause. Control characters are
  * escaped. For any thread.
  */
+@InternalApi
 public final class ThrottledLog {
 
   /** Writes a line. */

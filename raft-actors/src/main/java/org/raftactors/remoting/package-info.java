@@ -1,7 +1,9 @@
 /**
  * Messages that exceed a frame of remoting. Shared by replicas and clients; not for applications.
  */
+@InternalApi
 @NullMarked
 package org.raftactors.remoting;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package org.raftactors.security;
 
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.codec.PeerMessage;
@@ -9,6 +10,7 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * Knowledge of the nodes that certificates are compared with. Asked by any thread; never blocks.
  */
+@InternalApi
 public interface NodeDirectory {
 
   /**

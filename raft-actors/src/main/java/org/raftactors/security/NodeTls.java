@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.security.auth.x500.X500Principal;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * Mutual TLS between nodes: makes the engines of connections, and checks the certificates of open
  * ones again at each refresh. Thread-safe.
  */
+@InternalApi
 public final class NodeTls {
 
   /** The beginning of the subject alternative name, a URI, that ends with a node's id. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -14,6 +15,7 @@ import org.raftactors.core.membership.ReplicaId;
  * no more data once the other side's certificate has ceased to be good: so it ends connections that
  * Pekko's remoting owns, too.
  */
+@InternalApi
 public final class PeerEngine extends GuardedEngine {
 
   private final NodeTls tls;

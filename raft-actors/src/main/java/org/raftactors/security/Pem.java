@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Reads PEM files. Text around the blocks, and blocks of other kinds, are left out. {@link #unread}
  * tells if that may hide a certificate or a revocation list.
  */
+@InternalApi
 public final class Pem {
 
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");

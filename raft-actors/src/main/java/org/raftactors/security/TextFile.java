@@ -8,6 +8,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The content of a small text file that a person has saved, and that a setting names.
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param path of the file
  * @param text without a byte order mark
  */
+@InternalApi
 public record TextFile(String setting, String path, String text) {
 
   private static final int MAX_BYTES = 16 << 20;

@@ -2,6 +2,7 @@ package org.raftactors.snapshot;
 
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 
@@ -12,6 +13,7 @@ import org.raftactors.core.log.Payload;
  *
  * <p>Owned by the state machine's host. Not known where the beginning was applied without it.
  */
+@InternalApi
 public final class AppliedDigest {
 
   private final CRC32C crc = new CRC32C();

@@ -3,6 +3,7 @@ package org.raftactors.snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
@@ -11,6 +12,7 @@ import org.raftactors.StateMachine;
  * Read once, from its first byte to its last, which are read in this order; nothing is handed out
  * that was not checked. Belongs to one thread, which may block.
  */
+@InternalApi
 public final class ForeignSnapshot {
 
   private final FrameReader frames;

@@ -1,5 +1,6 @@
 package org.raftactors.snapshot;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Expiry;
@@ -18,6 +19,7 @@ import org.raftactors.core.log.LogEntry;
  * @param usage the size of the table
  * @param expiry the time until something in the table expires
  */
+@InternalApi
 public record HostedProgress(
     Skipped skipped,
     long knownAfter,

@@ -2,6 +2,7 @@ package org.raftactors.snapshot;
 
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
@@ -23,6 +24,7 @@ import org.raftactors.core.reshape.Span;
  * Durable in snapshots only: after a crash it is made again from one, and from the entries behind
  * it.
  */
+@InternalApi
 public final class HostedState {
   private final PartitionId partition;
   private final HostedTable table;

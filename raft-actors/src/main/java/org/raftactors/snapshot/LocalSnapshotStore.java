@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.process.ProcessEnvironment;
@@ -74,12 +75,25 @@ public final class LocalSnapshotStore implements SnapshotStore {
   /**
    * Opens a directory that belongs to no replica, and makes it if it is missing.
    *
+   * @param directory holds the files
+   * @param minFreeDisk bytes on its disk that must stay free
+   * @return the store
+   * @throws IOException if the directory cannot be made
+   */
+  public static SnapshotStore in(Path directory, long minFreeDisk) throws IOException {
+    return in(ProcessEnvironment.real(), directory, minFreeDisk);
+  }
+
+  /**
+   * Opens such a directory for a given process.
+   *
    * @param process numbers the drafts
    * @param directory holds the files
    * @param minFreeDisk bytes on its disk that must stay free
    * @return the store
    * @throws IOException if the directory cannot be made
    */
+  @InternalApi
   public static SnapshotStore in(ProcessEnvironment process, Path directory, long minFreeDisk)
       throws IOException {
     FileOperations files = new RealFiles();

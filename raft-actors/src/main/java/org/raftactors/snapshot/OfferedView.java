@@ -1,6 +1,7 @@
 package org.raftactors.snapshot;
 
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 
@@ -9,6 +10,7 @@ import org.raftactors.SnapshotView;
  * it. If nobody does, because the replica ends while it is in a mailbox, the host withdraws and
  * closes it: a view may hold on to what is scarce. Either happens, once, on whatever threads.
  */
+@InternalApi
 public final class OfferedView {
 
   private final AtomicReference<@Nullable SnapshotView> view;

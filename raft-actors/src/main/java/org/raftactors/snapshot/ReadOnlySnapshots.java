@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.core.reshape.Span;
@@ -13,6 +14,7 @@ import org.raftactors.process.ProcessEnvironment;
 /**
  * The snapshot files of a replica that does not run. Creates and removes nothing, not even drafts.
  */
+@InternalApi
 public final class ReadOnlySnapshots {
 
   private final LocalSnapshotStore store;

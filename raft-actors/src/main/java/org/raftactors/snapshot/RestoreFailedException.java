@@ -1,9 +1,12 @@
 package org.raftactors.snapshot;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * A state machine could not take over a state that is what it wrote once: its fault, on every
  * replica, and so a reason to stop.
  */
+@InternalApi
 public final class RestoreFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -1,6 +1,7 @@
 package org.raftactors.snapshot;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.StateMachine;
 
 /**
@@ -8,6 +9,7 @@ import org.raftactors.StateMachine;
  *
  * @param <M> the state machine
  */
+@InternalApi
 public sealed interface RestoreOutcome<M extends StateMachine<?, ?, ?>> {
 
   /**

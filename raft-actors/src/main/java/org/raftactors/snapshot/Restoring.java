@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -17,6 +18,7 @@ import org.raftactors.monitoring.ApplicationFailures;
  * chunk of memory. Where a snapshot turns out to be damaged on the way, the state machine that has
  * half of it is dropped, and a fresh one gets the next older.
  */
+@InternalApi
 public final class Restoring {
 
   private Restoring() {}

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.process.ProcessEnvironment;
@@ -14,6 +15,7 @@ import org.raftactors.process.ProcessEnvironment;
  * @param process resolves the directory
  * @param settings name the store, its directory, and the space that must stay free
  */
+@InternalApi
 public record SnapshotDisk(ProcessEnvironment process, SnapshotSettings settings) {
 
   /**

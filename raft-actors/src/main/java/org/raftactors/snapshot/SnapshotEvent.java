@@ -1,10 +1,12 @@
 package org.raftactors.snapshot;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Message to a replica about its snapshots. It never leaves the process. */
+@InternalApi
 public sealed interface SnapshotEvent extends RaftPartition.Command {
 
   /**

@@ -1,5 +1,6 @@
 package org.raftactors.snapshot;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.log.LogPosition;
 
 /**
@@ -11,6 +12,7 @@ import org.raftactors.core.log.LogPosition;
  * @param hash of everything in it, as hexadecimal digits: what identifies it for good
  * @param hosted true if it has a {@link HostedState}, which older releases cannot read
  */
+@InternalApi
 public record SnapshotInfo(
     String name, SnapshotHeader header, long sizeBytes, String hash, boolean hosted) {
 

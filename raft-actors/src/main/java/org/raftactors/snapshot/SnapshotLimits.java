@@ -7,6 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -14,6 +15,7 @@ import org.raftactors.settings.SettingsReader;
  * a bound on how many are written, sent and received at once, and a rate of sending. Configured by
  * {@code raft-actors.snapshots}.
  */
+@InternalApi
 public final class SnapshotLimits implements Extension {
 
   /** Makes the one of an actor system. */

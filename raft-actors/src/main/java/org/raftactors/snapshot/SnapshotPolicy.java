@@ -1,5 +1,6 @@
 package org.raftactors.snapshot;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.core.SavedSnapshot;
 
@@ -11,6 +12,7 @@ import org.raftactors.core.SavedSnapshot;
  * @param afterBytes bytes of entries that are enough
  * @param growth minimum size of these entries, as a multiple of the last snapshot's size
  */
+@InternalApi
 public record SnapshotPolicy(long afterEntries, long afterBytes, double growth) {
 
   /**

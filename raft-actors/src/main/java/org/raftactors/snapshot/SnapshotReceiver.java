@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * taken up where it was left, by whoever offers the same file; and the whole snapshot, before the
  * replica or the sender hears of it.
  */
+@InternalApi
 public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Command> {
 
   private enum Tick implements RaftPartition.Command {

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
@@ -28,6 +29,7 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>States: waiting; preparing; offering and sending, which are one. Nothing is durable: a sender
  * that is started again offers the same file, and the receiver goes on where it was.
  */
+@InternalApi
 public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command> {
 
   /**

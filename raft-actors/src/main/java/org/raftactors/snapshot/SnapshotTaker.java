@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * snapshots. A child of the replica: nothing of it survives a crash, and a write that still runs
  * then is told to end.
  */
+@InternalApi
 public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command> {
 
   /** Message to the taker. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
@@ -28,6 +29,7 @@ import org.raftactors.core.log.LogPosition;
  * are removed at the next start, those of receiving but the newest too; that one goes when the
  * replica has applied as much without it.
  */
+@InternalApi
 public final class Snapshots implements Closeable {
 
   /**

@@ -3,10 +3,12 @@ package org.raftactors.snapshot;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.concurrent.CompletionException;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.LogText;
 
 /** Reads the failures of taking a snapshot. */
+@InternalApi
 public final class TakerFailures {
 
   /** Chains of causes are short; this ends a cycle. */

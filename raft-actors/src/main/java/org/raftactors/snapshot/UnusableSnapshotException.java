@@ -1,11 +1,13 @@
 package org.raftactors.snapshot;
 
 import java.io.IOException;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A snapshot is not what was written: damaged, cut off, of another partition, or of a version that
  * this release does not know. It is never used, and never gets better.
  */
+@InternalApi
 public final class UnusableSnapshotException extends IOException {
 
   private static final long serialVersionUID = 1L;

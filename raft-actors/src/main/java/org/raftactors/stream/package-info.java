@@ -2,7 +2,9 @@
  * Internals of {@link org.raftactors.RaftStreams}: a cursor pulls pages from the feed of any
  * replica. Neither has a clock or a thread of its own.
  */
+@InternalApi
 @NullMarked
 package org.raftactors.stream;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

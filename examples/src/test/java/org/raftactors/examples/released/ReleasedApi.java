@@ -1,76 +1,52 @@
 package org.raftactors.examples.released;
 
-import java.io.IOException;
 import java.lang.reflect.Modifier;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.RaftPartition;
-import org.raftactors.admin.http.AdminRoutes;
-import org.raftactors.cluster.RaftNode;
-import org.raftactors.metrics.RaftMetrics;
-import org.raftactors.persistence.rocksdb.RocksDbStore;
 
-/** The types that programs may use, as a list of their signatures. */
+/** The types of {@link ApiList}, which programs may use, as a list of their signatures. */
 final class ReleasedApi {
-
-  /** Packages whose public types are for users, and single types of other packages. */
-  private static final Pattern API =
-      Pattern.compile(
-          "org\\.raftactors\\.([A-Z][\\w$]*|admin\\.(auth|cli|http)\\.[A-Z][\\w$]*"
-              + "|(backup|cluster|cluster\\.recovery|inspect|metrics|testkit"
-              + "|testkit\\.(fuzz|linearizability|simulation))\\.[A-Z][\\w$]*"
-              + "|persistence\\.rocksdb\\.((journal|snapshot|query(\\.\\w+)?)\\.)?[A-Z][\\w$]*"
-              + "|core\\.(CoreSettings|Role|SavedSnapshot|TransferOutcome)(\\$.*)?"
-              + "|core\\.log\\.(LogPosition|Payload)(\\$.*)?|core\\.membership\\.ReplicaId"
-              + "|core\\.hosted\\.(HostedEntry|Outcome)(\\$.*)?"
-              + "|monitoring\\.(Counter|Distribution|Histogram|Monitor|NodeEvent|ReplicaSample"
-              + "|StateSize)(\\$.*)?"
-              + "|security\\.(RefusalReason|Security|SecurityStatus)(\\$.*)?"
-              + "|snapshot\\.(SnapshotStore|SnapshotStoreFactory|SnapshotHeader"
-              + "|LocalSnapshotStore)(\\$.*)?)");
 
   private ReleasedApi() {}
 
-  static boolean containsName(String type) {
-    return API.matcher(type).matches();
-  }
-
   static boolean contains(Class<?> type) {
+    if (!ApiList.contains(type.getName())) {
+      return false;
+    }
     for (Class<?> each = type; each != null; each = each.getEnclosingClass()) {
-      if (!Modifier.isPublic(each.getModifiers()) || each.isAnnotationPresent(InternalApi.class)) {
+      if (!Modifier.isPublic(each.getModifiers())
+          || InternalMarks.isOnType(each.getCanonicalName())) {
         return false;
       }
     }
-    return containsName(type.getName()) && !type.isAnonymousClass();
+    return true;
+  }
+
+  /** Returns the types of the API, nested types included, in the order of their names. */
+  static List<Class<?>> types() {
+    return ApiList.types().stream()
+        .flatMap(source -> withNested(type(source.name())))
+        .filter(ReleasedApi::contains)
+        .sorted(Comparator.comparing(Class::getName))
+        .toList();
+  }
+
+  private static Stream<Class<?>> withNested(Class<?> type) {
+    return Stream.concat(
+        Stream.of(type), Stream.of(type.getDeclaredClasses()).flatMap(ReleasedApi::withNested));
   }
 
   /** A readable list: a line for each type, and indented below it what the type declares. */
-  static List<String> describe() throws IOException, URISyntaxException {
+  static List<String> describe() {
     List<String> lines = new ArrayList<>();
-    for (Class<?> module :
-        List.of(
-            RaftPartition.class,
-            RocksDbStore.class,
-            RaftNode.class,
-            AdminRoutes.class,
-            RaftMetrics.class)) {
-      for (String name : names(module)) {
-        Class<?> type = type(name);
-        if (contains(type)) {
-          lines.add(Signatures.head(type));
-          Signatures.declared(type).forEach(line -> lines.add("  " + line));
-        }
-      }
+    for (Class<?> type : types()) {
+      lines.add(Signatures.head(type));
+      Set<String> members = Signatures.declared(type);
+      members.removeAll(Signatures.marked(type));
+      members.forEach(line -> lines.add("  " + line));
     }
     return lines;
   }
@@ -125,28 +101,6 @@ final class ReleasedApi {
       return Class.forName(name, false, ReleasedApi.class.getClassLoader());
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  private static List<String> names(Class<?> ofModule) throws IOException, URISyntaxException {
-    URI place = ofModule.getProtectionDomain().getCodeSource().getLocation().toURI();
-    Path path = Path.of(place);
-    if (Files.isDirectory(path)) {
-      return names(path);
-    }
-    try (FileSystem jar = FileSystems.newFileSystem(path)) {
-      return names(jar.getPath("/"));
-    }
-  }
-
-  private static List<String> names(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      return files
-          .map(file -> root.relativize(file).toString())
-          .filter(file -> file.endsWith(".class") && !file.endsWith("-info.class"))
-          .map(file -> file.substring(0, file.length() - 6).replace('/', '.'))
-          .sorted()
-          .toList();
     }
   }
 }

@@ -9,15 +9,14 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Distribution;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -32,8 +31,6 @@ final class Signatures {
 
   private static final Set<String> OF_EVERY_OBJECT =
       Set.of("equals(Object)", "hashCode()", "toString()");
-
-  private static final Pattern OWN_TYPE = Pattern.compile("org\\.raftactors(\\.[\\w$]+)+");
 
   /** Enums whose constants are only passed to the library, so each release may add some. */
   private static final Set<Class<?>> CATALOGUES = Set.of(Counter.class, Distribution.class);
@@ -144,22 +141,56 @@ final class Signatures {
         && type != RocksDbStore.class; // which users get and do not make
   }
 
-  private static boolean isOffered(Executable member) {
-    int modifiers = member.getModifiers();
-    boolean isExtensible = !Modifier.isFinal(member.getDeclaringClass().getModifiers());
-    return (Modifier.isPublic(modifiers) || (Modifier.isProtected(modifiers) && isExtensible))
-        && !member.isSynthetic()
-        && !member.isAnnotationPresent(InternalApi.class)
-        && OWN_TYPE.matcher(member.toGenericString()).results().allMatch(Signatures::isOffered);
+  /** Returns the supertypes, fields and unmarked members of a type that name an internal type. */
+  static Set<String> exposures(Class<?> type) {
+    List<String> signatures = new ArrayList<>();
+    Stream.concat(
+            Stream.ofNullable(type.getGenericSuperclass()), Stream.of(type.getGenericInterfaces()))
+        .forEach(each -> signatures.add("is " + each.getTypeName()));
+    Stream.of(type.getFields())
+        .filter(field -> field.getDeclaringClass() == type)
+        .forEach(
+            field -> signatures.add(field.getGenericType().getTypeName() + " " + field.getName()));
+    Stream.of(type.getDeclaredConstructors())
+        .filter(each -> isVisible(each) && !InternalMarks.isOn(each))
+        .forEach(each -> signatures.add(qualifiedText(each, "new")));
+    Stream.of(type.getDeclaredMethods())
+        .filter(each -> isVisible(each) && !InternalMarks.isOn(each))
+        .forEach(each -> signatures.add(qualifiedText(each, each.getName())));
+    return signatures.stream()
+        .filter(Signatures::namesInternalType)
+        .map(signature -> brief(type.getName() + ": " + signature))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /**
-   * Members that speak of internal types are not for users, though Java has to make them public.
+   * Returns the lines of the members that are marked as internal, which no release promises anew.
    */
-  private static boolean isOffered(MatchResult name) {
-    String type = name.group();
-    return ReleasedApi.containsName(type)
-        || ReleasedApi.containsName(type.replaceFirst("\\.\\w+$", ""));
+  static Set<String> marked(Class<?> type) {
+    return Stream.<Executable>concat(
+            Stream.of(type.getConstructors()), Stream.of(type.getDeclaredMethods()))
+        .filter(each -> isVisible(each) && InternalMarks.isOn(each))
+        .map(each -> text(each, each instanceof Method ? each.getName() : "new"))
+        .collect(Collectors.toSet());
+  }
+
+  /** Members that name internal types are not for users, though Java has to make them public. */
+  private static boolean isOffered(Executable member) {
+    return isVisible(member) && !namesInternalType(member.toGenericString());
+  }
+
+  private static boolean isVisible(Executable member) {
+    int modifiers = member.getModifiers();
+    boolean isExtensible = !Modifier.isFinal(member.getDeclaringClass().getModifiers());
+    return (Modifier.isPublic(modifiers) || (Modifier.isProtected(modifiers) && isExtensible))
+        && !member.isSynthetic();
+  }
+
+  private static boolean namesInternalType(String signature) {
+    return ApiList.TYPE
+        .matcher(signature)
+        .results()
+        .anyMatch(name -> !ApiList.contains(name.group()));
   }
 
   /** Without the packages that nobody needs to be told. */
@@ -168,22 +199,23 @@ final class Signatures {
   }
 
   private static String text(Executable member, String name) {
+    return brief(qualifiedText(member, name));
+  }
+
+  private static String qualifiedText(Executable member, String name) {
     String variables = variables(member).trim();
     String parameters =
         Arrays.stream(member.getGenericParameterTypes())
             .map(Type::getTypeName)
             .collect(Collectors.joining(", "));
-    return brief(
-        statics(member.getModifiers())
-            + (variables.isEmpty() ? "" : variables + " ")
-            + (member instanceof Method method
-                ? method.getGenericReturnType().getTypeName() + " "
-                : "")
-            + name
-            + "("
-            + (member.isVarArgs() ? parameters.replaceFirst("\\[]$", "...") : parameters)
-            + ")"
-            + checkedExceptions(member));
+    return statics(member.getModifiers())
+        + (variables.isEmpty() ? "" : variables + " ")
+        + (member instanceof Method method ? method.getGenericReturnType().getTypeName() + " " : "")
+        + name
+        + "("
+        + (member.isVarArgs() ? parameters.replaceFirst("\\[]$", "...") : parameters)
+        + ")"
+        + checkedExceptions(member);
   }
 
   private static String checkedExceptions(Executable member) {

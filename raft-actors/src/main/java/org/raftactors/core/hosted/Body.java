@@ -1,6 +1,7 @@
 package org.raftactors.core.hosted;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The commands of an entry. They are applied one after the other, with nothing between.
@@ -8,6 +9,7 @@ import java.util.List;
  * @param commands at least one in a list, otherwise at most one
  * @param list true if the result is a {@link ResultList}
  */
+@InternalApi
 public record Body(List<Command> commands, boolean list) {
 
   /** No command: the entry applies nothing, and only asks for what is recorded. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param length the number of bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // a shared slice on the hot path
+@InternalApi
 public record Command(String type, byte[] bytes, int offset, int length) {
 
   /** Greatest length of a type name in UTF-8. */

@@ -1,6 +1,7 @@
 package org.raftactors.core.hosted;
 
 import java.nio.ByteBuffer;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Once;
 import org.raftactors.core.hosted.HostedEntry.Plain;
@@ -22,6 +23,7 @@ import org.raftactors.core.log.Payload;
  * @param owner {@link #NO_OWNER} unless the entry is owned
  * @param quietMillis 0 unless the entry is quiet
  */
+@InternalApi
 public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
   /** The owner of entries of version 1, and of what they store. It matches every owner. */
   public static final Id NO_OWNER = new Id(0, 0);

@@ -1,5 +1,7 @@
 package org.raftactors.core.hosted;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The time after the last entry at which something in a table may expire.
  *
@@ -7,6 +9,7 @@ package org.raftactors.core.hosted;
  *     the table
  * @param ticketMillis for open tickets, which use the time of the log
  */
+@InternalApi
 public record Expiry(long recordMillis, long ticketMillis) {
   /** Stands for a time if there is nothing of that kind. */
   public static final long NEVER = Long.MAX_VALUE;

@@ -1,11 +1,13 @@
 package org.raftactors.core.hosted;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A table at one index, for a snapshot. Immutable, and safe for any thread. Equal tables give equal
  * bytes: rows are sorted, and a time to live is written as what is left of it.
  */
+@InternalApi
 public final class HostedImage {
 
   /**

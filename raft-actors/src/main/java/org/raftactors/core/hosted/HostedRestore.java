@@ -5,10 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Outcome.Kind;
 
 /** Makes one table from the sections of a {@link HostedImage}. Without any, the table is empty. */
+@InternalApi
 public final class HostedRestore {
   private final long partition;
   private final long keptResultBytes;

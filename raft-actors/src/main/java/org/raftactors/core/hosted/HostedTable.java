@@ -2,6 +2,7 @@ package org.raftactors.core.hosted;
 
 import java.util.List;
 import java.util.function.LongPredicate;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry.Decide;
 import org.raftactors.core.hosted.HostedEntry.Fire;
@@ -18,6 +19,7 @@ import org.raftactors.core.log.LogEntry;
  * snapshot; after a crash, that and the entries behind it give the same decisions again. The bounds
  * decide outcomes, so they are part of the entry format and no settings.
  */
+@InternalApi
 public final class HostedTable {
 
   /** Greatest distance of a request's number from the floor of its lane. */

@@ -1,11 +1,14 @@
 package org.raftactors.core.hosted;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * A hybrid logical clock. A stamp holds milliseconds since 1970 above a counter of 20 bits. It is
  * greater than all that this clock gave or observed before, whatever the wall clock does.
  *
  * <p>Safe for any thread. Nothing of it is durable.
  */
+@InternalApi
 public final class HybridClock {
   private static final int COUNTER_BITS = 20;
 

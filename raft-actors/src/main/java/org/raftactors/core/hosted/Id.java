@@ -1,9 +1,12 @@
 package org.raftactors.core.hosted;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The 16 bytes that name a request, a ticket or a timer.
  *
  * @param high the first eight bytes; of a ticket, the stamp of its proposer's {@link HybridClock}
  * @param low the last eight bytes
  */
+@InternalApi
 public record Id(long high, long low) {}

@@ -1,5 +1,7 @@
 package org.raftactors.core.hosted;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Identity of a lane, which is one session's way to one partition. The log gives it, so no lane is
  * ever made twice.
@@ -7,6 +9,7 @@ package org.raftactors.core.hosted;
  * @param partition the partition in which the lane was opened
  * @param index index of the entry that opened it
  */
+@InternalApi
 public record LaneId(long partition, long index) implements Comparable<LaneId> {
   @Override
   public int compareTo(LaneId other) {

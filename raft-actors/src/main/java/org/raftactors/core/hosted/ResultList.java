@@ -3,8 +3,10 @@ package org.raftactors.core.hosted;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** The results of a list of commands as one: length (int) and bytes of each. */
+@InternalApi
 public final class ResultList {
   private ResultList() {}
 

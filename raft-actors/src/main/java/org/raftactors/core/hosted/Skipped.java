@@ -1,5 +1,6 @@
 package org.raftactors.core.hosted;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.hosted.HostedEntry.Prepare;
 import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.log.EntryKind;
@@ -10,6 +11,7 @@ import org.raftactors.core.log.Payload;
  * Indexes of the entries whose commands were not applied, such as second copies. Readers of the log
  * leave them out. Immutable, and safe for any thread.
  */
+@InternalApi
 public final class Skipped {
 
   /** No entry was skipped. */

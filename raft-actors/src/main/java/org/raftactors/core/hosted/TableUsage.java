@@ -1,5 +1,7 @@
 package org.raftactors.core.hosted;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The size of a table, or the sum of several tables.
  *
@@ -10,6 +12,7 @@ package org.raftactors.core.hosted;
  * @param bytes an estimate of the heap that all these take, without the bytes of results
  * @param fullness the highest ratio of a count or size to its limit in one partition
  */
+@InternalApi
 public record TableUsage(
     long ids, long tickets, long timers, long sessions, long bytes, double fullness) {
   /** The usage of an empty table. */

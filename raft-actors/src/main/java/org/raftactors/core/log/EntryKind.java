@@ -1,6 +1,9 @@
 package org.raftactors.core.log;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** The meaning of a log entry. The code is part of the format on disk and on the wire. */
+@InternalApi
 public enum EntryKind {
   /** The first entry of a term: commits what came before it and never reaches the state machine. */
   NO_OP(0),

@@ -1,6 +1,7 @@
 package org.raftactors.core.log;
 
 import java.nio.ByteBuffer;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ConfigurationFormat;
@@ -15,6 +16,7 @@ import org.raftactors.core.membership.ConfigurationFormat;
  * @param kind kind of entry
  * @param payload the encoded command or configuration, empty for a no-op
  */
+@InternalApi
 public record LogEntry(
     long index, long term, long timestampMillis, EntryKind kind, Payload payload) {
 

@@ -3,6 +3,7 @@ package org.raftactors.core.log;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.membership.Configurations;
 
@@ -11,6 +12,7 @@ import org.raftactors.core.membership.Configurations;
  * of a bounded tail. Owned by the core. What is not in memory is durable and is read back from the
  * journal. After a crash it is what replaying the journal's events gives, cut to the tail.
  */
+@InternalApi
 public final class RaftLog {
 
   private static final int INITIAL_CAPACITY = 64;

@@ -1,5 +1,6 @@
 package org.raftactors.core.log;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Configurations;
 
@@ -10,6 +11,7 @@ import org.raftactors.core.membership.Configurations;
  * @param position the last position that the snapshot includes
  * @param configuration the configuration as of that position
  */
+@InternalApi
 public record SnapshotBase(LogPosition position, Configuration configuration) {
 
   /**

@@ -2,12 +2,14 @@ package org.raftactors.core.log;
 
 import java.util.Arrays;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.invariant.Invariant;
 
 /**
  * The term of every index from the base to the end of the log, as the few indexes at which the term
  * changes. Immutable, so that the journal's state and the log in memory can share it.
  */
+@InternalApi
 public final class TermRanges {
 
   private final long[] firstIndexes;

@@ -2,6 +2,7 @@ package org.raftactors.core.membership;
 
 import java.util.List;
 import java.util.TreeSet;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The members of a partition: voters count for elections, commits and read confirmations; learners
@@ -14,6 +15,7 @@ import java.util.TreeSet;
  * @param lastReplica the highest replica id ever given in this partition, 0 if none was
  * @param fence admission of requests
  */
+@InternalApi
 public record Configuration(
     List<ReplicaId> voters,
     List<ReplicaId> learners,

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The bytes of a configuration, little-endian, the same in log entries, journals and snapshots:
@@ -11,6 +12,7 @@ import java.util.List;
  * generation (longs); flags (byte, 1 = sealed). In a log entry an attachment follows (int length,
  * bytes), which is empty unless keys change their owner.
  */
+@InternalApi
 public final class ConfigurationFormat {
 
   private static final byte FORM = 1;

@@ -1,6 +1,7 @@
 package org.raftactors.core.membership;
 
 import java.util.Arrays;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.invariant.Invariant;
 
 /**
@@ -8,6 +9,7 @@ import org.raftactors.core.invariant.Invariant;
  * its index on, committed or not (Raft 6). Immutable, so that the journal's state and the log in
  * memory can share it.
  */
+@InternalApi
 public final class Configurations {
 
   private final long[] indexes;

@@ -1,5 +1,7 @@
 package org.raftactors.core.membership;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Admission of requests by key range. It is part of each configuration, and counts from the same
  * moment on.
@@ -7,6 +9,7 @@ package org.raftactors.core.membership;
  * @param generation the number of the key range in force: 1 at first, higher with each change
  * @param sealed true if the partition takes neither proposals nor reads
  */
+@InternalApi
 public record Fence(long generation, boolean sealed) {
 
   /** The generation of a request that names none. It counts as the first. */

@@ -4,12 +4,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Majority arithmetic over the voters of a configuration; learners and strangers never count
  * (scenarios 10 and 61). While it is joint, the outgoing voters must agree as well, by a majority
  * of their own (scenario 69).
  */
+@InternalApi
 public final class Quorum {
 
   private Quorum() {}

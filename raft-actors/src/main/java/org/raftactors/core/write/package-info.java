@@ -3,7 +3,9 @@
  * that it adds up to, the pipeline of writes, and the outbox that holds promises back until the
  * write they depend on is done.
  */
+@InternalApi
 @NullMarked
 package org.raftactors.core.write;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -13,7 +13,9 @@
  *   <li><b>Bytes on disk</b>: {@code StoreKeys}, {@code RecordCodec}, {@code MetaTable}.
  * </ul>
  */
+@InternalApi
 @NullMarked
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;
