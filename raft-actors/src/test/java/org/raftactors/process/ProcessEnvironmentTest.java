@@ -1,0 +1,196 @@
+package org.raftactors.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+import scala.concurrent.Promise;
+import scala.jdk.javaapi.FutureConverters;
+
+class ProcessEnvironmentTest {
+
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final Manual process = new Manual();
+
+  @Test
+  void setup_replacesTheEnvironmentOfItsActorSystem() {
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(), "replaced", ActorSystemSetup.create(process.asSetup()));
+    try {
+      assertThat(ProcessEnvironment.of(system)).isSameAs(process);
+      assertThat(ProcessEnvironment.of(system.classicSystem())).isSameAs(process);
+    } finally {
+      system.terminate();
+    }
+  }
+
+  @Test
+  void environmentOfTheCaller_endsWithTheCall_alsoIfTheCallFails() {
+    assertThat(process.call(ProcessEnvironment::ofCaller)).isSameAs(process);
+    assertThatThrownBy(
+            () ->
+                process.call(
+                    () -> {
+                      throw new IOException("failed");
+                    }))
+        .isInstanceOf(IOException.class);
+    assertThat(ProcessEnvironment.ofCaller()).isSameAs(ProcessEnvironment.real());
+  }
+
+  @Test
+  void timeouts_takeEffectWithTheirTimers() {
+    CompletableFuture<String> failing = process.orTimeout(new CompletableFuture<>(), HOUR);
+    CompletableFuture<String> completing =
+        process.completeOnTimeout(new CompletableFuture<>(), "late", HOUR);
+    assertThat(failing).isNotDone();
+    assertThat(completing).isNotDone();
+
+    process.fireTimers();
+
+    assertThatThrownBy(failing::join).hasCauseInstanceOf(TimeoutException.class);
+    assertThat(completing).isCompletedWithValue("late");
+  }
+
+  @Test
+  void timeout_releasesItsTimer_whenTheFutureCompletes() {
+    process.orTimeout(new CompletableFuture<String>(), HOUR).complete("early");
+
+    assertThat(process.timers).singleElement().matches(CompletableFuture::isDone);
+  }
+
+  @Test
+  void get_leavesTheFutureOpen_whenItTimesOut() {
+    CompletableFuture<String> future = new CompletableFuture<>();
+
+    assertThatThrownBy(() -> process.get(future, HOUR)).isInstanceOf(TimeoutException.class);
+    assertThat(future).isNotDone();
+  }
+
+  @Test
+  void join_ignoresAnInterruptAndKeepsIt() {
+    ProcessEnvironment real = ProcessEnvironment.real();
+    CompletableFuture<String> future =
+        real.completeOnTimeout(new CompletableFuture<>(), "done", Duration.ofMillis(10));
+    Thread.currentThread().interrupt();
+
+    String result = real.join(future);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(result).isEqualTo("done");
+  }
+
+  @Test
+  void uuids_followFromTheSeedAndHaveTheUsualForm() {
+    UUID uuid = process.randomUuid();
+
+    assertThat(uuid).isEqualTo(new Manual().randomUuid()).isNotEqualTo(process.randomUuid());
+    assertThat(uuid.version()).isEqualTo(4);
+    assertThat(uuid.variant()).isEqualTo(2);
+  }
+
+  @Test
+  void plainCopyOfAScalaFuture_runsDependentsOnTheCompletingThread() {
+    Promise<String> promise = Promise.apply();
+    CompletableFuture<Thread> thread =
+        Stages.plain(FutureConverters.asJava(promise.future()))
+            .thenApply(result -> Thread.currentThread());
+
+    promise.success("answer");
+
+    assertThat(thread).isCompletedWithValue(Thread.currentThread());
+  }
+
+  /** Fires its timers when the test says so, or when a thread blocks. */
+  private static final class Manual extends ProcessEnvironment {
+    private final List<CompletableFuture<Void>> timers = new ArrayList<>();
+    private final Random random = new Random(1);
+
+    void fireTimers() {
+      timers.forEach(timer -> timer.complete(null));
+    }
+
+    @Override
+    public CompletableFuture<Void> timer(long delayNanos) {
+      CompletableFuture<Void> timer = new CompletableFuture<>();
+      timers.add(timer);
+      return timer;
+    }
+
+    @Override
+    protected void block(CompletableFuture<?> future) {
+      fireTimers();
+    }
+
+    @Override
+    public long nanoTime() {
+      return 0;
+    }
+
+    @Override
+    public long currentTimeMillis() {
+      return 0;
+    }
+
+    @Override
+    public RandomGenerator random() {
+      return random;
+    }
+
+    @Override
+    public RandomGenerator secureRandom() {
+      return random;
+    }
+
+    @Override
+    public Executor executor() {
+      return Runnable::run;
+    }
+
+    @Override
+    public void startThread(String name, boolean daemon, Runnable task) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Path path(String path) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Path temporaryDirectory() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long maxHeapBytes() {
+      return 1 << 30;
+    }
+
+    @Override
+    public int processors() {
+      return 1;
+    }
+
+    @Override
+    public ActorSystem<Void> newActorSystem(String name, Config config) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}
