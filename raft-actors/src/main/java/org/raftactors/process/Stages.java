@@ -2,6 +2,7 @@ package org.raftactors.process;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** Internal, and not part of the API. Keeps the stages that Pekko returns off the common pool. */
 public final class Stages {
@@ -14,6 +15,11 @@ public final class Stages {
    * copy run on the thread that completes the stage, unless they name an executor.
    */
   public static <T> CompletableFuture<T> plain(CompletionStage<T> stage) {
+    return plain(stage, Runnable::run);
+  }
+
+  /** Copies the outcome of a stage into an ordinary future, which an executor completes. */
+  public static <T> CompletableFuture<T> plain(CompletionStage<T> stage, Executor executor) {
     CompletableFuture<T> copy = new CompletableFuture<>();
     var unused =
         stage.whenCompleteAsync(
@@ -24,7 +30,7 @@ public final class Stages {
                 copy.completeExceptionally(failure);
               }
             },
-            Runnable::run);
+            executor);
     return copy;
   }
 }

@@ -42,7 +42,7 @@ class ProcessEnvironmentTest {
   }
 
   @Test
-  void environmentOfTheCaller_endsWithTheCall_alsoIfTheCallFails() {
+  void environmentOfTheCaller_endsWithTheCall_whenItReturnsOrFails() {
     assertThat(process.call(ProcessEnvironment::ofCaller)).isSameAs(process);
     assertThatThrownBy(
             () ->

@@ -7,13 +7,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.Describe;
 import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One caller's wait for a leader: asks the partition's replicas in rounds, with growing pauses,
@@ -25,12 +26,14 @@ final class LeaderWait {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorSystem<?> system;
+  private final ProcessEnvironment process;
+
   private final ReplicaFinder replicas;
   private final PartitionId partition;
   private final Duration stableFor;
   private final Duration within;
   private final LeaderSightings sightings;
-  private final long began = System.nanoTime();
+  private final long began;
   private final CompletableFuture<Leadership> result = new CompletableFuture<>();
 
   LeaderWait(
@@ -40,6 +43,8 @@ final class LeaderWait {
       Duration stableFor,
       Duration within) {
     this.system = system;
+    this.process = ProcessEnvironment.of(system);
+    this.began = process.nanoTime();
     this.replicas = replicas;
     this.partition = partition;
     this.stableFor = stableFor;
@@ -60,7 +65,7 @@ final class LeaderWait {
     if (result.isDone()) {
       return;
     }
-    long now = System.nanoTime();
+    long now = process.nanoTime();
     Duration left = within.minusNanos(now - began);
     if (left.isNegative()) {
       String wanted = stableFor.isZero() ? "leader" : "leader that lasted for " + stableFor;
@@ -81,8 +86,8 @@ final class LeaderWait {
 
   private void ask(ActorRef<RaftPartition.Command> replica, long now) {
     var unused =
-        AskPattern.<RaftPartition.Command, PartitionStatus>ask(
-                replica, Describe::new, ANSWER_TIMEOUT, system.scheduler())
+        DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
+                replica, Describe::new, ANSWER_TIMEOUT, system)
             .thenAcceptAsync(
                 status -> {
                   if (status.deferred()) {
@@ -94,7 +99,7 @@ final class LeaderWait {
   }
 
   private synchronized Optional<Leadership> judge(PartitionStatus status, long askedAt) {
-    return sightings.add(status, askedAt, System.nanoTime());
+    return sightings.add(status, askedAt, process.nanoTime());
   }
 
   private static Duration shorter(Duration one, Duration other) {

@@ -13,11 +13,11 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
@@ -155,7 +155,7 @@ public final class Loan<T> {
                 : new LendingMessage.Fetch(number, position, replyTo);
     Duration patience = TimerLimit.cut(timeout.dividedBy(MOST_UNANSWERED));
     var unused =
-        AskPattern.ask(lender, request, patience, system.scheduler())
+        DirectAsk.stage(lender, request, patience, system)
             .whenCompleteAsync(this::answered, blocking);
   }
 

@@ -10,13 +10,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
@@ -63,8 +63,8 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
       return CompletableFuture.failedStage(new IOException("its replica does not run"));
     }
     Replica replica = found.get();
-    return AskPattern.<RaftPartition.Command, SnapshotResult>ask(
-            replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system.scheduler())
+    return DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
+            replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system)
         .thenApplyAsync(
             result -> open(system, settings.get(), replica.spec(), result),
             SnapshotLimits.get(system).blocking());

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
@@ -79,6 +80,20 @@ public final class DirectAsk {
                 : stage.completeExceptionally(outcome.failed().get()),
         ExecutionContext.parasitic$.MODULE$);
     return stage;
+  }
+
+  /**
+   * Asks as {@link #stage} does, but completes on the executor of the process. Use it if what
+   * depends on the answer may take time, or may be code of the application.
+   */
+  public static <M, A> CompletionStage<A> detached(
+      ActorRef<M> actor,
+      Function<ActorRef<A>, M> message,
+      Duration timeout,
+      ActorSystem<?> system) {
+    return Stages.plain(
+        DirectAsk.<M, A>stage(actor, message, timeout, system),
+        ProcessEnvironment.of(system).executor());
   }
 
   /**

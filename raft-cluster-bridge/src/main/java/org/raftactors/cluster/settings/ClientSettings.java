@@ -2,6 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -46,7 +47,9 @@ public record ClientSettings(
             reader.duration("deadline", milli, Duration.ofHours(1)),
             reader.number("max-in-flight", 1, 10_000_000),
             reader.sizeOrAuto(
-                "max-in-flight-bytes", 1, Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8)),
+                "max-in-flight-bytes",
+                1,
+                Math.min(64 << 20, ProcessEnvironment.ofCaller().maxHeapBytes() / 8)),
             reader.duration("read-attempt-timeout", milli, minute),
             backOffMin,
             backOffMax,
