@@ -44,6 +44,7 @@ class HostedPipelineTest implements HostedEffects {
 
   private final List<Sent> wire = new ArrayList<>();
   private final Set<HostedBatch> awaited = new HashSet<>();
+  private final List<String> looks = new ArrayList<>();
   private final List<Long> applied = new ArrayList<>();
   private final Map<Long, HostedEnd> ends = new HashMap<>();
   private final HostedTable table = new HostedTable(1, 1 << 20);
@@ -77,6 +78,7 @@ class HostedPipelineTest implements HostedEffects {
   @Override
   public void look(boolean everywhere) {
     looksEverywhere += everywhere ? 1 : 0;
+    looks.add((everywhere ? "all@" : "nearest@") + now / MILLI);
   }
 
   @Override
@@ -276,6 +278,69 @@ class HostedPipelineTest implements HostedEffects {
     answer(0, entry -> refusal(RejectReason.NOT_LEADER));
     pipeline.sawLeader(NEAR, 2, now);
     assertThat(wire).extracting(sent -> sent.batch().to).containsExactly(FAR, NEAR);
+  }
+
+  private void redirectTo(ReplicaId leader) {
+    answer(0, any -> new ProposalResult.Rejected<>(RejectReason.NOT_LEADER, Optional.of(leader), Duration.ZERO));
+  }
+
+  private List<ReplicaId> addressees() {
+    return wire.stream().map(sent -> sent.batch().to).toList();
+  }
+
+  /** Leaves the pipeline idle, after the far replica has served it. */
+  private void flowToFar() {
+    submit(1, 60_000);
+    redirectTo(FAR);
+    serve();
+  }
+
+  @Test
+  void silentLeader_isCheckedEvery100MillisAndLeftAfterASecond() {
+    flowToFar();
+    submit(1, 60_000);
+    pass(350);
+    assertThat(looks).containsExactly("nearest@100", "nearest@200", "nearest@300");
+    pass(649);
+    assertThat(addressees()).containsExactly(FAR);
+    pass(1);
+    assertThat(addressees()).containsExactly(FAR, NEAR);
+    assertThat(looks).hasSize(10).endsWith("nearest@900", "all@1000");
+  }
+
+  @Test
+  void leader_isTrustedFor100Millis_afterItsLastAnswer() {
+    flowToFar();
+    pass(99);
+    submit(1, 60_000);
+    assertThat(addressees()).containsExactly(FAR);
+    serve();
+    pass(100);
+    submit(2, 60_000);
+    assertThat(addressees()).containsExactly(NEAR);
+    assertThat(wire.get(0).entries()).hasSize(1);
+  }
+
+  @Test
+  void thirdHintInARow_isFollowedAfterAPause() {
+    submit(1, 60_000);
+    redirectTo(FAR);
+    redirectTo(NEAR);
+    redirectTo(FAR);
+    assertThat(wire).isEmpty();
+    pass(10);
+    assertThat(addressees()).containsExactly(FAR);
+  }
+
+  @Test
+  void overloadedLeader_isAskedAgain_afterTheNamedTime() {
+    flowToFar();
+    submit(1, 60_000);
+    answer(0, any -> new ProposalResult.Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ofMillis(40)));
+    pass(39);
+    assertThat(wire).isEmpty();
+    pass(1);
+    assertThat(addressees()).containsExactly(FAR);
   }
 
   @Test

@@ -219,6 +219,23 @@ class ProposalPipelineTest extends PipelineFixture {
   }
 
   @Test
+  void silentLeader_isCheckedAfterASecondAndThenEvery50Millis() {
+    flowTo(SECOND);
+    submit();
+    log();
+    pass(999);
+    assertThat(log()).isEmpty();
+    assertThat(looksHere).isZero();
+    pass(1);
+    assertThat(log()).containsExactly("look");
+    pass(499);
+    assertThat(log()).isEmpty();
+    assertThat(looksHere).isEqualTo(9);
+    pass(1);
+    assertThat(log()).containsExactly("look");
+  }
+
+  @Test
   void silentLeader_isAwaited_whileItStillLeads() {
     flowTo(SECOND);
     PendingProposal b = submit();
