@@ -15,7 +15,7 @@ class ArchitectureTest {
 
   private static final String PURE =
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
-          + "|RecentRuns|FormationPolicy|ProposalPipeline|ReadPlan|BackOff|Roster"
+          + "|RecentRuns|FormationPolicy|ProposalPipeline|LeaderTracker|ReadPlan|BackOff|Roster"
           + "|BalancePlanner|Pacing|Leaderships|Fitness|Strangers"
           + "|(system|placement)\\.(?!package-info).*)";
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.settings.ClientSettings;
@@ -36,9 +35,6 @@ final class HostedPipeline {
   /** Time after which the answers to a message are taken for lost. */
   private static final long FORGET = Duration.ofMinutes(1).toNanos();
 
-  /** Number of hints that are followed without a pause: two replicas may name each other. */
-  private static final int MAX_HOPS = 2;
-
   /** Bytes that a message needs for each entry beside the entry. */
   private static final int ENTRY_OVERHEAD = 32;
 
@@ -51,7 +47,7 @@ final class HostedPipeline {
   private final HostedCalls calls;
   private final Channel<HostedCall> channel;
   private final HostedEffects effects;
-  private final BackOff backOff;
+  private final LeaderTracker leader;
   private final PartitionLoad load = new PartitionLoad();
   private final long suspectAfter;
   private final long maxBatchBytes;
@@ -62,17 +58,11 @@ final class HostedPipeline {
   /** Most copies in flight. Halved by an overloaded leader; grows by one with each answer. */
   private int window = HostedTable.WINDOW;
 
-  private ReplicaId target;
-  private @Nullable ReplicaId hint;
-  private boolean sure;
-  private long knownTerm;
-  private int hops;
   private boolean stopped;
   private long notBefore;
   private long resumeAt = NEVER;
   private long gatherUntil = NEVER;
   private long sentAt;
-  private long heardAt;
   private long lookedAt;
   private long prunedAt;
   private long overloadedAt;
@@ -87,10 +77,10 @@ final class HostedPipeline {
     this.calls = calls;
     this.channel = calls.channel();
     this.effects = effects;
-    this.backOff = new BackOff(settings, random, effects::isReshaping);
+    BackOff backOff = new BackOff(settings, random, effects::isReshaping);
+    this.leader = new LeaderTracker(effects.nearest(), backOff, () -> effects.look(true));
     this.suspectAfter = settings.suspectAfter().toNanos();
     this.maxBatchBytes = maxBatchBytes;
-    this.target = effects.nearest();
   }
 
   /** Adds a call, which leaves with the next {@link #advance}, unless it would wait too long. */
@@ -103,9 +93,8 @@ final class HostedPipeline {
       calls.refuse(call, load.retryAfter(calls.size(), now));
       return;
     }
-    if (calls.isEmpty() && now - heardAt >= LOOK) {
-      sure = false; // a copy for a leader that has died since would be in doubt for nothing
-      target = effects.nearest();
+    if (calls.isEmpty() && leader.isStale(now)) {
+      leader.fallBackTo(effects.nearest());
     }
     calls.add(call, request);
   }
@@ -125,7 +114,7 @@ final class HostedPipeline {
 
   /** The replica that is taken for the leader. */
   ReplicaId target() {
-    return target;
+    return leader.target();
   }
 
   /** Takes in answers, of which the first is for the copy at {@code first}. */
@@ -141,7 +130,8 @@ final class HostedPipeline {
         if (settled && results.get(i) instanceof ProposalResult.Committed<byte[]> committed) {
           served(batch.to, committed.token().term(), now);
         } else if (settled && HostedCalls.isOverBudget(results.get(i))) {
-          served(batch.to, knownTerm, now); // only a leader says so, and retries must keep flowing
+          served(
+              batch.to, leader.term(), now); // only a leader says so, and retries must keep flowing
         } else if (!settled && current) {
           failed(results.get(i), now);
         }
@@ -154,20 +144,18 @@ final class HostedPipeline {
   }
 
   private void served(ReplicaId by, long term, long now) {
-    if (term > knownTerm) {
+    if (term > leader.term()) {
       load.restart(now);
     }
     if (now - overloadedAt >= SHORT_DEADLINE) {
       load.forget(); // else the next failover would count as overload, too
     }
     load.committed(now);
-    if (by.equals(target) && term >= knownTerm) {
-      knownTerm = term;
-      heardAt = now;
-      hops = 0;
-      backOff.reset();
+    if (leader.isTarget(by) && term >= leader.term()) {
+      leader.sawTerm(term);
+      leader.restartSilence(now);
+      leader.served(!stopped);
       if (!stopped) {
-        sure = true;
         window = Math.min(HostedTable.WINDOW, window + 1);
       }
     }
@@ -175,37 +163,36 @@ final class HostedPipeline {
 
   private void failed(ProposalResult<byte[]> result, long now) {
     if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
-      Duration wait = backOff.after(rejected.reason(), rejected.retryAfter());
-      notBefore = Math.max(notBefore, now + wait.toNanos());
+      notBefore = Math.max(notBefore, now + leader.waitAfter(rejected).toNanos());
       if (rejected.reason() != RejectReason.OVERLOADED) {
         load.restart(now);
-        sure = false;
-        hint = rejected.leader().filter(leader -> !leader.equals(target)).orElse(hint);
+        leader.doubt();
+        leader.hintFrom(rejected, leader.target());
       } else if (!stopped) {
-        hint = target;
-        if (sure && now >= catchingUpUntil) {
+        leader.hint(leader.target());
+        if (leader.isSure() && now >= catchingUpUntil) {
           load.overloaded();
           overloadedAt = now;
         }
-        window = sure ? Math.max(1, Math.min(window, copiesInFlight) / 2) : window;
+        window = leader.isSure() ? Math.max(1, Math.min(window, copiesInFlight) / 2) : window;
       }
     } else if (result instanceof ProposalResult.Committed) {
-      hint = target;
+      leader.hint(leader.target());
     } else {
-      sure = false;
+      leader.doubt();
     }
     stopped = true;
   }
 
   /** A replica knows a leader whose term has begun to serve. */
-  void sawLeader(ReplicaId leader, long term, long now) {
-    if (term > knownTerm && (knownTerm != 0 || !leader.equals(target))) {
+  void sawLeader(ReplicaId named, long term, long now) {
+    if (term > leader.term() && (leader.term() != 0 || !leader.isTarget(named))) {
       load.restart(now);
-      startOver(leader);
-    } else if (term >= knownTerm && !sure && !leader.equals(target)) {
-      hint = leader;
+      startOver(named);
+    } else if (term >= leader.term() && !leader.isSure() && !leader.isTarget(named)) {
+      leader.hint(named);
     }
-    knownTerm = Math.max(knownTerm, term);
+    leader.sawTerm(term);
     advance(now);
   }
 
@@ -220,10 +207,11 @@ final class HostedPipeline {
     watch(now);
     if (stopped && inFlight.isEmpty()) {
       if (resumeAt == NEVER) {
-        resumeAt = Math.max(notBefore, now + pause());
+        boolean movesOn = !leader.isTarget(leader.hintOr(leader.target()));
+        resumeAt = Math.max(notBefore, now + leader.pause(movesOn, Duration.ZERO));
       }
       if (now >= resumeAt) {
-        resume(hint != null ? hint : effects.nearest());
+        resume(leader.hintOr(effects.nearest()));
       }
     }
     if (!stopped) {
@@ -245,7 +233,7 @@ final class HostedPipeline {
   }
 
   private long lookAt() {
-    return Math.max(oldest(), Math.max(heardAt, lookedAt)) + LOOK;
+    return Math.max(oldest(), Math.max(leader.silentSince(), lookedAt)) + LOOK;
   }
 
   private void watch(long now) {
@@ -257,7 +245,7 @@ final class HostedPipeline {
       return;
     }
     if (now - oldest() >= suspectAfter) {
-      startOver(hint != null ? hint : effects.nearest());
+      startOver(leader.hintOr(effects.nearest()));
       effects.look(true);
     } else if (now >= lookAt()) {
       lookedAt = now;
@@ -265,29 +253,16 @@ final class HostedPipeline {
     }
   }
 
-  private long pause() {
-    if (hint != null && !hint.equals(target) && hops++ < MAX_HOPS) {
-      return 0;
-    }
-    hops = 0;
-    long pause = backOff.next(Duration.ZERO);
-    if (!sure && backOff.isLookDue()) {
-      effects.look(true);
-    }
-    return pause;
-  }
-
   private void startOver(ReplicaId with) {
     overdue.addAll(inFlight);
     inFlight.clear();
     copiesInFlight = 0;
-    sure = false;
+    leader.doubt();
     resume(with);
   }
 
   private void resume(ReplicaId with) {
-    target = with;
-    hint = null;
+    leader.moveTo(with);
     stopped = false;
     notBefore = 0;
     resumeAt = NEVER;
@@ -313,7 +288,7 @@ final class HostedPipeline {
 
   /** Gathers copies as {@link InflightLimit} does: each message costs every replica a write. */
   private void send(long now) {
-    int room = Math.min(channel.due(), (sure ? window : 1) - copiesInFlight);
+    int room = Math.min(channel.due(), (leader.isSure() ? window : 1) - copiesInFlight);
     if (room <= 0) {
       return;
     } else if (copiesInFlight >= InflightLimit.MAX
@@ -340,7 +315,7 @@ final class HostedPipeline {
 
   private void drain(List<Copy<HostedCall>> copies, List<Payload> entries, long now) {
     if (!copies.isEmpty()) {
-      HostedBatch batch = new HostedBatch(copies, target, now);
+      HostedBatch batch = new HostedBatch(copies, leader.target(), now);
       inFlight.add(batch);
       copiesInFlight += copies.size();
       sentAt = now;

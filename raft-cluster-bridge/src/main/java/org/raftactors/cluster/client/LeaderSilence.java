@@ -4,17 +4,12 @@ import java.time.Duration;
 import org.raftactors.cluster.settings.ClientSettings;
 
 /**
- * The times of a pipeline whose leader does not answer: when to suspect it, when to ask who leads,
- * and when to give up what it was sent. Times are monotonic nanoseconds.
+ * The times of a {@link ProposalPipeline} whose leader does not answer: when to suspect the leader,
+ * when to ask who leads, and when to give up the proposals that it was sent. A {@link
+ * HostedPipeline} needs no grace, since it may send a request again. Times are monotonic
+ * nanoseconds.
  */
 final class LeaderSilence {
-
-  /**
-   * Time after its last answer for which a leader is sent the next proposal without asking the
-   * replica on this node first. That one hears of each leader by itself, within about a heartbeat,
-   * and names it at once; a leader that is gone would only let the outcome be unknown.
-   */
-  private static final long FRESH = Duration.ofMillis(100).toNanos();
 
   /**
    * Time between two questions to the replica on this node whether a silent leader was replaced. It
@@ -24,30 +19,27 @@ final class LeaderSilence {
 
   private static final long NEVER = Long.MAX_VALUE;
 
+  private final LeaderTracker leader;
   private final long suspectAfter;
   private final long giveUpGrace;
-  private long since;
   private long lookedAt;
   private long lookedHereAt;
   private long replacedSince = NEVER;
 
-  LeaderSilence(ClientSettings settings) {
+  LeaderSilence(ClientSettings settings, LeaderTracker leader) {
+    this.leader = leader;
     this.suspectAfter = settings.suspectAfter().toNanos();
     this.giveUpGrace = settings.giveUpGrace().toNanos();
   }
 
   /** Counts the silence from now. */
   void restart(long now) {
-    since = now;
+    leader.restartSilence(now);
     replacedSince = NEVER;
   }
 
-  boolean isFresh(long now) {
-    return now - since < FRESH;
-  }
-
   boolean isSuspect(long now) {
-    return now - since >= suspectAfter;
+    return now - leader.silentSince() >= suspectAfter;
   }
 
   /** Notes that another leader, or a later term, serves. */
@@ -73,7 +65,7 @@ final class LeaderSilence {
 
   /** Time of the next question, or of the end of the grace. */
   long nextDeadline() {
-    long suspectAt = since + suspectAfter;
+    long suspectAt = leader.silentSince() + suspectAfter;
     long look = lookedAt + suspectAfter / 2;
     return replacedSince == NEVER
         ? Math.max(suspectAt, Math.min(look, lookedHereAt + LOOK_HERE))

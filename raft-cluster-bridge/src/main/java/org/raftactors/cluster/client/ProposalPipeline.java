@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.ProposalResult.Rejected;
@@ -43,14 +42,11 @@ import org.raftactors.core.membership.ReplicaId;
  */
 final class ProposalPipeline {
 
-  /** Number of hints that are followed without a pause: two replicas may name each other. */
-  private static final int MAX_HOPS = 2;
-
   private static final long NEVER = Long.MAX_VALUE;
 
   private final PipelineEffects effects;
   private final long maxBatchBytes;
-  private final BackOff backOff;
+  private final LeaderTracker leader;
   private final LeaderSilence silence;
   private final PartitionLoad load = new PartitionLoad();
 
@@ -65,15 +61,10 @@ final class ProposalPipeline {
 
   private ReplicaId local;
   private boolean here; // true if that one is on this node: then it is never suspected
-  private ReplicaId target;
-  private boolean sure;
-  private long knownTerm;
 
   private boolean stopped;
   private boolean retired;
   private long resumeAt = NEVER;
-  private int hops;
-  private @Nullable ReplicaId hint;
   private boolean stay;
   private Duration pause = Duration.ZERO;
 
@@ -100,10 +91,10 @@ final class ProposalPipeline {
     this.here = here;
     this.maxBatchBytes = WaitingProposals.maxBatchBytes(maxRequestBytes);
     this.local = local;
-    this.target = local;
     this.effects = effects;
-    this.backOff = new BackOff(settings, random, effects::isReshaping);
-    this.silence = new LeaderSilence(settings);
+    BackOff backOff = new BackOff(settings, random, effects::isReshaping);
+    this.leader = new LeaderTracker(local, backOff, effects::look);
+    this.silence = new LeaderSilence(settings, leader);
   }
 
   /** A new proposal. */
@@ -128,9 +119,8 @@ final class ProposalPipeline {
       complete(proposal, overloaded(now));
       return false;
     }
-    if (alone && !stopped && !target.equals(local) && !silence.isFresh(now)) {
-      sure = false; // the leader may have stopped since
-      target = local;
+    if (alone && !stopped && !leader.isTarget(local) && leader.isStale(now)) {
+      leader.fallBackTo(local);
     }
     waiting.add(proposal);
     watch(proposal.deadline);
@@ -179,25 +169,25 @@ final class ProposalPipeline {
   /**
    * A replica knows a leader whose term has begun to serve.
    *
-   * @param leader the leader
+   * @param named the leader
    * @param term its term
    * @param itself true if the leader itself says so
    */
-  void sawLeader(ReplicaId leader, long term, boolean itself, long now) {
-    if (term < knownTerm) {
+  void sawLeader(ReplicaId named, long term, boolean itself, long now) {
+    if (term < leader.term()) {
       return;
     }
-    knownTerm = term;
+    leader.sawTerm(term);
     if (inFlight.isEmpty()) {
-      if (stopped && !leader.equals(target)) {
-        hint = leader;
+      if (stopped && !leader.isTarget(named)) {
+        leader.hint(named);
       }
     } else if (isQuiet(now)) {
-      if (termOfTarget == 0 && leader.equals(target)) {
+      if (termOfTarget == 0 && leader.isTarget(named)) {
         termOfTarget = term;
       }
-      if (!leader.equals(target) || term > termOfTarget) {
-        hint = leader;
+      if (!leader.isTarget(named) || term > termOfTarget) {
+        leader.hint(named);
         silence.replaced(now);
         probing = false;
       } else if (itself) {
@@ -209,11 +199,8 @@ final class ProposalPipeline {
 
   /** A read was not served by this replica: it may not lead any more. */
   void doubt(ReplicaId replica) {
-    if (sure && target.equals(replica)) {
-      sure = false;
-      if (inFlight.isEmpty()) {
-        target = local;
-      }
+    if (leader.isSure() && leader.isTarget(replica)) {
+      leader.fallBackTo(inFlight.isEmpty() ? local : replica);
     }
   }
 
@@ -244,7 +231,7 @@ final class ProposalPipeline {
     if (!stopped && !waiting.isEmpty() && inflight.allowAnotherAt() > tickedAt) {
       next = Math.min(next, inflight.allowAnotherAt());
     }
-    if (!here || !target.equals(local)) {
+    if (!here || !leader.isTarget(local)) {
       next = Math.min(next, silence.nextDeadline());
     }
     return next;
@@ -252,7 +239,7 @@ final class ProposalPipeline {
 
   /** The leader, if it is known. */
   Optional<ReplicaId> leader() {
-    return sure ? Optional.of(target) : Optional.empty();
+    return leader.isSure() ? Optional.of(leader.target()) : Optional.empty();
   }
 
   /**
@@ -262,7 +249,7 @@ final class ProposalPipeline {
    * @param isHere true if that one is on this node
    */
   void follow(ReplicaId nearest, boolean isHere) {
-    target = target.equals(local) ? nearest : target;
+    leader.replace(local, nearest);
     local = nearest;
     here = isHere;
   }
@@ -291,13 +278,13 @@ final class ProposalPipeline {
     if (stopped || retired || inFlight.isEmpty()) {
       return !stopped && !retired;
     }
-    return (probing || (sure && !isQuiet(now) && load.room(inFlight.size()) > 0))
+    return (probing || (leader.isSure() && !isQuiet(now) && load.room(inFlight.size()) > 0))
         && (inflight.allowAnother(waiting.size(), now) || waiting.bytes() >= maxBatchBytes);
   }
 
   /** Silent for too long. The replica on this node needs no suspicion: it answers for itself. */
   private boolean isQuiet(long now) {
-    return (!here || !target.equals(local)) && silence.isSuspect(now);
+    return (!here || !leader.isTarget(local)) && silence.isSuspect(now);
   }
 
   private void listen(long now) {
@@ -322,11 +309,9 @@ final class ProposalPipeline {
   }
 
   private void committed(PendingProposal proposal, Committed<byte[]> committed) {
-    knownTerm = Math.max(knownTerm, committed.token().term());
-    if (!stopped && target.equals(batchOf(proposal).to)) {
-      sure = true;
-      hops = 0;
-      backOff.reset();
+    leader.sawTerm(committed.token().term());
+    if (!stopped && leader.isTarget(batchOf(proposal).to)) {
+      leader.served(true);
     }
   }
 
@@ -337,20 +322,17 @@ final class ProposalPipeline {
     }
     obstacle = Retries.toReport(obstacle, rejected);
     proposal.lastRejection = obstacle;
-    ReplicaId from = batchOf(proposal).to;
+    leader.hintFrom(rejected, batchOf(proposal).to);
     proposal.state = PendingProposal.State.WAITING;
     waiting.putBack(proposal);
     stop();
-    if (rejected.leader().isPresent() && !rejected.leader().get().equals(from)) {
-      hint = rejected.leader().get();
-    }
     stay = rejected.reason() == RejectReason.OVERLOADED;
     if (stay) {
       load.overloaded();
     } else {
       load.forget();
     }
-    Duration wait = backOff.after(rejected.reason(), rejected.retryAfter());
+    Duration wait = leader.waitAfter(rejected);
     if (wait.compareTo(pause) > 0) {
       pause = wait;
     }
@@ -358,7 +340,7 @@ final class ProposalPipeline {
 
   private void stop() {
     stopped = true;
-    sure = false;
+    leader.doubt();
     resumeAt = NEVER;
   }
 
@@ -371,25 +353,11 @@ final class ProposalPipeline {
   }
 
   private void planResume(long now) {
-    ReplicaId named = hint;
-    hint = null;
-    if (load.drained() && named == null) {
+    if (load.drained() && !leader.hasHint()) {
       resumeAt = now;
-    } else if (named != null && hops < MAX_HOPS) {
-      hops++;
-      target = named;
-      resumeAt = now + pause.toNanos();
     } else {
-      hops = 0;
-      resumeAt = now + backOff.next(pause);
-      if (named != null) {
-        target = named;
-      } else if (!stay) {
-        target = local;
-      }
-      if (backOff.isLookDue()) {
-        effects.look();
-      }
+      resumeAt = now + leader.pause(leader.hasHint(), pause);
+      leader.moveTo(leader.hintOr(stay ? leader.target() : local));
     }
     pause = Duration.ZERO;
     stay = false;
@@ -399,10 +367,7 @@ final class ProposalPipeline {
   }
 
   private void resume(long now) {
-    if (hint != null) {
-      target = hint;
-      hint = null;
-    }
+    leader.moveTo(leader.hintOr(leader.target()));
     stopped = false;
     resumeAt = NEVER;
     sendWaiting(now);
@@ -417,8 +382,8 @@ final class ProposalPipeline {
   private void sendWaiting(long now) {
     expire(now);
     while (!waiting.isEmpty() && maySend(now)) {
-      int most = sure ? Math.max(1, load.room(inFlight.size())) : 1;
-      send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), target), now);
+      int most = leader.isSure() ? Math.max(1, load.room(inFlight.size())) : 1;
+      send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), leader.target()), now);
     }
   }
 
@@ -487,7 +452,7 @@ final class ProposalPipeline {
 
   private Rejected<byte[]> overloaded(long now) {
     Duration retryAfter = load.retryAfter(inFlight.size() + waiting.size(), now);
-    return new Rejected<>(RejectReason.OVERLOADED, Optional.of(target), retryAfter);
+    return new Rejected<>(RejectReason.OVERLOADED, Optional.of(leader.target()), retryAfter);
   }
 
   private void complete(PendingProposal proposal, ProposalResult<byte[]> result) {

@@ -281,7 +281,11 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   private void redirectTo(ReplicaId leader) {
-    answer(0, any -> new ProposalResult.Rejected<>(RejectReason.NOT_LEADER, Optional.of(leader), Duration.ZERO));
+    answer(
+        0,
+        any ->
+            new ProposalResult.Rejected<>(
+                RejectReason.NOT_LEADER, Optional.of(leader), Duration.ZERO));
   }
 
   private List<ReplicaId> addressees() {
@@ -336,7 +340,11 @@ class HostedPipelineTest implements HostedEffects {
   void overloadedLeader_isAskedAgain_afterTheNamedTime() {
     flowToFar();
     submit(1, 60_000);
-    answer(0, any -> new ProposalResult.Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ofMillis(40)));
+    answer(
+        0,
+        any ->
+            new ProposalResult.Rejected<>(
+                RejectReason.OVERLOADED, Optional.empty(), Duration.ofMillis(40)));
     pass(39);
     assertThat(wire).isEmpty();
     pass(1);
