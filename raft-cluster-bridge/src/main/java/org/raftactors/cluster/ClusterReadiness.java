@@ -1,7 +1,9 @@
 package org.raftactors.cluster;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.raftactors.PartitionId;
 
 /**
@@ -22,7 +24,7 @@ public record ClusterReadiness(List<String> problems, Map<PartitionId, NodeId> l
    */
   public ClusterReadiness {
     problems = List.copyOf(problems);
-    leaders = Map.copyOf(leaders);
+    leaders = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(leaders)));
   }
 
   /**

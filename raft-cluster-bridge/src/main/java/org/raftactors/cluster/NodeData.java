@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,7 +183,7 @@ public final class NodeData implements AutoCloseable {
           .keySet()
           .forEach(node -> founders.put(new ReplicaId(founders.size() + 1L), new NodeId(node)));
       LongStream.rangeClosed(0, record.partitions())
-          .forEach(id -> placement.put(new PartitionId(id), Map.copyOf(founders)));
+          .forEach(id -> placement.put(new PartitionId(id), Collections.unmodifiableMap(founders)));
     }
     return placement;
   }

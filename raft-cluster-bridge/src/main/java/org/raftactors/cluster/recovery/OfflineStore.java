@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
@@ -17,6 +16,8 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.recovery.JournalAppender;
 import org.raftactors.recovery.ReplicaWriter;
 import org.raftactors.snapshot.Snapshots;
@@ -27,6 +28,7 @@ import org.raftactors.snapshot.Snapshots;
  */
 final class OfflineStore implements AutoCloseable {
 
+  private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
   private final ActorSystem<Void> system;
   private final RocksDbStore store;
   private final RocksDbCleanup cleanup;
@@ -39,13 +41,13 @@ final class OfflineStore implements AutoCloseable {
    */
   OfflineStore(Config config, long firstReplica) {
     String path = StorageSettings.storePath(config);
-    system = ActorSystem.create(Behaviors.empty(), "recovery", config);
+    system = process.newActorSystem("recovery", config);
     try {
       store = RocksDbStores.get(system).open(path);
       cleanup = new RocksDbCleanup(system, path);
       settings = StorageSettings.settled(config, store.directory(), firstReplica);
     } catch (RuntimeException e) {
-      terminate(system);
+      terminate();
       throw e;
     }
   }
@@ -81,7 +83,7 @@ final class OfflineStore implements AutoCloseable {
     try (JournalAppender journal = new JournalAppender(system, settings, persistenceId)) {
       journal.append(event);
     }
-    store.syncMark().toCompletableFuture().join();
+    process.join(store.syncMark());
   }
 
   /**
@@ -95,18 +97,18 @@ final class OfflineStore implements AutoCloseable {
       if (replica.isPresent() && clusters.test(cluster)) {
         Snapshots.deleteAll(
             system, settings, spec(cluster, replica.get().partition(), replica.get().replica()));
-        cleanup.forget(id).toCompletableFuture().join();
+        process.join(cleanup.forget(id));
       }
     }
   }
 
   @Override
   public void close() {
-    terminate(system);
+    terminate();
   }
 
-  private static void terminate(ActorSystem<?> system) {
+  private void terminate() {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().join();
+    process.join(Stages.plain(system.getWhenTerminated()));
   }
 }
