@@ -1,5 +1,7 @@
 package org.raftactors.actor;
 
+import org.raftactors.util.BackOff;
+
 /**
  * Time at which a leader whose disk is full hands leadership over: some while after it has had to
  * refuse a proposal, and twice as long after that in its next leadership that begins so. Nobody
@@ -12,8 +14,7 @@ final class FullDiskTransfer {
   /** The longest wait, in first waits. */
   private static final long LONGEST = 256;
 
-  private final long firstWait;
-  private long wait;
+  private BackOff wait;
   private long refusingInTerm = -1;
   private long dueAt;
 
@@ -23,8 +24,7 @@ final class FullDiskTransfer {
    * @param firstWait nanoseconds
    */
   FullDiskTransfer(long firstWait) {
-    this.firstWait = firstWait;
-    this.wait = firstWait;
+    this.wait = BackOff.of(firstWait, LONGEST * firstWait);
   }
 
   /**
@@ -37,19 +37,19 @@ final class FullDiskTransfer {
   boolean isDue(long term, long now) {
     if (term != refusingInTerm) {
       refusingInTerm = term;
-      dueAt = now + wait;
+      dueAt = now + wait.pause();
     }
     if (now - dueAt < 0) {
       return false;
     }
-    wait = Math.min(2 * wait, LONGEST * firstWait);
-    dueAt = now + wait; // if nobody takes it
+    wait = wait.doubled();
+    dueAt = now + wait.pause(); // if nobody takes it
     return true;
   }
 
   /** A proposal was not refused. */
   void roomIsBack() {
-    wait = firstWait;
+    wait = wait.reset();
     refusingInTerm = -1;
   }
 }

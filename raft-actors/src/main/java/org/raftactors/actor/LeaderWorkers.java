@@ -26,6 +26,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.stream.OpenStreams;
+import org.raftactors.util.BackOff;
 
 /**
  * Parent of the actors of one {@link LeaderWork}. At each notice it compares a partition's worker
@@ -54,14 +55,14 @@ public final class LeaderWorkers {
   private static final class Worker {
     final Leadership leadership;
     @Nullable ActorRef<?> actor;
-    Duration backoff;
+    BackOff backoff;
     long startedAt;
     boolean due = true;
     boolean outdated;
     boolean stopping;
     OptionalLong drainingSince = OptionalLong.empty();
 
-    Worker(Leadership leadership, Duration backoff) {
+    Worker(Leadership leadership, BackOff backoff) {
       this.leadership = leadership;
       this.backoff = backoff;
     }
@@ -167,7 +168,11 @@ public final class LeaderWorkers {
     if (wanted != null) {
       Worker worker =
           workers.computeIfAbsent(
-              partition, id -> new Worker(wanted, settings.restartBackoffMin()));
+              partition,
+              id ->
+                  new Worker(
+                      wanted,
+                      BackOff.of(settings.restartBackoffMin(), settings.restartBackoffMax())));
       if (worker.due) {
         start(worker);
       }
@@ -220,13 +225,12 @@ public final class LeaderWorkers {
     PartitionId partition = worker.leadership.partition();
     worker.actor = null;
     if (signal instanceof ChildFailed) { // Pekko has logged the cause
-      Duration max = settings.restartBackoffMax();
-      if (process.nanoTime() - worker.startedAt > max.toNanos()) {
-        worker.backoff = settings.restartBackoffMin();
+      if (process.nanoTime() - worker.startedAt > worker.backoff.longest()) {
+        worker.backoff = worker.backoff.reset();
       }
-      timers.startSingleTimer(partition, new BackedOff(partition), TimerLimit.cut(worker.backoff));
-      Duration doubled = worker.backoff.multipliedBy(2);
-      worker.backoff = doubled.compareTo(max) < 0 ? doubled : max;
+      timers.startSingleTimer(
+          partition, new BackedOff(partition), TimerLimit.cut(worker.backoff.duration()));
+      worker.backoff = worker.backoff.doubled();
     }
     return reconcile(partition);
   }

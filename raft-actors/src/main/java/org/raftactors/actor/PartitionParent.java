@@ -33,6 +33,7 @@ import org.raftactors.monitoring.TableBudget;
 import org.raftactors.remoting.LargeMessages;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.TimerLimit;
+import org.raftactors.util.BackOff;
 
 /**
  * The stable reference of a replica: spawns it, passes everything on to it, and starts it again
@@ -69,7 +70,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
 
   private PartitionStatus.State stateWithout = PartitionStatus.State.RESTARTING;
   private String detail = "";
-  private Duration backoff;
+  private BackOff backoff;
   private long respawnAt;
   private @Nullable Throwable crash;
   private StartLimiter.@Nullable Start start;
@@ -101,7 +102,9 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     ResultBudget.get(context.getSystem());
     TableBudget.get(context.getSystem());
     this.peers = new HashMap<>(peers);
-    this.backoff = blueprint.settings().restartBackoffMin();
+    this.backoff =
+        BackOff.of(
+            blueprint.settings().restartBackoffMin(), blueprint.settings().restartBackoffMax());
     this.monitor =
         Monitor.get(context.getSystem())
             .register(
@@ -431,13 +434,11 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   }
 
   private void respawnLater() {
-    Duration max = blueprint.settings().restartBackoffMax();
-    if (recoveredAt != null && clock.nanos() - recoveredAt > max.toNanos()) {
-      backoff = blueprint.settings().restartBackoffMin();
+    if (recoveredAt != null && clock.nanos() - recoveredAt > backoff.longest()) {
+      backoff = backoff.reset();
     }
-    Duration delay = backoff;
-    Duration doubled = backoff.multipliedBy(2);
-    backoff = doubled.compareTo(max) < 0 ? doubled : max;
+    Duration delay = backoff.duration();
+    backoff = backoff.doubled();
     respawnAt = clock.nanos() + delay.toNanos();
     monitor.node().count(Counter.REPLICA_CRASHES);
     monitor

@@ -1,9 +1,6 @@
 package org.raftactors.actor;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,6 +22,7 @@ import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.TakerFailures;
+import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,11 +87,13 @@ final class Seeding {
    * @return completed on the host's thread, when the part is handed on or closed
    */
   CompletionStage<Done> run(@Nullable Part part) {
-    attempt(part, parent.settings().restartBackoffMin());
+    attempt(
+        part,
+        BackOff.of(parent.settings().restartBackoffMin(), parent.settings().restartBackoffMax()));
     return done;
   }
 
-  private void attempt(@Nullable Part part, Duration pause) {
+  private void attempt(@Nullable Part part, BackOff pause) {
     boolean isFounder = header.base().configuration().members().contains(child.self());
     CompletionStage<Boolean> wanted =
         isFounder
@@ -110,7 +110,7 @@ final class Seeding {
                 cause -> retry(part, pause, cause), () -> done.complete(Done.done())));
   }
 
-  private void retry(@Nullable Part part, Duration pause, Throwable failure) {
+  private void retry(@Nullable Part part, BackOff pause, Throwable failure) {
     if (tenancy.isLeft()) {
       return;
     }
@@ -119,11 +119,9 @@ final class Seeding {
         "{} cannot write the first snapshot of {}, which it splits off; it is tried again in {}",
         parent.label(),
         child.partition(),
-        pause,
+        pause.duration(),
         TakerFailures.loggable(cause));
-    Duration next =
-        Collections.min(List.of(pause.multipliedBy(2), parent.settings().restartBackoffMax()));
-    tasks.after(pause, () -> attempt(part, next));
+    tasks.after(pause.duration(), () -> attempt(part, pause.doubled()));
   }
 
   private Done seed(boolean wanted, @Nullable Part part) {

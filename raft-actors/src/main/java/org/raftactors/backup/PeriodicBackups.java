@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,7 @@ public final class PeriodicBackups implements AutoCloseable {
   private final Listener listener;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "raft-periodic-backups");
-  private Duration retry = FIRST_RETRY;
+  private BackOff retry;
 
   PeriodicBackups(
       BackupArchive archive, BackupArchive.Source source, Duration every, Listener listener) {
@@ -66,6 +67,7 @@ public final class PeriodicBackups implements AutoCloseable {
     this.archive = archive;
     this.source = source;
     this.every = every;
+    this.retry = BackOff.of(every.compareTo(FIRST_RETRY) < 0 ? every : FIRST_RETRY, every);
     this.listener = listener;
   }
 
@@ -135,7 +137,7 @@ public final class PeriodicBackups implements AutoCloseable {
       }
       BackupName added = archive.add(source);
       tell(() -> listener.added(added));
-      retry = FIRST_RETRY;
+      retry = retry.reset();
       return every;
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
@@ -143,8 +145,8 @@ public final class PeriodicBackups implements AutoCloseable {
         Exception cause = e instanceof Exception known ? known : new ExecutionException(e);
         tell(() -> listener.failed(cause));
       }
-      Duration pause = retry.compareTo(every) < 0 ? retry : every;
-      retry = pause.multipliedBy(2);
+      Duration pause = retry.duration();
+      retry = retry.doubled();
       return pause;
     }
   }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
+import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,9 +78,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   /** Most bytes that may wait before an urgent message: about 2 ms at 1 Gbit/s. */
   private static final long PROMPT_BYTES = 256 << 10;
 
-  private static final long FIRST_PAUSE = 1_000_000_000L;
   private static final long QUIET = 15_000_000_000L;
-  private static final long LONGEST_PAUSE = 30_000_000_000L;
   private static final ByteBuffer PING = ByteBuffer.allocate(PeerFrames.LENGTH_BYTES);
 
   private final LinkAddress address;
@@ -93,7 +92,7 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   // Of the loop.
   private @Nullable Connection current;
-  private long pause = FIRST_PAUSE;
+  private BackOff backOff = BackOff.of(1_000_000_000L, 30_000_000_000L);
   private volatile long notBefore;
   private boolean mentioned;
 
@@ -316,7 +315,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   void heard(Connection connection) {
     connection.awaitsPong = false;
     if (open == null && connection == current) {
-      pause = FIRST_PAUSE;
+      backOff = backOff.reset();
       mentioned = false;
       open = connection;
       logger.info("replication link to {} opened", address);
@@ -335,8 +334,8 @@ final class OutboundLink implements ReplicaLinks.Link {
     boolean wasOpen = open != null;
     open = null;
     current = null;
-    notBefore = now + pause;
-    pause = Math.min(LONGEST_PAUSE, 2 * pause);
+    notBefore = now + backOff.pause();
+    backOff = backOff.doubled();
     wanted.set(false);
     if (wasOpen || !mentioned) {
       mentioned = true;
@@ -350,7 +349,7 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   /** It is being connected to, or there was no socket for it: it may be wanted again later. */
   void notYet(long now) {
-    notBefore = now + pause;
+    notBefore = now + backOff.pause();
     wanted.set(false);
   }
 }

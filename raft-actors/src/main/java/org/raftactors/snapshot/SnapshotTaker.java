@@ -1,6 +1,5 @@
 package org.raftactors.snapshot;
 
-import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -18,6 +17,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,7 +178,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   /** A view that came after the permit was given back, and waits for another. */
   private @Nullable Taken late;
 
-  private Duration pause;
+  private BackOff pause;
 
   private SnapshotTaker(
       ActorContext<Command> context,
@@ -198,7 +198,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     this.host = host;
     this.shell = shell;
     this.requests = new SnapshotRequests(shell);
-    this.pause = settings.restartBackoffMin();
+    this.pause = BackOff.of(settings.restartBackoffMin(), settings.restartBackoffMax());
     onChanged(); // a taker that is restarted has forgotten
   }
 
@@ -406,7 +406,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     SnapshotInfo info = done.info();
 
     anyway = false; // whoever needs one meanwhile gets this one
-    pause = settings.restartBackoffMin();
+    pause = pause.reset();
     timers.cancel(Tick.INSTANCE);
     host.saved(info.sizeBytes());
     shell.tell(new SnapshotEvent.Saved(info, done.oldestKept()));
@@ -440,20 +440,18 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     String postponed = TakerFailures.postponement(failure);
     if (postponed != null) {
       requests.answerAll(notTaken(SnapshotResult.Reason.RESTORING, postponed));
-      timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause));
+      timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause.duration()));
       return this;
     }
     repeated.error(
         "{} could not take a snapshot; it is tried again in {}",
         label,
-        pause,
+        pause.duration(),
         TakerFailures.loggable(failure));
     shell.tell(new SnapshotEvent.SaveFailed(String.valueOf(failure), false));
     requests.answerAll(notTaken(SnapshotResult.Reason.FAILED, String.valueOf(failure)));
-    timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause));
-    Duration doubled = pause.multipliedBy(2);
-    Duration max = settings.restartBackoffMax();
-    pause = doubled.compareTo(max) < 0 ? doubled : max;
+    timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause.duration()));
+    pause = pause.doubled();
     return this;
   }
 

@@ -20,6 +20,7 @@ import org.raftactors.Token;
 import org.raftactors.TooManyReadersException;
 import org.raftactors.stream.FollowLog.Kind;
 import org.raftactors.stream.FollowedPage.Outcome;
+import org.raftactors.util.BackOff;
 
 /**
  * The consumer's side of a stream: a position, one page of entries, and one open request. Messages
@@ -36,9 +37,6 @@ public final class LogCursor<A> {
 
   /** Time in which a replica with a longer log may come back, before compaction is reported. */
   static final long GRACE = 2 * PATIENCE;
-
-  private static final long FIRST_PAUSE = Duration.ofMillis(20).toNanos();
-  private static final long LONGEST_PAUSE = Duration.ofSeconds(1).toNanos();
 
   /**
    * The way to the replicas.
@@ -84,7 +82,7 @@ public final class LogCursor<A> {
   private boolean mayAwait;
   private long number;
   private long deadline;
-  private long pause = FIRST_PAUSE;
+  private BackOff backOff = BackOff.of(Duration.ofMillis(20), Duration.ofSeconds(1));
   private OptionalLong compactedSince = OptionalLong.empty();
 
   /**
@@ -109,7 +107,7 @@ public final class LogCursor<A> {
 
   /** {@return true if several rounds have found no replica that serves} */
   public boolean isStalled() {
-    return pause == LONGEST_PAUSE;
+    return backOff.isLongest();
   }
 
   /**
@@ -182,8 +180,8 @@ public final class LogCursor<A> {
       }
     }
     refusals.clear();
-    deadline = now + pause;
-    pause = Math.min(2 * pause, LONGEST_PAUSE);
+    deadline = now + backOff.pause();
+    backOff = backOff.doubled();
   }
 
   private Stream<FollowedPage> refused(Outcome outcome) {
@@ -220,7 +218,7 @@ public final class LogCursor<A> {
     holding.add(replica);
     holder = replica;
     refusals.clear();
-    pause = FIRST_PAUSE;
+    backOff = backOff.reset();
     compactedSince = OptionalLong.empty();
   }
 

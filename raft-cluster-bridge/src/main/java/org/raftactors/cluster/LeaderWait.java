@@ -15,14 +15,13 @@ import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.util.BackOff;
 
 /**
  * One caller's wait for a leader: asks the partition's replicas in rounds, with growing pauses,
  * until its result is complete. Replicas of every release answer. Nothing outlives the wait.
  */
 final class LeaderWait {
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorSystem<?> system;
@@ -53,7 +52,7 @@ final class LeaderWait {
   }
 
   CompletableFuture<Leadership> begin() {
-    round(FIRST_PAUSE);
+    round(BackOff.of(Duration.ofMillis(20), Duration.ofMillis(250)));
     return result;
   }
 
@@ -61,7 +60,7 @@ final class LeaderWait {
     result.completeExceptionally(new IllegalStateException("the actor system has stopped"));
   }
 
-  private void round(Duration pause) {
+  private void round(BackOff pause) {
     if (result.isDone()) {
       return;
     }
@@ -75,10 +74,12 @@ final class LeaderWait {
     }
     try {
       replicas.all(partition).forEach(replica -> ask(replica, now));
-      Duration next = shorter(pause.multipliedBy(2), LONGEST_PAUSE);
       system
           .scheduler()
-          .scheduleOnce(shorter(pause, left), () -> round(next), system.executionContext());
+          .scheduleOnce(
+              shorter(pause.duration(), left),
+              () -> round(pause.doubled()),
+              system.executionContext());
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }

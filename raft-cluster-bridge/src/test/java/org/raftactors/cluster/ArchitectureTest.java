@@ -15,7 +15,7 @@ class ArchitectureTest {
 
   private static final String PURE =
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
-          + "|RecentRuns|FormationPolicy|ProposalPipeline|LeaderTracker|ReadPlan|BackOff|Roster"
+          + "|RecentRuns|FormationPolicy|ProposalPipeline|LeaderTracker|ReadPlan|RetryPauses|Roster"
           + "|BalancePlanner|Pacing|Leaderships|Fitness|Strangers"
           + "|(system|placement)\\.(?!package-info).*)";
 

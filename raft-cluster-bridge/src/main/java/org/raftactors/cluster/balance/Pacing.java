@@ -10,6 +10,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceStep.Transfer;
 import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.util.BackOff;
 
 /**
  * Decides when the planner runs, and what it must leave out. Pure; owned by the {@link
@@ -18,8 +19,8 @@ import org.raftactors.cluster.settings.BalanceSettings;
  */
 final class Pacing {
 
-  /** The pause between rounds by load doubles this often, from one cool-down. */
-  private static final int MOST_DOUBLINGS = 6;
+  /** The longest pause between rounds by load, in cool-downs. */
+  private static final int LONGEST_PAUSE = 64;
 
   /** Periods of stability for which loads may differ before it counts. */
   private static final int BURST = 4;
@@ -37,11 +38,12 @@ final class Pacing {
   private long stableAt;
   private long loadCountsAt = NEVER;
   private long loadDueAt;
-  private int doublings;
+  private BackOff loadPause;
 
   Pacing(BalanceSettings settings) {
     this.stability = settings.stability().toNanos();
     this.coolDown = settings.coolDown().toNanos();
+    this.loadPause = BackOff.of(coolDown, LONGEST_PAUSE * coolDown);
     this.limit = settings.transfersPerRound();
   }
 
@@ -60,7 +62,7 @@ final class Pacing {
       loadCountsAt = now + BURST * stability;
     }
     if (now >= loadDueAt + coolDown) {
-      doublings = 0;
+      loadPause = loadPause.reset();
     }
     return now >= stableAt && (goesByLoad(now) || BalancePlanner.countsDiffer(reports, partitions));
   }
@@ -87,8 +89,8 @@ final class Pacing {
    */
   void made(BalanceStep step, long now) {
     if (step.forLoad() && now >= loadDueAt) {
-      loadDueAt = now + (coolDown << doublings);
-      doublings = Math.min(MOST_DOUBLINGS, doublings + 1);
+      loadDueAt = now + loadPause.pause();
+      loadPause = loadPause.doubled();
     }
   }
 

@@ -77,8 +77,8 @@ final class HostedPipeline {
     this.calls = calls;
     this.channel = calls.channel();
     this.effects = effects;
-    BackOff backOff = new BackOff(settings, random, effects::isReshaping);
-    this.leader = new LeaderTracker(effects.nearest(), backOff, () -> effects.look(true));
+    RetryPauses pauses = new RetryPauses(settings, random, effects::isReshaping);
+    this.leader = new LeaderTracker(effects.nearest(), pauses, () -> effects.look(true));
     this.suspectAfter = settings.suspectAfter().toNanos();
     this.maxBatchBytes = maxBatchBytes;
   }

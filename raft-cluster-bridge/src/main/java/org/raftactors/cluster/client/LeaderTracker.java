@@ -23,7 +23,7 @@ final class LeaderTracker {
    */
   private static final long FRESH = Duration.ofMillis(100).toNanos();
 
-  private final BackOff backOff;
+  private final RetryPauses pauses;
   private final Runnable askAllReplicas;
   private ReplicaId target;
   private @Nullable ReplicaId hint;
@@ -37,9 +37,9 @@ final class LeaderTracker {
    *
    * @param askAllReplicas asks every replica who leads, after several attempts have failed
    */
-  LeaderTracker(ReplicaId nearest, BackOff backOff, Runnable askAllReplicas) {
+  LeaderTracker(ReplicaId nearest, RetryPauses pauses, Runnable askAllReplicas) {
     this.target = nearest;
-    this.backOff = backOff;
+    this.pauses = pauses;
     this.askAllReplicas = askAllReplicas;
   }
 
@@ -85,7 +85,7 @@ final class LeaderTracker {
    */
   void served(boolean flowing) {
     hops = 0;
-    backOff.reset();
+    pauses.reset();
     sure |= flowing;
   }
 
@@ -130,7 +130,7 @@ final class LeaderTracker {
 
   /** Returns the shortest wait that a rejection demands. */
   Duration waitAfter(Rejected<?> rejected) {
-    return backOff.after(rejected.reason(), rejected.retryAfter());
+    return pauses.after(rejected.reason(), rejected.retryAfter());
   }
 
   /**
@@ -144,8 +144,8 @@ final class LeaderTracker {
       return atLeast.toNanos();
     }
     hops = 0;
-    long pause = backOff.next(atLeast);
-    if (!sure && backOff.isLookDue()) {
+    long pause = pauses.next(atLeast);
+    if (!sure && pauses.isLookDue()) {
       askAllReplicas.run();
     }
     return pause;

@@ -88,10 +88,10 @@ final class PendingRead extends Addressed {
                 .of(to.id(), level)
                 .or(() -> client.routing().leader(to.id()))
                 .orElse(nearest);
-    BackOff backOff =
-        new BackOff(
+    RetryPauses pauses =
+        new RetryPauses(
             environment.settings(), environment.random(), () -> environment.isReshaping(to.id()));
-    ReadPlan plan = new ReadPlan(environment.settings(), to.replicas(), first, backOff, deadline);
+    ReadPlan plan = new ReadPlan(environment.settings(), to.replicas(), first, pauses, deadline);
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     return perform(course, plan.proceed(environment.now()));
   }

@@ -92,8 +92,8 @@ final class ProposalPipeline {
     this.maxBatchBytes = WaitingProposals.maxBatchBytes(maxRequestBytes);
     this.local = local;
     this.effects = effects;
-    BackOff backOff = new BackOff(settings, random, effects::isReshaping);
-    this.leader = new LeaderTracker(local, backOff, effects::look);
+    RetryPauses pauses = new RetryPauses(settings, random, effects::isReshaping);
+    this.leader = new LeaderTracker(local, pauses, effects::look);
     this.silence = new LeaderSilence(settings, leader);
   }
 

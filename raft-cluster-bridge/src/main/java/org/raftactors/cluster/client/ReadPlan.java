@@ -47,7 +47,7 @@ final class ReadPlan {
   private static final Rejected<byte[]> NO_ANSWER = Rejections.NO_ANSWER.asReadResult();
 
   private final long attemptTimeout;
-  private final BackOff backOff;
+  private final RetryPauses pauses;
   private final List<MappedReplica> replicas;
   private final long deadline;
 
@@ -66,10 +66,10 @@ final class ReadPlan {
       ClientSettings settings,
       List<MappedReplica> replicas,
       ReplicaId first,
-      BackOff backOff,
+      RetryPauses pauses,
       long deadline) {
     this.attemptTimeout = settings.readAttemptTimeout().toNanos();
-    this.backOff = backOff;
+    this.pauses = pauses;
     this.replicas = replicas;
     this.target = first;
     this.deadline = deadline;
@@ -88,7 +88,7 @@ final class ReadPlan {
     if (!Retries.isWorthwhile(rejection)) {
       return new Step.Finish(rejection);
     }
-    Duration wait = backOff.after(rejection.reason(), rejection.retryAfter());
+    Duration wait = pauses.after(rejection.reason(), rejection.retryAfter());
     @Nullable ReplicaId hint = rejection.leader().orElse(null);
     if (hint != null && !hint.equals(target) && hops < MAX_HOPS) {
       hops++;
@@ -99,7 +99,7 @@ final class ReadPlan {
     if (rejection.reason() != RejectReason.OVERLOADED) {
       target = next();
     }
-    return pause(backOff.next(wait), now);
+    return pause(pauses.next(wait), now);
   }
 
   /** The replica did not answer in time. */

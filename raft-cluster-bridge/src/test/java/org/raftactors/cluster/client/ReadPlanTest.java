@@ -27,7 +27,8 @@ class ReadPlanTest {
           ProposalPipelineTest.settings(),
           Stream.of(ONE, TWO, THREE).map(ReadPlanTest::replica).toList(),
           ONE,
-          new BackOff(ProposalPipelineTest.settings(), new SplittableRandom(3), this::isReshaping),
+          new RetryPauses(
+              ProposalPipelineTest.settings(), new SplittableRandom(3), this::isReshaping),
           5 * SECOND);
 
   private boolean reshaping;

@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.util.BackOff;
 
 /**
  * Exponential back-off with full jitter: many clients that failed together do not return together.
@@ -12,7 +13,7 @@ import org.raftactors.cluster.settings.ClientSettings;
  * <p>A partition that is being split or merged is about to serve, and nothing is wrong with it. Its
  * first pauses are <b>brisk</b>: each is a small part of the wait so far, and so adds little to it.
  */
-final class BackOff {
+final class RetryPauses {
 
   private static final long BRISK_FOR = Duration.ofSeconds(3).toNanos();
   private static final int BRISK_PART = 8;
@@ -24,6 +25,7 @@ final class BackOff {
   private final long max;
   private final RandomGenerator random;
   private final BooleanSupplier reshaping;
+  private BackOff bound;
   private int failures;
   private int briskPauses;
   private long briskWait;
@@ -34,9 +36,10 @@ final class BackOff {
    *
    * @param reshaping true while the partition has an open split or merge
    */
-  BackOff(ClientSettings settings, RandomGenerator random, BooleanSupplier reshaping) {
+  RetryPauses(ClientSettings settings, RandomGenerator random, BooleanSupplier reshaping) {
     this.min = settings.backOffMin().toNanos();
     this.max = settings.backOffMax().toNanos();
+    this.bound = BackOff.of(min, max);
     this.random = random;
     this.reshaping = reshaping;
   }
@@ -47,6 +50,7 @@ final class BackOff {
   }
 
   void reset() {
+    bound = bound.reset();
     failures = 0;
     briskPauses = 0;
     briskWait = 0;
@@ -69,17 +73,17 @@ final class BackOff {
   }
 
   private long nextBrisk() {
-    long bound = Math.min(max, Math.max(min, briskWait / BRISK_PART));
-    long pause = bound - random.nextLong(bound / 2 + 1);
+    long most = Math.min(max, Math.max(min, briskWait / BRISK_PART));
+    long pause = most - random.nextLong(most / 2 + 1);
     briskPauses++;
     briskWait += pause;
     return pause;
   }
 
   private long nextDoubled() {
-    int doublings = Math.min(failures, 30);
+    long pause = random.nextLong(bound.pause() + 1);
+    bound = bound.doubled();
     failures++;
-    long bound = min << doublings >> doublings == min ? Math.min(max, min << doublings) : max;
-    return random.nextLong(bound + 1);
+    return pause;
   }
 }
