@@ -2,11 +2,10 @@ package org.raftactors;
 
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
-import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import org.raftactors.util.WeakIdentity;
 
 /**
  * Keeps the cause and detail of each {@link Rejection} beside its instance.
@@ -24,8 +23,8 @@ final class Explanations {
 
   record Explanation(RejectCause cause, String detail) {}
 
-  private static final Map<Key, Explanation> TABLE = new ConcurrentHashMap<>();
-  private static final ReferenceQueue<Rejection> COLLECTED = new ReferenceQueue<>();
+  private static final Map<WeakIdentity, Explanation> TABLE = new ConcurrentHashMap<>();
+  private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
   private Explanations() {}
 
@@ -34,7 +33,7 @@ final class Explanations {
     Explanation explanation = new Explanation(cause, Objects.requireNonNull(detail, "detail"));
     if (!explanation.equals(general(rejection))) {
       dropCollected();
-      TABLE.put(new Key(rejection, COLLECTED), explanation);
+      TABLE.put(new WeakIdentity(rejection, COLLECTED), explanation);
     }
     return rejection;
   }
@@ -42,7 +41,7 @@ final class Explanations {
   static Explanation of(Rejection rejection) {
     dropCollected();
     try {
-      Explanation attached = TABLE.get(new Key(rejection, null));
+      Explanation attached = TABLE.get(new WeakIdentity(rejection, null));
       return attached != null ? attached : general(rejection);
     } finally {
       Reference.reachabilityFence(rejection); // the keys alone would not keep it during the lookup
@@ -75,28 +74,6 @@ final class Explanations {
   private static void dropCollected() {
     for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
       TABLE.remove(key);
-    }
-  }
-
-  /** After its rejection was collected, a key equals only itself. */
-  private static final class Key extends WeakReference<Rejection> {
-    private final int hash;
-
-    Key(Rejection rejection, @Nullable ReferenceQueue<Rejection> queue) {
-      super(rejection, queue);
-      this.hash = System.identityHashCode(rejection);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      Rejection rejection = get();
-      return this == other
-          || (rejection != null && other instanceof Key key && key.refersTo(rejection));
-    }
-
-    @Override
-    public int hashCode() {
-      return hash;
     }
   }
 }

@@ -2,12 +2,11 @@ package org.raftactors.actor;
 
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
-import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.util.WeakIdentity;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -20,31 +19,10 @@ final class MachineInstances {
   /** The owner of an instance that has been closed. */
   private static final String NOBODY = "";
 
-  private static final class Identity extends WeakReference<Object> {
-    private final int hash;
-
-    Identity(Object instance, @Nullable ReferenceQueue<Object> queue) {
-      super(instance, queue);
-      this.hash = System.identityHashCode(instance);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      Object instance = get();
-      return other == this
-          || (instance != null && other instanceof Identity known && known.refersTo(instance));
-    }
-
-    @Override
-    public int hashCode() {
-      return hash;
-    }
-  }
-
   private final ThrottledLog log =
       new ThrottledLog(LoggerFactory.getLogger(MachineInstances.class));
   private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
-  private final Map<Identity, String> owners = new HashMap<>();
+  private final Map<WeakIdentity, String> owners = new HashMap<>();
 
   /**
    * Notes the owner of an instance. An instance that was closed before is accepted with a warning,
@@ -59,7 +37,7 @@ final class MachineInstances {
       owners.remove(gone);
     }
     String type = instance.getClass().getName();
-    Identity identity = new Identity(instance, collected);
+    WeakIdentity identity = new WeakIdentity(instance, collected);
     String former = owners.get(identity);
     if (former != null && StatelessClasses.contains(instance.getClass())) {
       return;
@@ -81,6 +59,6 @@ final class MachineInstances {
   }
 
   synchronized void closed(StateMachine<?, ?, ?> instance) {
-    owners.replace(new Identity(instance, null), NOBODY);
+    owners.replace(new WeakIdentity(instance, null), NOBODY);
   }
 }
