@@ -19,6 +19,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.rollback.LostJournals;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.NotesActor;
@@ -33,6 +34,7 @@ import org.raftactors.inspect.StoredJournal;
 import org.raftactors.inspect.UnreadableDataException;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 
 /**
@@ -80,7 +82,9 @@ public final class NodeFiles implements AutoCloseable {
       return new NodeFiles(
           node,
           snapshotDirectory,
-          ReadOnlyStore.open(node.store(), markDirectory.orElse(node.store())));
+          NodeEnvironment.of(ProcessEnvironment.ofCaller())
+              .stores()
+              .readOnly(node.store(), markDirectory.orElse(node.store())));
     } catch (RocksDbStoreException e) {
       throw StoreJournal.failure(node.store(), e);
     }

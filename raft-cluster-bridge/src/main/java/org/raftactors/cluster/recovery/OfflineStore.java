@@ -9,13 +9,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.environment.NodeStores;
+import org.raftactors.cluster.environment.StoreCleanup;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.recovery.JournalAppender;
@@ -31,7 +32,7 @@ final class OfflineStore implements AutoCloseable {
   private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
   private final ActorSystem<Void> system;
   private final RocksDbStore store;
-  private final RocksDbCleanup cleanup;
+  private final StoreCleanup cleanup;
   private final PartitionSettings settings;
 
   /**
@@ -43,8 +44,9 @@ final class OfflineStore implements AutoCloseable {
     String path = StorageSettings.storePath(config);
     system = process.newActorSystem("recovery", config);
     try {
-      store = RocksDbStores.get(system).open(path);
-      cleanup = new RocksDbCleanup(system, path);
+      NodeStores stores = NodeEnvironment.of(system).stores();
+      store = stores.open(system, path);
+      cleanup = stores.cleanup(system, path);
       settings = StorageSettings.settled(config, store.directory(), firstReplica);
     } catch (RuntimeException e) {
       terminate();

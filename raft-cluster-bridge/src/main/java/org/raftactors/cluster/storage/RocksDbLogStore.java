@@ -10,9 +10,10 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
-import org.raftactors.persistence.rocksdb.RocksDbCleanup;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.environment.NodeStores;
+import org.raftactors.cluster.environment.StoreCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
 import org.raftactors.persistence.rocksdb.StorePressure;
 
@@ -25,7 +26,7 @@ public final class RocksDbLogStore implements LogStore {
       Set.of(RocksDbWriteHints.MARKED, RocksDbWriteHints.RESERVED);
 
   private final RocksDbStore store;
-  private final RocksDbCleanup cleanup;
+  private final StoreCleanup cleanup;
   private final Function<String, Optional<String>> lost;
   private final MissedEnd missedEnd;
   private final BooleanSupplier mayPromise;
@@ -56,8 +57,9 @@ public final class RocksDbLogStore implements LogStore {
     this.lost = lost;
     this.missedEnd = missedEnd;
     String path = StorageSettings.storePath(system.settings().config());
-    this.store = RocksDbStores.get(system).store(path);
-    this.cleanup = new RocksDbCleanup(system, path);
+    NodeStores stores = NodeEnvironment.of(system).stores();
+    this.store = stores.store(system, path);
+    this.cleanup = stores.cleanup(system, path);
     this.usesReserve = false;
   }
 

@@ -1,0 +1,76 @@
+package org.raftactors.cluster.environment;
+
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.setup.Setup;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * The parts of a node that a simulation replaces by models.
+ *
+ * <p>An actor system uses the instance in its {@code ActorSystemSetup}, or else the instance of its
+ * process. Recovery and inspection begin without an actor system, so they always use the instance
+ * of their process. A simulation supplies that through {@link ProcessEnvironment#shared}.
+ */
+public final class NodeEnvironment extends Setup {
+
+  private static final NodeEnvironment REAL = new NodeEnvironment(new RealStores());
+
+  private final NodeStores stores;
+
+  private NodeEnvironment(NodeStores stores) {
+    this.stores = stores;
+  }
+
+  /**
+   * Returns the environment in which nothing is replaced.
+   *
+   * @return the environment
+   */
+  public static NodeEnvironment real() {
+    return REAL;
+  }
+
+  /**
+   * Returns the environment of a typed or classic actor system.
+   *
+   * @param system a typed or classic actor system
+   * @return the environment
+   */
+  public static NodeEnvironment of(ClassicActorSystemProvider system) {
+    return system
+        .classicSystem()
+        .settings()
+        .setup()
+        .get(NodeEnvironment.class)
+        .orElseGet(() -> of(ProcessEnvironment.of(system)));
+  }
+
+  /**
+   * Returns the environment of a process.
+   *
+   * @param process the process
+   * @return the environment
+   */
+  public static NodeEnvironment of(ProcessEnvironment process) {
+    return process.shared(NodeEnvironment.class, NodeEnvironment::real);
+  }
+
+  /**
+   * Returns a copy of this environment with other stores.
+   *
+   * @param replacement the stores to use
+   * @return the copy
+   */
+  public NodeEnvironment withStores(NodeStores replacement) {
+    return new NodeEnvironment(replacement);
+  }
+
+  /**
+   * Returns the access to the store of the node.
+   *
+   * @return the stores
+   */
+  public NodeStores stores() {
+    return stores;
+  }
+}
