@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.raftactors.core.PeerStatus;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ final class Statuses {
         false);
   }
 
-  private static PartitionStatus.Peer peer(CoreStatus.Peer peer) {
+  private static PartitionStatus.Peer peer(PeerStatus peer) {
     return new PartitionStatus.Peer(
         peer.replica(), peer.state(), peer.matchIndex(), peer.inflightBytes());
   }

@@ -49,18 +49,5 @@ public record CoreStatus(
     Configuration configuration,
     long configurationIndex,
     boolean caughtUp,
-    List<Peer> peers,
-    boolean asleep) {
-
-  /**
-   * The leader's view of one follower.
-   *
-   * @param replica the follower
-   * @param state PROBE, REPLICATE or SNAPSHOT
-   * @param matchIndex highest index known to be durable there
-   * @param nextIndex the next index to send
-   * @param inflightBytes bytes sent but not acknowledged
-   */
-  public record Peer(
-      ReplicaId replica, String state, long matchIndex, long nextIndex, long inflightBytes) {}
-}
+    List<PeerStatus> peers,
+    boolean asleep) {}

@@ -474,12 +474,12 @@ final class Replication {
     return Collections.unmodifiableMap(silences);
   }
 
-  List<CoreStatus.Peer> describe() {
-    List<CoreStatus.Peer> peers = new ArrayList<>();
+  List<PeerStatus> describe() {
+    List<PeerStatus> peers = new ArrayList<>();
     followers.forEach(
         (replica, progress) ->
             peers.add(
-                new CoreStatus.Peer(
+                new PeerStatus(
                     replica,
                     progress.state().name(),
                     progress.matchIndex(),

@@ -1,5 +1,6 @@
 package org.raftactors.core.script;
 
+import org.raftactors.core.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ final class Describe {
             + (status.base().index() > 0 ? " base=" + status.base() : "")
             + (status.installing() ? " installing" : "")
             + machine(replica));
-    for (CoreStatus.Peer peer : status.peers()) {
+    for (PeerStatus peer : status.peers()) {
       lines.add(
           "  "
               + peer.replica()

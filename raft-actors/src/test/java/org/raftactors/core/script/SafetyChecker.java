@@ -1,5 +1,6 @@
 package org.raftactors.core.script;
 
+import org.raftactors.core.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -190,7 +191,7 @@ final class SafetyChecker {
       Require.that(
           status.last().index() >= before.last().index(), "leader %s cut its log", replica.id());
     }
-    for (CoreStatus.Peer peer : status.peers()) {
+    for (PeerStatus peer : status.peers()) {
       for (ScriptReplica follower : all) {
         boolean follows =
             follower.id().equals(peer.replica()) && follower.disk().hardState().term() <= term;
