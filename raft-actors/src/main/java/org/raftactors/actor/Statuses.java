@@ -1,12 +1,12 @@
 package org.raftactors.actor;
 
-import org.raftactors.core.PeerStatus;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.CoreStatus;
+import org.raftactors.core.PeerStatus;
 import org.raftactors.core.Role;
 import org.raftactors.snapshot.SnapshotEvent;
 

@@ -1,6 +1,5 @@
 package org.raftactors.core;
 
-import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.SnapshotBase;
@@ -153,14 +152,5 @@ public sealed interface Effect {
      * @param effect to be executed after the step
      */
     void add(Effect effect);
-
-    /**
-     * Adds several.
-     *
-     * @param effects to be executed after the step, in order
-     */
-    default void addAll(List<? extends Effect> effects) {
-      effects.forEach(this::add);
-    }
   }
 }

@@ -278,10 +278,6 @@ final class ReplicaState {
     avoidsLeading = avoid;
   }
 
-  boolean isTimeLost() {
-    return timeLost;
-  }
-
   /** This leader got nowhere: others, who may, go first. */
   void stepAside() {
     asideFromTerm = term();

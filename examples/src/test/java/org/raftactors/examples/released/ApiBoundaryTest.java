@@ -28,7 +28,8 @@ class ApiBoundaryTest {
   private static final Pattern IMPORT =
       Pattern.compile("^import (?:static )?(org\\.raftactors\\S*\\.(\\w+));", Pattern.MULTILINE);
 
-  private static final Pattern NESTED_IN_RECORD = Pattern.compile("(?ms)^public record .*^  public (\\w+ )*(record|class|enum|interface) ");
+  private static final Pattern NESTED_IN_RECORD =
+      Pattern.compile("(?ms)^public record .*^  public (\\w+ )*(record|class|enum|interface) ");
 
   private static final List<Source> SOURCES = ApiList.sources();
   private static final List<Source> PUBLIC_TYPES = ApiList.publicTypes();
@@ -56,7 +57,8 @@ class ApiBoundaryTest {
   @Test
   void internalRecords_haveNoPublicNestedTypes_inMixedPackages() {
     assertThat(PUBLIC_TYPES)
-        .filteredOn(type -> API_PACKAGES.contains(type.packageName()) && !ApiList.contains(type.name()))
+        .filteredOn(
+            type -> API_PACKAGES.contains(type.packageName()) && !ApiList.contains(type.name()))
         .filteredOn(type -> NESTED_IN_RECORD.matcher(type.text()).find())
         .as("internal records beside API types; make their public nested types top-level")
         .isEmpty();

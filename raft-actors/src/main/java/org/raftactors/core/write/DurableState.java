@@ -59,29 +59,6 @@ public record DurableState(
   }
 
   /**
-   * The same, with a snapshot below it whose last entry may be later than all that was ever written
-   * here.
-   *
-   * @param timestampMillis of the last entry that the snapshot includes
-   * @return the state that a start goes on from
-   */
-  public DurableState withTimestampAtLeast(long timestampMillis) {
-    return timestampMillis <= lastTimestampMillis
-        ? this
-        : new DurableState(
-            hardState,
-            base,
-            terms,
-            configurations,
-            sequence,
-            commitHint,
-            timestampMillis,
-            writtenBytes,
-            firstHostedIndex,
-            lastHostedIndex);
-  }
-
-  /**
    * Returns whether the log consists of nothing but a snapshot of another replica. Where entries
    * were written, the sequence keeps a pair for the last of them, also when they are compacted.
    *

@@ -1,11 +1,11 @@
 package org.raftactors.core.script;
 
-import org.raftactors.core.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.CoreStatus;
 import org.raftactors.core.Effect;
+import org.raftactors.core.PeerStatus;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configurations;

@@ -1,6 +1,5 @@
 package org.raftactors.core.script;
 
-import org.raftactors.core.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.CoreStatus;
+import org.raftactors.core.PeerStatus;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;

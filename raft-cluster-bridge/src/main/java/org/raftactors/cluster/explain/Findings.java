@@ -94,10 +94,6 @@ final class Findings {
     return new Draft(code, severity, text);
   }
 
-  Draft critical(Code code, String text) {
-    return of(Severity.CRITICAL, code, text);
-  }
-
   Draft warning(Code code, String text) {
     return of(Severity.WARNING, code, text);
   }

@@ -17,76 +17,65 @@ public record Fault(long at, Kind kind, int target, long duration, long seed) {
   /** Kinds of faults. {@link #TRANSFER} and {@link #MEMBERS} are requests, planned like faults. */
   public enum Kind {
     /** The process is killed, and started again. */
-    CRASH(true),
+    CRASH,
     /** The replica is stopped in good order, and started again. */
-    STOP(true),
+    STOP,
     /** The power fails: all are killed, and started again. */
-    POWER_LOSS(true),
+    POWER_LOSS,
     /** The process does not run. */
-    PAUSE(true),
+    PAUSE,
     /** The clock jumps ahead; the process has not noticed that it was suspended. */
-    JUMP(true),
+    JUMP,
     /** No message reaches or leaves the replica. */
-    ISOLATE(true),
+    ISOLATE,
     /**
      * For longer than others need for an election, messages from and to the replica are lost or
      * come late, and so do its timers: it does not notice. Meanwhile it is asked.
      */
-    UNAWARE(true),
+    UNAWARE,
     /**
      * The replica is cut off until others have elected, and asked meanwhile; its disk hangs
      * perhaps. Soon after it is back, leadership is to be handed over to it.
      */
-    DEPOSE(true),
+    DEPOSE,
     /**
      * Leadership is to be handed over, and while that is under way something happens to one of
      * both.
      */
-    BROKEN_TRANSFER(true),
+    BROKEN_TRANSFER,
     /**
      * The replica falls silent, and all answers come later than others care to wait for their
      * election.
      */
-    LATE_ELECTION(true),
+    LATE_ELECTION,
     /** Leadership is handed over, and back; a part of all answers comes late, up to after that. */
-    REELECTION(true),
+    REELECTION,
     /** No message reaches the replica. */
-    DEAF(true),
+    DEAF,
     /** No message leaves the replica. */
-    MUTE(true),
+    MUTE,
     /** One link loses everything, in one direction. */
-    CUT(true),
+    CUT,
     /** Two sides that do not reach each other. */
-    PARTITION(true),
+    PARTITION,
     /** Two sides that reach the replica, but not each other. */
-    BRIDGE(true),
+    BRIDGE,
     /** Each reaches its neighbours only. */
-    RING(true),
+    RING,
     /** All links to the replica hold messages back until the end. */
-    CLOG(true),
+    CLOG,
     /** The disk answers no write. */
-    HANG(true),
+    HANG,
     /** The disk takes ten times as long. */
-    SLOW_DISK(true),
+    SLOW_DISK,
     /** The next write fails. */
-    FAILED_SYNC(true),
+    FAILED_SYNC,
     /** The state machine does nothing. */
-    SLOW_MACHINE(true),
+    SLOW_MACHINE,
     /** Leadership is to be handed over. */
-    TRANSFER(false),
+    TRANSFER,
     /** Other members are wanted. Controllers ask for them as often as the duration says. */
-    MEMBERS(false);
-
-    private final boolean harmful;
-
-    Kind(boolean harmful) {
-      this.harmful = harmful;
-    }
-
-    /** {@return true if it is a fault rather than a request} */
-    public boolean isHarmful() {
-      return harmful;
-    }
+    MEMBERS
   }
 
   @Override
