@@ -6,9 +6,9 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * Asks a leader for other members. Repeat it until the answer is {@link MembersResult.Done}: each
- * request takes the next step towards the members that it names, and changes nothing if they are
- * there.
+ * Asks a leader to change the members of its partition. Repeat it until the answer is {@link
+ * MembersResult.Done}: each request takes the next step towards the members that it names, and
+ * changes nothing if they are there.
  *
  * <p>To grow, start the new replicas ({@link ReplicaSpec#joining}), ask for them as learners, and
  * then as voters. To shrink, ask for those who are to stay; then stop the others, and end them

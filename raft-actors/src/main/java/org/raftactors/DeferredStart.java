@@ -4,9 +4,8 @@ import java.util.List;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * Surroundings of a replica that does not start with its actor, but with the first request, the
- * first message of a peer, or a {@link StartReplica}. Called on the replica's threads, so without
- * I/O.
+ * Callbacks for a replica that does not start with its actor, but with the first request, the first
+ * message of a peer, or a {@link StartReplica}. Called on the replica's threads, so without I/O.
  */
 public interface DeferredStart {
 

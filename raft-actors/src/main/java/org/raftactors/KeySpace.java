@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places of keys in a cluster. Each key has a position from 0 to 2<sup>64</sup>-1, an unsigned
- * number, and each partition holds a range of positions. The partitions that a cluster is created
- * with divide the key space evenly, in the order of their ids.
+ * Maps keys to the positions by which they are assigned to partitions. Each key has a position from
+ * 0 to 2<sup>64</sup>-1, an unsigned number, and each partition holds a range of positions. The
+ * partitions that a cluster is created with divide the key space evenly, in the order of their ids.
  *
  * <p>Positions are the same on every node and in every release: data would be out of reach
  * otherwise. The hash of a key is FNV-1a with 64 bits over its UTF-8, finished by the mixing

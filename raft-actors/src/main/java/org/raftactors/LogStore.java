@@ -7,9 +7,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Services of the storage behind a journal that not every Pekko journal offers. A lambda implements
- * only {@link #isDamage}; the other methods have defaults, of which {@link #destroy} and {@link
- * #delete} go through the journal plugin.
+ * Gives a replica the operations on its log that a Pekko journal does not offer. A lambda
+ * implements only {@link #isDamage}; the other methods have defaults, of which {@link #destroy} and
+ * {@link #delete} go through the journal plugin.
  */
 @FunctionalInterface
 public interface LogStore {

@@ -6,8 +6,8 @@ import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * A look at one replica. Replicas make it, and later releases tell more: read it by its accessors
- * rather than by record patterns.
+ * The status of one replica at one moment. Replicas make it, and later releases tell more: read it
+ * by its accessors rather than by record patterns.
  *
  * @param partition the partition
  * @param replica the replica

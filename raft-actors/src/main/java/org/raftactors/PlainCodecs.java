@@ -5,7 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Codecs for values that hardly need any. */
+/** Codecs for simple values, such as text and byte arrays. */
 public final class PlainCodecs {
 
   /** Text as UTF-8. */

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes commands for the log, and makes sure that what enters it can be read back: one that
- * cannot would stop every replica that is to apply it.
+ * Encodes a command and checks that it can be decoded again, because an unreadable command in the
+ * log would stop every replica.
  *
  * <p>A command that comes back as another one is told once for each class, by a warning: a codec
  * may leave out on purpose what the state machine does not need.

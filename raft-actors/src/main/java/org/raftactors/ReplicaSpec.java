@@ -5,7 +5,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * Identity of a replica, and of those that it begins with.
+ * The identity of a replica, and the initial members of its partition.
  *
  * @param clusterId names the cluster; replicas of different clusters never talk to each other
  * @param partition the partition

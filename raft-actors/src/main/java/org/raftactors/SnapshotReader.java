@@ -2,7 +2,10 @@ package org.raftactors;
 
 import java.io.InputStream;
 
-/** A state that a {@link SnapshotView} wrote once, perhaps on another replica. */
+/**
+ * Gives a state machine the snapshot that a {@link SnapshotView} wrote, possibly on another
+ * replica.
+ */
 public interface SnapshotReader {
 
   /**

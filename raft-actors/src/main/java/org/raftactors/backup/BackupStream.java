@@ -18,9 +18,8 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
- * A backup as it is being made: whoever reads the stream drives it, and no more than one buffer of
- * it is in memory. The snapshot of a partition is asked for when its turn comes, after all bytes of
- * the one before.
+ * Produces a backup as it is read, with no more than one buffer in memory. The snapshot of a
+ * partition is asked for when its turn comes, after all bytes of the one before.
  *
  * <p>States: header; for each partition waiting for its snapshot (a byte that means nothing is
  * handed out every few seconds, for connections that must not be silent) and copying it; trailer;

@@ -1,9 +1,9 @@
 package org.raftactors.core;
 
 /**
- * The numbers that the protocol needs. Durations are in nanoseconds of the monotonic clock that
- * also gives the core its time. {@link org.raftactors.PartitionSettings#of} reads them from the
- * configuration.
+ * The timeouts and size limits of the Raft protocol. Durations are in nanoseconds of the monotonic
+ * clock that also gives the core its time. {@link org.raftactors.PartitionSettings#of} reads them
+ * from the configuration.
  *
  * @param electionTimeoutMin a follower that hears no leader for this long may ask for an election;
  *     also the window of leader stickiness, check-quorum and leadership transfer

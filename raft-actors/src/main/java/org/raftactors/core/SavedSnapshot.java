@@ -4,7 +4,8 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.write.DurableState;
 
 /**
- * A snapshot of the state machine that is durable here, and what of the log may go because of it.
+ * Describes a durable snapshot of a replica, and the part of the log that may be deleted because of
+ * it.
  *
  * @param base position and configuration of the snapshot: the state in it is as of exactly there
  * @param oldestRetainedIndex the index of the oldest snapshot that is kept beside it: the log must

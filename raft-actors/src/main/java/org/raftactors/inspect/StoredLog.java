@@ -17,8 +17,8 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 
 /**
- * The log of a replica, added up from its saved state and its events as a start does it. Damage
- * ends the reading: the state is then the one before it. Entries stay on disk.
+ * The log of a stopped replica, rebuilt from its saved state and its events as a start would
+ * rebuild it. Damage ends the reading: the state is then the one before it. Entries stay on disk.
  */
 public final class StoredLog {
 

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings {@code raft-actors.security} of an actor system at work. A thread of its own reads
- * the files again, if there are any: a busy application must not delay a revocation. Nothing is
- * durable. Thread-safe.
+ * Applies the settings of {@code raft-actors.security} in an actor system, and reports their state.
+ * A thread of its own reads the files again, if there are any: a busy application must not delay a
+ * revocation. Nothing is durable. Thread-safe.
  */
 public final class Security implements Extension {
 

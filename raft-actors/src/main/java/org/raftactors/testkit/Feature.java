@@ -1,6 +1,6 @@
 package org.raftactors.testkit;
 
-/** Something that a simulation uses besides plain proposals and reads. More may be added. */
+/** A feature that a simulation uses besides plain proposals and reads. More may be added. */
 public enum Feature {
   /** Commands go through a session, several at a time, and are repeated until they are answered. */
   SESSIONS,

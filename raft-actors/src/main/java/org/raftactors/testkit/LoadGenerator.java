@@ -3,8 +3,8 @@ package org.raftactors.testkit;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes what the simulated clients do. All randomness must come from the given generator, so that a
- * seed can be repeated.
+ * Generates the commands and queries of the simulated clients. All randomness must come from the
+ * given generator, so that a seed can be repeated.
  *
  * @param <C> commands
  * @param <Q> queries

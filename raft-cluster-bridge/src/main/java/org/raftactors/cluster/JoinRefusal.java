@@ -1,7 +1,8 @@
 package org.raftactors.cluster;
 
 /**
- * Reasons for which a cluster does not take a node in, see {@link NodeStartException#joinRefusal}.
+ * The reasons for which a cluster refuses a node that wants to join; see {@link
+ * NodeStartException#joinRefusal}.
  */
 public enum JoinRefusal {
   /** The node's id belongs to another disk. */

@@ -4,8 +4,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node cannot take part as it is: a setting is wrong, its store cannot be opened, or its data is
- * not what its cluster knows it by. The message says what was found where, and what to do.
+ * A node cannot start, because a setting is wrong, its store cannot be opened, or its data differs
+ * from what the cluster knows about the node. The message says what was found where, and what to
+ * do.
  */
 public final class NodeStartException extends RuntimeException {
 

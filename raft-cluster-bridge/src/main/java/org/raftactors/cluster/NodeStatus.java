@@ -1,8 +1,8 @@
 package org.raftactors.cluster;
 
 /**
- * View of a node by the Pekko cluster. Advice only: it decides about no quorum, and partitions
- * elect and serve without it.
+ * The state of a node as the Pekko cluster sees it. Advice only: it decides about no quorum, and
+ * partitions elect and serve without it.
  *
  * @param node the node
  * @param host host name or address of its remoting

@@ -4,8 +4,8 @@ import org.raftactors.Codecs;
 import org.raftactors.StateMachineFactory;
 
 /**
- * The application of a node: the state machine of an application, and how its commands, queries and
- * results are encoded. The same on every node.
+ * The state machine that a node runs, together with the codecs of its commands, queries and
+ * results. The same on every node.
  *
  * @param codecs of commands, queries and results
  * @param factory makes the state machine of each partition

@@ -4,7 +4,7 @@ import java.util.List;
 import org.raftactors.PartitionId;
 
 /**
- * A node takes part in its cluster.
+ * The result of a start: the node now takes part in its cluster.
  *
  * @param node the node
  * @param clusterId the cluster, minted when it was created

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.raftactors.core.log.Payload;
 
 /**
- * The payload of an entry of the kind {@code HOSTED}. All but {@link Plain} and {@link Open} may be
- * in the log any number of times, and have their effect once.
+ * The payload of a log entry for a session, a request id, a ticket or a timer. All but {@link
+ * Plain} and {@link Open} may be in the log any number of times, and have their effect once.
  */
 public sealed interface HostedEntry {
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 
 /**
- * The table's answer to an entry.
+ * The outcome of applying a {@link HostedEntry}.
  *
  * @param kind its meaning
  * @param result the encoded result with {@link Kind#RESULT}, otherwise null; not to be changed

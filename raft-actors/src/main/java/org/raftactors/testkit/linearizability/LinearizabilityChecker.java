@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether a history is linearizable: the search of Wing and Gong, which tries the orders
- * that real time allows, with Lowe's memory of the configurations that led nowhere, for each part
- * of the object by itself.
+ * Decides whether a history of operations is linearizable. It uses the search of Wing and Gong,
+ * which tries the orders that real time allows, with Lowe's memory of the configurations that led
+ * nowhere, for each part of the object by itself.
  *
  * <p>The problem is hard: keep few operations per part (a few hundred), few at a time (ten), few
  * with unknown outcomes, and write unique values, so that a wrong answer has no innocent

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Verifies one given order of a history, in linear time: whoever knows in which order operations
- * took effect, for instance from a log, need not have it searched for. An order that passes proves
- * that the history is linearizable; one that does not proves nothing.
+ * Checks in linear time that a given order of operations, such as that of a log, explains a
+ * history. An order that passes proves that the history is linearizable; one that does not proves
+ * nothing.
  */
 public final class Witness {
 

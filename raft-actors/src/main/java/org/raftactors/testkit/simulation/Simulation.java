@@ -12,9 +12,9 @@ import org.raftactors.testkit.simulation.world.Trace;
 import org.raftactors.testkit.simulation.world.World;
 
 /**
- * Plays schedules: a whole cluster of the production core in one thread and in virtual time, with a
- * network, disks, clocks, processes and clients that go wrong as one seed says. The same seed plays
- * the same schedule, event by event, on every machine.
+ * Simulates a cluster of the protocol core in one thread and in virtual time, with faults of the
+ * network, disks, clocks, processes and clients that a seed determines. The same seed plays the
+ * same schedule, event by event, on every machine.
  *
  * <p>After every step of every replica the safety of the cluster is judged; at the end all heals,
  * must come to rest, and what the clients saw must be linearizable.

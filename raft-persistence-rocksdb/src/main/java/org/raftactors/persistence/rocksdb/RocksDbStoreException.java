@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something the store could not do. The message names the directory or the setting, the cause, and
- * what to do; the reason lets a program decide.
+ * An operation of the store has failed. The message names the directory or the setting, the cause,
+ * and what to do; the reason lets a program decide.
  */
 public final class RocksDbStoreException extends RuntimeException {
 

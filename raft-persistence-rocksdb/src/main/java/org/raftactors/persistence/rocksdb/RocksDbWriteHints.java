@@ -1,9 +1,9 @@
 package org.raftactors.persistence.rocksdb;
 
 /**
- * Tags by which an event asks the journal for more than it does for others. A typed actor gives
- * them with {@code EventSourcedBehavior.tagsFor}, others by an event adapter that returns a {@code
- * Tagged} event. They are not stored. A write of several events has the hints of all of them.
+ * Tags with which an event asks the journal for special treatment. A typed actor gives them with
+ * {@code EventSourcedBehavior.tagsFor}, others by an event adapter that returns a {@code Tagged}
+ * event. They are not stored. A write of several events has the hints of all of them.
  */
 public final class RocksDbWriteHints {
 

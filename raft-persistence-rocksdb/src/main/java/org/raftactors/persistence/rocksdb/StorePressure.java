@@ -1,8 +1,8 @@
 package org.raftactors.persistence.rocksdb;
 
 /**
- * Room that the disk of a store has left, in steps in which whoever writes should hold back. Each
- * step includes the ones before it.
+ * The shortage of space on a store's disk, in steps that tell writers when to hold back. Each step
+ * includes the ones before it.
  */
 public enum StorePressure {
   /** Nothing to hold back for. */

@@ -3,7 +3,7 @@ package org.raftactors.admin.auth;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Levels of access. Each includes those before it. */
+/** The levels of access that a token can grant. Each includes those before it. */
 public enum Access {
   /** Health checks and the files of the page; needs no token. */
   PUBLIC,

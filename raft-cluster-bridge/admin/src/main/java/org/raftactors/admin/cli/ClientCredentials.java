@@ -12,7 +12,8 @@ import javax.net.ssl.TrustManager;
 import org.raftactors.security.TextFile;
 
 /**
- * The CAs that a command line trusts and the token that it shows, as its environment names them.
+ * The trusted certificate authorities and the bearer token of a command-line client, as its
+ * environment variables name them.
  */
 public final class ClientCredentials {
 
