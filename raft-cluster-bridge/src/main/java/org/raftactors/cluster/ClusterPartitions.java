@@ -38,6 +38,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Outlook;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The partitions of the cluster, and requests to change them, which any node takes. Obtained from
@@ -60,6 +61,7 @@ public final class ClusterPartitions {
   private static final String NOT_RUNNING =
       "the node that was asked has not started, or has stopped: ask another one";
 
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final Supplier<Optional<MapChanges>> changes;
   private final ReportPolls reports;
@@ -75,12 +77,14 @@ public final class ClusterPartitions {
       Addresses addresses,
       Supplier<Optional<MapChanges>> changes) {
     ReplicaQuestions replicas = new ReplicaQuestions(system, routes);
+    this.process = ProcessEnvironment.of(system);
     this.state = state;
     this.changes = changes;
     this.reports = new ReportPolls(system, state, addresses);
     this.maps = MapListeners.of(state);
     this.plans = new PlanWatch(state, replicas);
-    this.preflight = new Preflight(state, replicas, reports, settings.reshape().mergeMaxBytes());
+    this.preflight =
+        new Preflight(process, state, replicas, reports, settings.reshape().mergeMaxBytes());
     maps.follow(Runnable::run, plans::note, state.stopped());
   }
 
@@ -287,7 +291,7 @@ public final class ClusterPartitions {
    * @return the state of the plan then, or a refusal; {@link #whenDone} tells how it ends
    */
   public CompletionStage<PartitionChange> cancel(long plan) {
-    long end = System.nanoTime() + ChangeOutcomes.PATIENCE.toNanos();
+    long end = process.nanoTime() + ChangeOutcomes.PATIENCE.toNanos();
     return request(wishes -> wishes.cancel(plan))
         .thenCompose(
             answer ->
@@ -299,7 +303,7 @@ public final class ClusterPartitions {
                             preflight.replicas(),
                             plans,
                             open.plan(),
-                            Duration.ofNanos(end - System.nanoTime()))
+                            Duration.ofNanos(end - process.nanoTime()))
                         .run()
                     : CompletableFuture.completedStage(answer));
   }
@@ -348,7 +352,7 @@ public final class ClusterPartitions {
   public CompletionStage<Placement> placement() {
     return latestMap()
         .thenCompose(confirmed -> reports.refresh())
-        .thenApplyAsync(fresh -> placement(state.map()));
+        .thenApplyAsync(fresh -> placement(state.map()), process.executor());
   }
 
   private Placement placement(ClusterMap map) {
@@ -412,7 +416,7 @@ public final class ClusterPartitions {
    * @return ends the events before the node does
    */
   public Subscription subscribe(Executor executor, Consumer<PartitionEvent> listener) {
-    PartitionFeed feed = new PartitionFeed(executor, listener);
+    PartitionFeed feed = new PartitionFeed(process, executor, listener);
     feed.begin(state, this::latestMap, maps);
     return feed;
   }

@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,13 +34,16 @@ import org.raftactors.core.hosted.ResultList;
  * outcomes. Arguments are checked and encoded on the calling thread. Used by many threads.
  */
 final class HostedRequests<C, R> {
-  private static final HybridClock CLOCK = new HybridClock();
-  private static final SecureRandom RANDOM = new SecureRandom();
+
   private static final Duration LONGEST_TICKET = Duration.ofDays(365);
   private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T23:59:59Z");
 
   private final ClientEngine engine;
   private final HostedGate gate;
+
+  /** Stamps the tickets of all clients in the process. */
+  private final HybridClock clock;
+
   private final Codecs<C, ?, R> codecs;
 
   private final Function<? super C, String> typeOf;
@@ -56,6 +58,7 @@ final class HostedRequests<C, R> {
 
   HostedRequests(ClientEngine engine, LevelGate gate, Codecs<C, ?, R> codecs) {
     this.engine = engine;
+    this.clock = engine.process().shared(HybridClock.class, HybridClock::new);
     this.gate = gate;
     this.codecs = codecs;
 
@@ -70,6 +73,7 @@ final class HostedRequests<C, R> {
       HostedRequests<C, R> other, Function<? super C, String> typeOf, HostedScope scope) {
     this.scope = scope;
     this.engine = other.engine;
+    this.clock = other.clock;
     this.gate = other.gate;
     this.codecs = other.codecs;
 
@@ -145,7 +149,10 @@ final class HostedRequests<C, R> {
           "time to live " + timeToLive + " must be from 1 ms to 365 days");
     }
     Body body = body(command);
-    Id id = new Id(CLOCK.next(System.currentTimeMillis()), RANDOM.nextLong());
+    Id id =
+        new Id(
+            clock.next(engine.process().currentTimeMillis()),
+            engine.process().secureRandom().nextLong());
     long keep = keepMillis(within);
     return send(
             withTickets,
@@ -170,7 +177,7 @@ final class HostedRequests<C, R> {
     if (answer.outcome().kind() == Outcome.Kind.ABSENT) {
       return new TicketOutcome.NotFound<>(); // a made-up stamp must not move the clock
     }
-    CLOCK.observe(ticket.stamp());
+    clock.observe(ticket.stamp());
     return switch (answer.outcome().kind()) {
       case ROLLED_BACK -> new TicketOutcome.RolledBack<>();
       case EXPIRED -> new TicketOutcome.Expired<>();
@@ -210,8 +217,9 @@ final class HostedRequests<C, R> {
         .thenApply(end -> outcome(end, answer -> answer.outcome().kind() == Outcome.Kind.DONE));
   }
 
-  private static Id randomId() {
-    return new Id(RANDOM.nextLong(), RANDOM.nextLong());
+  private Id randomId() {
+    return new Id(
+        engine.process().secureRandom().nextLong(), engine.process().secureRandom().nextLong());
   }
 
   /** An id must outlive all copies of its request. */

@@ -2,11 +2,10 @@ package org.raftactors.cluster;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +52,7 @@ import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +69,8 @@ final class NodeLifecycle {
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
+  private final ProcessEnvironment process;
+
   private final NodeSettings settings;
   private volatile PartitionSettings partitionSettings;
   private final Addresses addresses;
@@ -78,7 +80,7 @@ final class NodeLifecycle {
   private final Backups backups;
   private final LeaderBalancing balancing;
   private final AtomicBoolean startCalled = new AtomicBoolean();
-  private final Map<ClientEngine, Boolean> clients = new WeakHashMap<>();
+  private final Set<ClientEngine> clients;
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
   private volatile @Nullable RocksDbLogStore logStore;
@@ -96,13 +98,15 @@ final class NodeLifecycle {
       Routes routes) {
     this.routes = routes;
     this.system = system;
+    this.process = ProcessEnvironment.of(system);
+    this.clients = process.newWeakSet();
     this.settings = settings;
     this.partitionSettings = partitionSettings;
     this.addresses = addresses;
     this.state = state;
     this.backups =
         new Backups(system, settings, this::partitionSettings, addresses, state, this::changes);
-    this.balancing = new LeaderBalancing(BalanceSettings.read(system.settings().config()));
+    this.balancing = new LeaderBalancing(process, BalanceSettings.read(system.settings().config()));
     this.missedEnd =
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
@@ -145,9 +149,7 @@ final class NodeLifecycle {
 
   /** Closes a client when the node stops, at once if it has. */
   void closeWithNode(ClientEngine client) {
-    synchronized (clients) {
-      clients.put(client, true);
-    }
+    clients.add(client);
     if (state.stopped().isDone()) {
       client.close();
     }
@@ -157,7 +159,7 @@ final class NodeLifecycle {
     Preconditions.check(system, settings);
     RocksDbStores stores = RocksDbStores.get(system);
     String path = StorageSettings.storePath(system.settings().config());
-    Path directory = Path.of(StorageSettings.storeDirectory(system.settings().config()));
+    Path directory = process.path(StorageSettings.storeDirectory(system.settings().config()));
     EmptyStart.check(settings, directory);
     // Before there is a store: a node that is refused for its backup leaves the directory empty.
     restoration =
@@ -166,6 +168,7 @@ final class NodeLifecycle {
     store = stores.store(path); // also one that does not open has something to say
     RocksDbStore opened =
         new StoreOpening<>(
+                process,
                 () -> stores.open(path),
                 this::isStopping,
                 OPENING_PAUSE.toMillis(),
@@ -272,7 +275,7 @@ final class NodeLifecycle {
             state,
             leader -> shutDown(new RaftNode.OtherCluster(leader)),
             this::onQuarantined,
-            System.nanoTime());
+            process.nanoTime());
     synchronized (this) {
       if (stopping) {
         throw new NodeStartException("node " + settings.self() + " was stopped while it started");
@@ -385,9 +388,7 @@ final class NodeLifecycle {
     clients().forEach(ClientEngine::close);
   }
 
-  private Set<ClientEngine> clients() {
-    synchronized (clients) {
-      return Set.copyOf(clients.keySet());
-    }
+  private List<ClientEngine> clients() {
+    return List.copyOf(clients);
   }
 }

@@ -1,11 +1,10 @@
 package org.raftactors.cluster;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,6 +16,7 @@ import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Follows one node through its stages by polling, one poll at a time, until it is done, this node
@@ -27,16 +27,18 @@ final class ProgressWatch {
   private static final NodeProgress DONE = new NodeProgress(Stage.DONE, 0);
 
   /** Outlives the actor system, whose end has to be reported, too. */
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+  private static final Duration PAUSE = Duration.ofMillis(250);
 
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final NodeId node;
   private final Consumer<NodeProgress> listener;
   private final CompletableFuture<Done> result = new CompletableFuture<>();
   private @Nullable NodeProgress last;
 
-  ProgressWatch(NodeState state, NodeId node, Consumer<NodeProgress> listener) {
+  ProgressWatch(
+      ProcessEnvironment process, NodeState state, NodeId node, Consumer<NodeProgress> listener) {
+    this.process = process;
     this.state = state;
     this.node = node;
     this.listener = listener;
@@ -139,7 +141,7 @@ final class ProgressWatch {
                   if (failure != null) {
                     result.completeExceptionally(failure);
                   } else if (!result.isDone()) {
-                    LATER.execute(() -> poll(look));
+                    process.delayed(PAUSE).execute(() -> poll(look));
                   }
                 });
     return result;

@@ -27,6 +27,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The nodes of the cluster, and requests to change them, which any node takes. Obtained from {@link
@@ -44,13 +45,16 @@ public final class RaftCluster {
   private final Supplier<Optional<MapChanges>> changes;
   private final Supplier<CompletionStage<Boolean>> ready;
   private final ClusterPartitions partitions;
+  private final ProcessEnvironment process;
 
   RaftCluster(
+      ProcessEnvironment process,
       NodeState state,
       ClusterReports reports,
       Supplier<Optional<MapChanges>> changes,
       Supplier<CompletionStage<Boolean>> ready,
       ClusterPartitions partitions) {
+    this.process = process;
     this.state = state;
     this.reports = reports;
     this.changes = changes;
@@ -184,7 +188,7 @@ public final class RaftCluster {
    *     given; fails if it is refused or stops. Cancelling it ends only the reports
    */
   public CompletionStage<Done> whenJoined(Consumer<NodeProgress> stages) {
-    return new ProgressWatch(state, state.presence().self(), stages).joined(ready);
+    return new ProgressWatch(process, state, state.presence().self(), stages).joined(ready);
   }
 
   /**
@@ -195,7 +199,7 @@ public final class RaftCluster {
    * @return completes when the node is gone; fails if it stays, or this node stops before
    */
   public CompletionStage<Done> whenLeft(NodeId node, Consumer<NodeProgress> stages) {
-    return new ProgressWatch(state, node, stages).left();
+    return new ProgressWatch(process, state, node, stages).left();
   }
 
   /**
@@ -207,7 +211,7 @@ public final class RaftCluster {
    *     node stops before
    */
   public CompletionStage<Done> whenDrained(NodeId node, Consumer<NodeProgress> stages) {
-    return new ProgressWatch(state, node, stages).drained(reports);
+    return new ProgressWatch(process, state, node, stages).drained(reports);
   }
 
   /**

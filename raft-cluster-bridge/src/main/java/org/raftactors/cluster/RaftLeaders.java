@@ -25,6 +25,8 @@ import org.raftactors.cluster.node.MapListeners;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 
 /**
  * The leaders of the partitions: waits for them, and runs work beside those on this node. Obtained
@@ -50,7 +52,7 @@ public final class RaftLeaders {
   private final NodeState state;
   private final MapListeners maps;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
-  private final Set<LeaderWait> waits = ConcurrentHashMap.newKeySet();
+  private final Set<LeaderWait> waits;
   private final AtomicLong registrations = new AtomicLong();
 
   RaftLeaders(
@@ -59,14 +61,18 @@ public final class RaftLeaders {
       Duration longestDrain,
       NodeState state,
       ReplicaFinder replicas) {
+    ProcessEnvironment process = ProcessEnvironment.of(system);
     this.system = system;
+    this.waits = process.newConcurrentSet();
     this.settings = settings;
     this.longestDrain = longestDrain;
     this.replicas = replicas;
     this.state = state;
     this.maps = MapListeners.of(state);
     // The scheduler drops their next rounds then.
-    var unused = system.getWhenTerminated().thenRun(() -> waits.forEach(LeaderWait::abandon));
+    var unused =
+        Stages.plain(system.getWhenTerminated(), process.executor())
+            .thenRun(() -> waits.forEach(LeaderWait::abandon));
   }
 
   /**

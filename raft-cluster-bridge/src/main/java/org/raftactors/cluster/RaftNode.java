@@ -14,7 +14,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.Alarms;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -26,6 +25,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.node.Addresses;
 import org.raftactors.cluster.node.ClusterReports;
@@ -43,6 +43,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingNames;
 import org.raftactors.snapshot.TimerLimit;
 
@@ -158,7 +159,7 @@ public final class RaftNode implements Extension {
     RefusedStart.nodeIsMade();
     this.system = system;
     Config config = system.settings().config();
-    this.settings = NodeSettings.read(config);
+    this.settings = ProcessEnvironment.of(system).call(() -> NodeSettings.read(config));
     this.partitionSettings = StorageSettings.partitionSettings(config);
     SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());
@@ -172,6 +173,7 @@ public final class RaftNode implements Extension {
     this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
     this.cluster =
         new RaftCluster(
+            ProcessEnvironment.of(system),
             state,
             new ClusterReports(system, state, addresses),
             lifecycle::changes,
@@ -359,8 +361,7 @@ public final class RaftNode implements Extension {
         ? CompletableFuture.completedStage(
             new SnapshotResult.NotTaken(
                 SnapshotResult.Reason.RESTORING, "no replica of " + partition + " runs here"))
-        : AskPattern.ask(
-            replica.get(), TakeSnapshot::asItIs, TimerLimit.cut(within), system.scheduler());
+        : DirectAsk.detached(replica.get(), TakeSnapshot::asItIs, TimerLimit.cut(within), system);
   }
 
   /**

@@ -35,6 +35,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Reports the leaders of this node, and has the last word on each transfer from or to it. It reads
@@ -67,7 +68,8 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   private final RocksDbStore store;
   private final Monitor monitor;
   private final Leaderships leaderships;
-  private final long epoch = System.nanoTime();
+  private final ProcessEnvironment process;
+  private final long epoch;
   private long activity = -1;
   private long quietPolls;
 
@@ -78,12 +80,15 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
       NodeState state,
       RocksDbStore store) {
     super(context);
+    this.process = ProcessEnvironment.of(context.getSystem());
+    this.epoch = process.nanoTime();
     this.settings = settings;
     this.balancing = balancing;
     this.state = state;
     this.store = store;
     this.monitor = Monitor.get(context.getSystem());
-    this.leaderships = new Leaderships(state.presence().self(), settings, new Random());
+    this.leaderships =
+        new Leaderships(state.presence().self(), settings, new Random(process.random().nextLong()));
   }
 
   static Behavior<Command> create(
@@ -236,6 +241,6 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   }
 
   private long now() {
-    return System.nanoTime() - epoch;
+    return process.nanoTime() - epoch;
   }
 }

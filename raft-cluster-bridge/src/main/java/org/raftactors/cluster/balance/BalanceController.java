@@ -17,7 +17,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -30,6 +29,7 @@ import org.raftactors.cluster.balance.BalanceMessage.Polled;
 import org.raftactors.cluster.balance.BalanceMessage.Reply;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceStep.Transfer;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.node.Addresses;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.BalanceSettings;
@@ -37,6 +37,7 @@ import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
 
 /**
@@ -79,7 +80,8 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   private final Addresses addresses;
   private final Monitor monitor;
   private final Pacing pacing;
-  private final long epoch = System.nanoTime();
+  private final ProcessEnvironment process;
+  private final long epoch;
   private final Map<NodeId, ActorRef<BalanceAgent.Command>> agents = new HashMap<>();
   private final Map<NodeId, Long> reportNumbers = new HashMap<>();
   private final Deque<BalanceStep> waiting = new ArrayDeque<>();
@@ -94,6 +96,8 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
       NodeState state,
       Addresses addresses) {
     super(context);
+    this.process = ProcessEnvironment.of(context.getSystem());
+    this.epoch = process.nanoTime();
     this.timers = timers;
     this.settings = settings;
     this.balancing = balancing;
@@ -165,11 +169,11 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
 
   /** A node that is silent takes no part; it does not count as one that leads nothing. */
   private CompletableFuture<Optional<LeaderReport>> reportOf(NodeId node, boolean detailed) {
-    return AskPattern.<BalanceAgent.Command, Polled>ask(
-            agents.get(node),
+    return DirectAsk.<BalanceAgent.Command, Polled>stage(
+            Objects.requireNonNull(agents.get(node)),
             replyTo -> new Poll(detailed, replyTo),
             POLL_PATIENCE,
-            getContext().getSystem().scheduler())
+            getContext().getSystem())
         .thenApply(polled -> polled.report().filter(report -> report.node().equals(node)))
         .exceptionally(silence -> Optional.empty())
         .toCompletableFuture();
@@ -215,14 +219,15 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
     NodeId receiver = isOffer ? transfer.to() : transfer.from();
     long report = Objects.requireNonNull(reportNumbers.get(receiver));
     getContext()
-        .ask(
-            Reply.class,
-            agents.get(receiver),
-            BalanceAgent.TRANSFER_PATIENCE.plus(POLL_PATIENCE),
-            replyTo ->
-                isOffer
-                    ? new Offer(report, transfer.partition(), transfer.load(), replyTo)
-                    : new Give(report, transfer.partition(), transfer.to(), replyTo),
+        .pipeToSelf(
+            DirectAsk.<BalanceAgent.Command, Reply>stage(
+                Objects.requireNonNull(agents.get(receiver)),
+                replyTo ->
+                    isOffer
+                        ? new Offer(report, transfer.partition(), transfer.load(), replyTo)
+                        : new Give(report, transfer.partition(), transfer.to(), replyTo),
+                BalanceAgent.TRANSFER_PATIENCE.plus(POLL_PATIENCE),
+                getContext().getSystem()),
             (reply, silence) ->
                 new Replied(step, request, reply == null ? Verdict.FAILED : reply.verdict()));
   }
@@ -282,6 +287,6 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   }
 
   private long now() {
-    return System.nanoTime() - epoch;
+    return process.nanoTime() - epoch;
   }
 }

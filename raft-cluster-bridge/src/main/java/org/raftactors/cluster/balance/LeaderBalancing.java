@@ -3,7 +3,6 @@ package org.raftactors.cluster.balance;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -14,6 +13,7 @@ import org.raftactors.cluster.node.Addresses;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The part of one node in spreading leaders: starts it, and ends it before a stop. For any thread.
@@ -23,12 +23,15 @@ public final class LeaderBalancing {
   /** Time within which a leadership that was accepted arrives, as a rule. */
   private static final Duration ARRIVAL = Duration.ofMillis(500);
 
+  private final ProcessEnvironment process;
   private final BalanceSettings settings;
   private boolean stopping;
-  private long arrivalsEndAt = System.nanoTime();
+  private long arrivalsEndAt;
 
   /** Of a node that has not started. */
-  public LeaderBalancing(BalanceSettings settings) {
+  public LeaderBalancing(ProcessEnvironment process, BalanceSettings settings) {
+    this.process = process;
+    this.arrivalsEndAt = process.nanoTime();
     this.settings = settings;
   }
 
@@ -56,11 +59,11 @@ public final class LeaderBalancing {
    */
   public synchronized CompletionStage<Done> stop() {
     stopping = true;
-    long left = arrivalsEndAt - System.nanoTime();
+    long left = arrivalsEndAt - process.nanoTime();
     return left <= 0
         ? CompletableFuture.completedFuture(Done.getInstance())
-        : new CompletableFuture<Done>()
-            .completeOnTimeout(Done.getInstance(), left, TimeUnit.NANOSECONDS);
+        : process.completeOnTimeout(
+            new CompletableFuture<>(), Done.getInstance(), Duration.ofNanos(left));
   }
 
   synchronized boolean isStopping() {
@@ -69,7 +72,7 @@ public final class LeaderBalancing {
 
   /** Announces a leadership. Returns false if the node stops. */
   synchronized boolean admit() {
-    arrivalsEndAt = System.nanoTime() + ARRIVAL.toNanos();
+    arrivalsEndAt = process.nanoTime() + ARRIVAL.toNanos();
     return !stopping;
   }
 }

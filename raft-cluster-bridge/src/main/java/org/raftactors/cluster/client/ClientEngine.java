@@ -157,6 +157,11 @@ public final class ClientEngine {
     return result;
   }
 
+  /** Returns the environment of the process in which this client runs. */
+  public ProcessEnvironment process() {
+    return environment.process();
+  }
+
   /** Settings of hosted requests. */
   public ExactlyOnceSettings exactlyOnce() {
     return exactlyOnce;

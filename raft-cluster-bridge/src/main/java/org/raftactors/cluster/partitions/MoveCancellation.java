@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
@@ -18,6 +16,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MoveStep;
 import org.raftactors.core.Role;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One request to give up a move. The map has no command for that, so the node that took the request
@@ -26,9 +25,9 @@ import org.raftactors.core.Role;
  */
 public final class MoveCancellation {
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final MapChanges changes;
   private final ReplicaQuestions replicas;
@@ -45,12 +44,13 @@ public final class MoveCancellation {
       PlanWatch plans,
       PartitionPlan move,
       Duration within) {
+    this.process = ProcessEnvironment.of(replicas.system());
     this.state = state;
     this.changes = changes;
     this.replicas = replicas;
     this.plans = plans;
     this.move = move;
-    this.end = System.nanoTime() + within.toNanos();
+    this.end = process.nanoTime() + within.toNanos();
   }
 
   /** Runs it, once. The hold keeps balancing from beginning the same move again. */
@@ -106,7 +106,7 @@ public final class MoveCancellation {
 
   private CompletionStage<PartitionChange> again() {
     return CompletableFuture.completedStage(this)
-        .thenComposeAsync(MoveCancellation::attempt, LATER);
+        .thenComposeAsync(MoveCancellation::attempt, process.delayed(PAUSE));
   }
 
   private PartitionChange unfinished(String silent) {
@@ -120,6 +120,6 @@ public final class MoveCancellation {
   }
 
   private Duration left() {
-    return Duration.ofNanos(end - System.nanoTime());
+    return Duration.ofNanos(end - process.nanoTime());
   }
 }

@@ -1,10 +1,10 @@
 package org.raftactors.cluster.partitions;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -15,6 +15,7 @@ import org.raftactors.cluster.node.MapListeners;
 import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,16 +27,18 @@ import org.slf4j.LoggerFactory;
 public final class PartitionFeed implements ClusterPartitions.Subscription {
 
   private static final Logger logger = LoggerFactory.getLogger(PartitionFeed.class);
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+  private static final Duration PAUSE = Duration.ofMillis(250);
 
+  private final ProcessEnvironment process;
   private final Executor executor;
   private final Consumer<PartitionEvent> listener;
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private @Nullable ClusterMap told;
 
   /** Makes a feed that has not begun. */
-  public PartitionFeed(Executor executor, Consumer<PartitionEvent> listener) {
+  public PartitionFeed(
+      ProcessEnvironment process, Executor executor, Consumer<PartitionEvent> listener) {
+    this.process = process;
     this.executor = executor;
     this.listener = listener;
   }
@@ -57,7 +60,7 @@ public final class PartitionFeed implements ClusterPartitions.Subscription {
                           map -> tell(map.version() < first.version() ? first : map),
                           closed);
                     } else {
-                      LATER.execute(() -> begin(state, latest, maps));
+                      process.delayed(PAUSE).execute(() -> begin(state, latest, maps));
                     }
                   });
     }

@@ -22,6 +22,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One request on its way to the system partition: judged by the latest map, checked, given its
@@ -34,6 +35,7 @@ public final class PartitionRequest {
   /** Subject of the sentence about a level that is not reached. */
   public static final String FEATURES = "changes of partitions";
 
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final MapChanges changes;
   private final Preflight preflight;
@@ -48,11 +50,12 @@ public final class PartitionRequest {
   /** Makes a request whose time begins now. */
   public PartitionRequest(
       NodeState state, MapChanges changes, Preflight preflight, PlanWatch plans, Duration within) {
+    this.process = preflight.process();
     this.state = state;
     this.changes = changes;
     this.preflight = preflight;
     this.plans = plans;
-    this.end = System.nanoTime() + within.toNanos();
+    this.end = process.nanoTime() + within.toNanos();
   }
 
   /** Runs it, once. */
@@ -102,7 +105,7 @@ public final class PartitionRequest {
       return changes.change(map -> state.placement().hold(map, move.partition()), left());
     } else if (command instanceof SystemCommand.PlanMerge merge) {
       List<PartitionId> ids = Stream.of(merge.one(), merge.other()).sorted().toList();
-      return new SurvivorGrowth(state, changes, ids.get(1), ids.get(0)).run(left());
+      return new SurvivorGrowth(process, state, changes, ids.get(1), ids.get(0)).run(left());
     }
     return CompletableFuture.completedStage(ready);
   }
@@ -161,6 +164,6 @@ public final class PartitionRequest {
   }
 
   private Duration left() {
-    return Duration.ofNanos(end - System.nanoTime());
+    return Duration.ofNanos(end - process.nanoTime());
   }
 }

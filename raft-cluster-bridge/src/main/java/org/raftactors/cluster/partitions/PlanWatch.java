@@ -1,5 +1,6 @@
 package org.raftactors.cluster.partitions;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -8,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
@@ -18,6 +18,7 @@ import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Tells how far plans are. The map keeps no move that has ended, so this node remembers the last
@@ -29,6 +30,7 @@ public final class PlanWatch {
   private static final long FIRST_PAUSE_MILLIS = 10;
   private static final long LONGEST_PAUSE_MILLIS = 250;
 
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final ReplicaQuestions replicas;
 
@@ -40,6 +42,7 @@ public final class PlanWatch {
 
   /** Watches the maps that {@link #note} gets. */
   public PlanWatch(NodeState state, ReplicaQuestions replicas) {
+    this.process = ProcessEnvironment.of(replicas.system());
     this.state = state;
     this.replicas = replicas;
     this.newest = state.map();
@@ -88,13 +91,17 @@ public final class PlanWatch {
       MappedPartition partition = state.map().partition(begun.plan().partition());
       if (partition != null) {
         // A replica that has not been spawned yet never answers.
-        return replicas
-            .ask(partition.id(), new ReplicaId(partition.lastReplica()))
-            .toCompletableFuture()
-            .completeOnTimeout(Optional.empty(), LONGEST_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+        return process
+            .completeOnTimeout(
+                replicas
+                    .ask(partition.id(), new ReplicaId(partition.lastReplica()))
+                    .toCompletableFuture(),
+                Optional.empty(),
+                Duration.ofMillis(LONGEST_PAUSE_MILLIS))
             .thenApplyAsync(
                 status ->
-                    Optional.of(new PartitionChange.Begun(withTransfer(begun.plan(), status))));
+                    Optional.of(new PartitionChange.Begun(withTransfer(begun.plan(), status))),
+                process.executor());
       }
     }
     return CompletableFuture.completedStage(found);
@@ -150,8 +157,7 @@ public final class PlanWatch {
                     } else if (failure != null) {
                       result.completeExceptionally(failure);
                     } else if (!result.isDone()) {
-                      Executor later =
-                          CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
+                      Executor later = process.delayed(Duration.ofMillis(pauseMillis));
                       pauseMillis = Math.min(pauseMillis * 3 / 2, LONGEST_PAUSE_MILLIS);
                       await(
                           CompletableFuture.completedStage(id)

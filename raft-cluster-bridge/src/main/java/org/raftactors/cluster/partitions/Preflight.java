@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -23,6 +21,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.Role;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Finds what the map cannot know, and what would make the cluster give a plan up. It spares the
@@ -32,10 +31,13 @@ import org.raftactors.core.Role;
  * @param mergeMaxBytes the largest source of a merge
  */
 public record Preflight(
-    NodeState state, ReplicaQuestions replicas, ReportPolls reports, long mergeMaxBytes) {
+    ProcessEnvironment process,
+    NodeState state,
+    ReplicaQuestions replicas,
+    ReportPolls reports,
+    long mergeMaxBytes) {
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** Longest wait for one state machine of the partitions to start, or for a leader. */
   private static final Duration START = Duration.ofSeconds(10);
@@ -53,14 +55,14 @@ public record Preflight(
     } else if (command instanceof SystemCommand.Remove remove) {
       return stillLed(
           PartitionViews.find(map, remove.partition()).orElseThrow(),
-          System.nanoTime() + START.toNanos());
+          process.nanoTime() + START.toNanos());
     }
     return CompletableFuture.completedStage(Optional.empty());
   }
 
   private CompletionStage<Optional<PartitionChange>> checkReshaping(
       ClusterMap map, SystemCommand command, PartitionId... ids) {
-    return divisible(partitions(map, ids), System.nanoTime() + START.toNanos())
+    return divisible(partitions(map, ids), process.nanoTime() + START.toNanos())
         .thenCombine(
             reports.refresh(List.of(ids)),
             (refusal, fresh) ->
@@ -103,9 +105,9 @@ public record Preflight(
               if (statuses.stream().anyMatch(status -> status.role() == Role.LEADER)) {
                 return CompletableFuture.completedStage(Optional.of(Wishes.busy(partition)));
               }
-              return 2 * silent < partition.replicas().size() && System.nanoTime() - end < 0
+              return 2 * silent < partition.replicas().size() && process.nanoTime() - end < 0
                   ? CompletableFuture.completedStage(partition)
-                      .thenComposeAsync(same -> stillLed(same, end), LATER)
+                      .thenComposeAsync(same -> stillLed(same, end), process.delayed(PAUSE))
                   : CompletableFuture.completedStage(Optional.empty());
             });
   }
@@ -132,9 +134,9 @@ public record Preflight(
                   || statuses.stream().anyMatch(each -> each.divisible().isPresent())) {
                 return CompletableFuture.completedStage(refusal);
               }
-              return System.nanoTime() - end < 0
+              return process.nanoTime() - end < 0
                   ? CompletableFuture.completedStage(partitions)
-                      .thenComposeAsync(same -> divisible(same, end), LATER)
+                      .thenComposeAsync(same -> divisible(same, end), process.delayed(PAUSE))
                   : CompletableFuture.completedStage(
                       refused(
                           Reason.UNREACHABLE,

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MoveStep;
@@ -55,8 +55,8 @@ public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {
     if (replica == null) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return AskPattern.<RaftPartition.Command, PartitionStatus>ask(
-            replica, Describe::new, PATIENCE, system.scheduler())
+    return DirectAsk.<RaftPartition.Command, PartitionStatus>detached(
+            replica, Describe::new, PATIENCE, system)
         .handle(
             (status, silence) -> {
               if (status != null && status.deferred()) {

@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeState;
@@ -14,6 +12,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Objections;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Gives the survivor of a merge as many voters as the source has, before the merge begins. No
@@ -21,10 +20,13 @@ import org.raftactors.cluster.system.SystemCommand;
  * Only the higher replication factor is durable, which the merge would give the survivor anyway.
  */
 record SurvivorGrowth(
-    NodeState state, MapChanges changes, PartitionId source, PartitionId survivor) {
+    ProcessEnvironment process,
+    NodeState state,
+    MapChanges changes,
+    PartitionId source,
+    PartitionId survivor) {
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** Part of the request's time that is kept for proposing the merge. */
   private static final Duration RESERVE = Duration.ofSeconds(5);
@@ -35,7 +37,7 @@ record SurvivorGrowth(
     if (fewerCopies(map).isEmpty()) {
       return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
     }
-    long end = System.nanoTime() + within.minus(RESERVE).toNanos();
+    long end = process.nanoTime() + within.minus(RESERVE).toNanos();
     return changes
         .change(this::higherFactor, within)
         .thenCompose(
@@ -58,8 +60,9 @@ record SurvivorGrowth(
     MappedPartition growing = map.partition(survivor);
     if (growing == null || (fewerCopies(map).isEmpty() && growing.move().isEmpty())) {
       return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
-    } else if (System.nanoTime() - end < 0) {
-      return CompletableFuture.completedStage(end).thenComposeAsync(this::awaitVoters, LATER);
+    } else if (process.nanoTime() - end < 0) {
+      return CompletableFuture.completedStage(end)
+          .thenComposeAsync(this::awaitVoters, process.delayed(PAUSE));
     }
     return CompletableFuture.completedStage(
         new SystemAnswer.Refused(

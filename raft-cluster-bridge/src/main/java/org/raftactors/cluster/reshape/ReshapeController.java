@@ -20,6 +20,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.node.Addresses;
 import org.raftactors.cluster.node.MapChanges;
 import org.raftactors.cluster.node.NodeState;
@@ -33,6 +34,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
 
 /**
@@ -75,6 +77,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
 
   private final TimerScheduler<Event> timers;
   private final Duration giveUpAfter;
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final Addresses addresses;
   private final MapChanges changes;
@@ -93,6 +96,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       Addresses addresses,
       MapChanges changes) {
     super(context);
+    this.process = ProcessEnvironment.of(context.getSystem());
     this.timers = timers;
     this.giveUpAfter = giveUpAfter;
     this.state = state;
@@ -140,11 +144,9 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
 
   private void askRole(ActorRef<RaftPartition.Command> system) {
     getContext()
-        .ask(
-            PartitionStatus.class,
-            system,
-            PATIENCE,
-            Describe::new,
+        .pipeToSelf(
+            DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
+                system, Describe::new, PATIENCE, getContext().getSystem()),
             (status, silence) -> {
               if (status == null) {
                 return Signal.SILENT;
@@ -157,7 +159,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
 
   private Behavior<Event> onLeads() {
     for (Plan plan : state.map().plans()) {
-      attempts.computeIfAbsent(plan.id(), id -> new PlanAttempt(System.nanoTime()));
+      attempts.computeIfAbsent(plan.id(), id -> new PlanAttempt(process.nanoTime()));
       if (!plan.equals(seen.put(plan.id(), plan))) {
         report(plan);
         decide(plan.id());
@@ -182,7 +184,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       return this;
     }
     attempt.beginRound();
-    timers.startSingleTimer(new Round(id), attempt.pause(System.nanoTime()));
+    timers.startSingleTimer(new Round(id), attempt.pause(process.nanoTime()));
     for (MappedNode node : nodesOf(map, plan)) {
       if (!state.presence().isPresent(node.id())) {
         attempt.absent(node.id());
@@ -206,12 +208,14 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     questions++;
     ActorRef<PlanAgent.Event> agent = addresses.service(node, PlanAgent.NAME);
     getContext()
-        .ask(
-            PlanMessage.Progress.class,
-            agent,
-            PATIENCE,
-            replyTo ->
-                new PlanMessage.Inquiry(state.clusterId(), plan.id(), plan.partitions(), replyTo),
+        .pipeToSelf(
+            DirectAsk.<PlanAgent.Event, PlanMessage.Progress>stage(
+                agent,
+                replyTo ->
+                    new PlanMessage.Inquiry(
+                        state.clusterId(), plan.id(), plan.partitions(), replyTo),
+                PATIENCE,
+                getContext().getSystem()),
             (progress, silence) -> new Heard(plan.id(), node.id(), progress));
   }
 
@@ -232,7 +236,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     if (attempt == null || plan == null) {
       return;
     }
-    PlanStep step = attempt.next(map, plan, giveUpAfter, System.nanoTime());
+    PlanStep step = attempt.next(map, plan, giveUpAfter, process.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
       state.placement().planWaits(id, attempt.describe(wait.reason()));
     } else if (step instanceof PlanStep.Append append && attempt.take(step)) {
@@ -250,12 +254,13 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       return; // it has left, and its successor makes another step
     }
     getContext()
-        .ask(
-            ReshapeResult.class,
-            addresses.replica(
-                Objects.requireNonNull(map.node(leader.node())), partition, leader.id()),
-            PATIENCE,
-            replyTo -> new Reshape(append.change(), replyTo),
+        .pipeToSelf(
+            DirectAsk.<RaftPartition.Command, ReshapeResult>stage(
+                addresses.replica(
+                    Objects.requireNonNull(map.node(leader.node())), partition, leader.id()),
+                replyTo -> new Reshape(append.change(), replyTo),
+                PATIENCE,
+                getContext().getSystem()),
             (result, silence) ->
                 new Answered(
                     plan,
@@ -291,7 +296,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       event
           .refusal()
           .ifPresent(reason -> state.placement().planWaits(event.plan(), attempt.describe(reason)));
-      timers.startSingleTimer(new Round(event.plan()), attempt.pause(System.nanoTime()));
+      timers.startSingleTimer(new Round(event.plan()), attempt.pause(process.nanoTime()));
     }
     return this;
   }

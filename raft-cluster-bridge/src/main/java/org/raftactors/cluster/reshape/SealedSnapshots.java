@@ -7,9 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
@@ -18,7 +16,9 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.backup.OwnSnapshots;
 import org.raftactors.cluster.backup.SnapshotLender;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.node.NodeState;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.TimerLimit;
@@ -37,13 +37,17 @@ final class SealedSnapshots implements SnapshotLender.Snapshots {
   private record Waiter(PartitionId partition, CompletableFuture<Boolean> isSealed) {}
 
   private final ActorSystem<?> system;
+  private final ProcessEnvironment process;
+
   private final PartitionSettings settings;
   private final NodeState state;
   private final Set<PartitionId> sealed = ConcurrentHashMap.newKeySet();
-  private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+  private final Set<Waiter> waiters;
 
   SealedSnapshots(ActorSystem<?> system, PartitionSettings settings, NodeState state) {
     this.system = system;
+    this.process = ProcessEnvironment.of(system);
+    this.waiters = process.newConcurrentSet();
     this.settings = settings;
     this.state = state;
   }
@@ -69,9 +73,8 @@ final class SealedSnapshots implements SnapshotLender.Snapshots {
     Waiter waiter = new Waiter(partition, new CompletableFuture<>());
     waiters.add(waiter);
     release();
-    return waiter
-        .isSealed()
-        .completeOnTimeout(false, SEAL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+    return process
+        .completeOnTimeout(waiter.isSealed(), false, SEAL_WAIT)
         .thenCompose(
             isSealed -> {
               waiters.remove(waiter);
@@ -87,8 +90,8 @@ final class SealedSnapshots implements SnapshotLender.Snapshots {
       PartitionId partition, NodeState.Replica replica, Duration within) {
     ReplicaSpec spec =
         new ReplicaSpec(state.clusterId(), partition, replica.id(), List.of(replica.id()));
-    return AskPattern.<RaftPartition.Command, SnapshotResult>ask(
-            replica.actor(), TakeSnapshot::asItIs, TimerLimit.cut(within), system.scheduler())
+    return DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
+            replica.actor(), TakeSnapshot::asItIs, TimerLimit.cut(within), system)
         .thenApplyAsync(
             result -> OwnSnapshots.open(system, settings, spec, result),
             SnapshotLimits.get(system).blocking());

@@ -1,11 +1,11 @@
 package org.raftactors.cluster.storage;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +24,7 @@ public final class StoreOpening<S> {
   /** Attempts between two lines in the log. */
   private static final int TELL_EVERY = 60;
 
+  private final ProcessEnvironment process;
   private final Supplier<S> store;
   private final BooleanSupplier stopping;
   private final long pauseMillis;
@@ -32,13 +33,19 @@ public final class StoreOpening<S> {
   /**
    * Does not open it yet.
    *
+   * @param process supplies the clock and the pauses
    * @param store opens it
    * @param stopping gives true once the node is to stop
    * @param pauseMillis between two attempts
    * @param closeTimeout longest wait for the previous process to close the store
    */
   public StoreOpening(
-      Supplier<S> store, BooleanSupplier stopping, long pauseMillis, Duration closeTimeout) {
+      ProcessEnvironment process,
+      Supplier<S> store,
+      BooleanSupplier stopping,
+      long pauseMillis,
+      Duration closeTimeout) {
+    this.process = process;
     this.store = store;
     this.stopping = stopping;
     this.pauseMillis = pauseMillis;
@@ -51,14 +58,14 @@ public final class StoreOpening<S> {
    * @throws RocksDbStoreException if it cannot be opened, or the node stops meanwhile
    */
   public S await() {
-    long begin = System.nanoTime();
+    long begin = process.nanoTime();
     for (int attempt = 0; ; attempt++) {
       try {
         return store.get();
       } catch (RocksDbStoreException e) {
         boolean full = e.reason() == Reason.NO_SPACE;
         boolean closing =
-            e.reason() == Reason.LOCKED && System.nanoTime() - begin < closeTimeout.toNanos();
+            e.reason() == Reason.LOCKED && process.nanoTime() - begin < closeTimeout.toNanos();
         if (!(full || closing) || stopping.getAsBoolean()) {
           throw e;
         }
@@ -83,7 +90,7 @@ public final class StoreOpening<S> {
 
   private void pause(RocksDbStoreException reason) {
     try {
-      TimeUnit.MILLISECONDS.sleep(pauseMillis);
+      process.sleep(Duration.ofMillis(pauseMillis));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw reason;

@@ -21,6 +21,7 @@ import org.raftactors.core.Role;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.process.ProcessEnvironment;
 
 class FitnessTest {
   private static final long SECOND = BalanceModel.SECOND;
@@ -125,7 +126,8 @@ class FitnessTest {
 
   @Test
   void nodeThatStops_admitsNothing() {
-    LeaderBalancing balancing = new LeaderBalancing(BalanceModel.DEFAULTS);
+    LeaderBalancing balancing =
+        new LeaderBalancing(ProcessEnvironment.real(), BalanceModel.DEFAULTS);
     assertThat(balancing.admit()).isTrue();
     var unused = balancing.stop();
     assertThat(balancing.admit()).isFalse();

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.process.ProcessEnvironment;
 
 class StoreOpeningTest {
 
@@ -21,6 +22,7 @@ class StoreOpeningTest {
 
   private StoreOpening<String> opening(Reason reason, int failures, Duration closeTimeout) {
     return new StoreOpening<>(
+        ProcessEnvironment.real(),
         () -> {
           if (attempts.getAndIncrement() < failures) {
             throw new RocksDbStoreException(reason, null, "planned", null);
