@@ -27,6 +27,8 @@ public final class Batch {
   /** A cache, which is handed on to the next batch. */
   private @Nullable StoreContents contents;
 
+  private boolean announced;
+
   Batch(int id, UUID storeId) {
     this.id = id;
     this.storeId = storeId;
@@ -79,6 +81,13 @@ public final class Batch {
       contents = replayed;
     }
     return contents;
+  }
+
+  /** Returns true at the first call for a batch that has changes. */
+  boolean announce() {
+    boolean first = !announced && number > 0;
+    announced = true;
+    return first;
   }
 
   int id() {

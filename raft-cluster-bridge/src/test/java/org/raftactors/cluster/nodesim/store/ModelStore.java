@@ -40,7 +40,7 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
 
   private static final String MISSED_END =
       "The end of its log could not be read and was cut off: a write that a power cut interrupted,"
-          + " or an acknowledged one that was damaged.";
+          + " or an acknowledged one that was damaged. It is kept in %s.";
 
   private final Object lock;
   private final ProcessEnvironment process;
@@ -48,6 +48,7 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
   private final StoreRules rules;
   private final Path directory;
   private final ModelWriter writer;
+  private final String missedEnd;
   private volatile @Nullable ScrubReport lastScrub;
 
   ModelStore(
@@ -68,6 +69,7 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
     String mark = own.getString("mark-directory");
     Path markDirectory = mark.isBlank() ? directory : process.path(mark).toAbsolutePath();
     StoreFiles files = new StoreFiles(device.stores(), directory, markDirectory);
+    this.missedEnd = MISSED_END.formatted(files.unreadableEnd());
     this.writer = new ModelWriter(device, process, rules, directory, files);
   }
 
@@ -176,7 +178,7 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
     return locked(
         () ->
             writer.isOpen()
-                ? new StoreVerdict(StoreVerdict.Kind.SOUND, writer.lacksEnd() ? MISSED_END : "")
+                ? new StoreVerdict(StoreVerdict.Kind.SOUND, writer.lacksEnd() ? missedEnd : "")
                 : verdictOf(whyNotOpen()));
   }
 

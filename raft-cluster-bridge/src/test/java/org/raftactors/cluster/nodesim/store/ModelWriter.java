@@ -349,7 +349,7 @@ final class ModelWriter {
           Reason.DIRECTORY,
           "The files in %s were deleted or moved while the store was open.".formatted(directory));
     }
-    StoreFiles.createDirectory(directory);
+    SlotFile.createDirectory(directory);
     if (device.isLocked(directory, true)) {
       throw rules.locked();
     }

@@ -49,6 +49,7 @@ final class OpenLog implements AutoCloseable {
       throw rules.refused(verdict);
     }
     files.writeLastBatch(last);
+    device.durable(last); // This is news if the file system had failed to sync the batch.
     mark = marked == null ? new HighMark(0, true, last.storeId(), 0, 0) : marked;
     writeMark(false);
   }
@@ -73,12 +74,10 @@ final class OpenLog implements AutoCloseable {
   }
 
   void writeMark(boolean clean) throws IOException {
-    if (!isMarked() || mark.clean() != clean) {
-      HighMark next =
-          new HighMark(mark.count() + 1, clean, last.storeId(), last.number(), last.history());
-      files.writeMark(next);
-      mark = next;
-    }
+    HighMark next =
+        new HighMark(mark.count() + 1, clean, last.storeId(), last.number(), last.history());
+    files.writeMark(next);
+    mark = next;
   }
 
   /**

@@ -166,6 +166,8 @@ public final class StoreDevice {
   }
 
   void durable(Batch batch) {
-    observers.forEach(observer -> observer.accept(batch));
+    if (batch.announce()) {
+      observers.forEach(observer -> observer.accept(batch));
+    }
   }
 }
