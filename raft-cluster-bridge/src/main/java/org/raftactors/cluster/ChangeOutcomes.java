@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.raftactors.cluster.backup.Restoration;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.NotChangedException;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NotChangedException;
 import org.raftactors.cluster.system.SystemAnswer;
 
 /** Answers of the system partition as applications get them. */

@@ -15,12 +15,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.MapListeners;
-import org.raftactors.cluster.node.NodeRoutes;
-import org.raftactors.cluster.node.NodeState;
-import org.raftactors.cluster.node.ReportPolls;
+import org.raftactors.cluster.moves.ReportPolls;
 import org.raftactors.cluster.partitions.MoveCancellation;
 import org.raftactors.cluster.partitions.PartitionFeed;
 import org.raftactors.cluster.partitions.PartitionRequest;
@@ -31,11 +26,15 @@ import org.raftactors.cluster.partitions.Preflight;
 import org.raftactors.cluster.partitions.ReplicaQuestions;
 import org.raftactors.cluster.partitions.Wish;
 import org.raftactors.cluster.partitions.Wishes;
+import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.Outlook;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.MapListeners;
+import org.raftactors.cluster.state.NodeRoutes;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.Outlook;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.process.ProcessEnvironment;
@@ -74,13 +73,13 @@ public final class ClusterPartitions {
       NodeSettings settings,
       NodeState state,
       NodeRoutes routes,
-      Addresses addresses,
+      ReportPolls reports,
       Supplier<Optional<MapChanges>> changes) {
     ReplicaQuestions replicas = new ReplicaQuestions(system, routes);
     this.process = ProcessEnvironment.of(system);
     this.state = state;
     this.changes = changes;
-    this.reports = new ReportPolls(system, state, addresses);
+    this.reports = reports;
     this.maps = MapListeners.of(state);
     this.plans = new PlanWatch(state, replicas);
     this.preflight =
@@ -257,7 +256,7 @@ public final class ClusterPartitions {
                     wishes.create(
                         name,
                         factor,
-                        map -> state.placement().place(map, 1, Math.max(0, factor)).get(0))));
+                        map -> reports.placement().place(map, 1, Math.max(0, factor)).get(0))));
   }
 
   /**
@@ -299,6 +298,7 @@ public final class ClusterPartitions {
                         && open.plan().kind() == PartitionPlan.Kind.MOVE
                     ? new MoveCancellation(
                             state,
+                            reports.placement(),
                             changes.get().orElseThrow(),
                             preflight.replicas(),
                             plans,
@@ -356,7 +356,7 @@ public final class ClusterPartitions {
   }
 
   private Placement placement(ClusterMap map) {
-    Outlook outlook = state.placement().outlook(map);
+    Outlook outlook = reports.placement().outlook(map);
     return new Placement(
         map.isBalancing(),
         PlanViews.open(map),
@@ -396,7 +396,7 @@ public final class ClusterPartitions {
         changes.get(),
         started ->
             (on
-                    ? started.change(state.placement()::balance, within)
+                    ? started.change(reports.placement()::balance, within)
                     : started.raise(ClusterMap.RESHAPE_LEVEL, PartitionRequest.FEATURES, within))
                 .thenCompose(
                     first ->
@@ -431,7 +431,13 @@ public final class ClusterPartitions {
     return running()
         .map(
             started ->
-                new PartitionRequest(state, started, preflight, plans, ChangeOutcomes.PATIENCE)
+                new PartitionRequest(
+                        state,
+                        reports.placement(),
+                        started,
+                        preflight,
+                        plans,
+                        ChangeOutcomes.PATIENCE)
                     .run(wish))
         .orElseGet(
             () ->

@@ -2,8 +2,8 @@ package org.raftactors.cluster;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeState;
 
 /**
  * The deadline of requests whose caller names none. A node that creates a cluster alone first waits

@@ -20,7 +20,7 @@ import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
-import org.raftactors.cluster.node.LevelGate;
+import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;

@@ -24,25 +24,26 @@ import org.raftactors.cluster.balance.LeaderBalancing;
 import org.raftactors.cluster.client.BatchReplies;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.CertifiedNodes;
-import org.raftactors.cluster.node.EndedReplicas;
-import org.raftactors.cluster.node.FactsActor;
-import org.raftactors.cluster.node.HandOver;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.MoveController;
+import org.raftactors.cluster.hosting.EndedReplicas;
+import org.raftactors.cluster.hosting.HandOver;
+import org.raftactors.cluster.hosting.PartitionSpawner;
+import org.raftactors.cluster.hosting.SystemPartition;
+import org.raftactors.cluster.moves.MoveController;
+import org.raftactors.cluster.moves.ReportPolls;
 import org.raftactors.cluster.node.NodeActor;
-import org.raftactors.cluster.node.NodeCommand;
-import org.raftactors.cluster.node.NodeRoutes;
 import org.raftactors.cluster.node.NodeSetup;
-import org.raftactors.cluster.node.NodeState;
-import org.raftactors.cluster.node.PartitionSpawner;
 import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.RemotingGate;
-import org.raftactors.cluster.node.SystemPartition;
 import org.raftactors.cluster.reshape.Reshaping;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.CertifiedNodes;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeRoutes;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.status.FactsActor;
 import org.raftactors.cluster.storage.EmptyStart;
 import org.raftactors.cluster.storage.MissedEnd;
 import org.raftactors.cluster.storage.PassingFailure;
@@ -76,6 +77,7 @@ final class NodeLifecycle {
   private final Addresses addresses;
   private final NodeState state;
   private final Routes routes;
+  private final ReportPolls polls;
   private final MissedEnd missedEnd;
   private final Backups backups;
   private final LeaderBalancing balancing;
@@ -95,7 +97,9 @@ final class NodeLifecycle {
       PartitionSettings partitionSettings,
       Addresses addresses,
       NodeState state,
-      Routes routes) {
+      Routes routes,
+      ReportPolls polls) {
+    this.polls = polls;
     this.routes = routes;
     this.system = system;
     this.process = ProcessEnvironment.of(system);
@@ -125,7 +129,12 @@ final class NodeLifecycle {
     BatchReplies.get(system).tellRefusalsTo(state.lag()::refused);
     NodeRoutes.watch(
         state, system.executionContext(), () -> clients().forEach(ClientEngine::mapChanged));
-    FactsActor.start(system, state, this::store);
+    FactsActor.start(
+        system,
+        state,
+        this::store,
+        polls.placement()::facts,
+        settings.placement().reportInterval());
     // Not on a dispatcher that the application blocks, too: its threads may all wait for this node.
     return CompletableFuture.completedFuture(system)
         .thenAccept(RaftPartition::checkSharedSettings)
@@ -269,7 +278,8 @@ final class NodeLifecycle {
                 opened.storeId().toString(),
                 state,
                 addresses,
-                made),
+                made,
+                polls.placement()::planWaits),
             made,
             Objects.requireNonNull(restoration),
             state,
@@ -281,8 +291,7 @@ final class NodeLifecycle {
         throw new NodeStartException("node " + settings.self() + " was stopped while it started");
       }
       actor = system.systemActorOf(NodeActor.create(setup), Addresses.NODE, Props.empty());
-      system.systemActorOf(
-          MoveController.create(settings, state, addresses), "raft-moves", Props.empty());
+      system.systemActorOf(MoveController.create(settings, polls), "raft-moves", Props.empty());
       balancing.start(system, state, addresses, opened);
       backups.lend();
     }

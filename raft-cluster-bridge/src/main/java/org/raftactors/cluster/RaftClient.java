@@ -18,7 +18,7 @@ import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
 
 /**

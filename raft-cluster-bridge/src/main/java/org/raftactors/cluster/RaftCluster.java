@@ -17,10 +17,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.node.ClusterReports;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.partitions.PartitionViews;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.status.ClusterReports;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -41,6 +42,7 @@ import org.raftactors.process.ProcessEnvironment;
 public final class RaftCluster {
 
   private final NodeState state;
+  private final NodePlacement placement;
   private final ClusterReports reports;
   private final Supplier<Optional<MapChanges>> changes;
   private final Supplier<CompletionStage<Boolean>> ready;
@@ -50,12 +52,14 @@ public final class RaftCluster {
   RaftCluster(
       ProcessEnvironment process,
       NodeState state,
+      NodePlacement placement,
       ClusterReports reports,
       Supplier<Optional<MapChanges>> changes,
       Supplier<CompletionStage<Boolean>> ready,
       ClusterPartitions partitions) {
     this.process = process;
     this.state = state;
+    this.placement = placement;
     this.reports = reports;
     this.changes = changes;
     this.ready = ready;
@@ -229,7 +233,7 @@ public final class RaftCluster {
 
   private CompletionStage<ClusterChange> ifMayLeave(
       NodeId node, Supplier<CompletionStage<ClusterChange>> leave) {
-    Optional<String> objection = state.placement().objections(state.map()).toLeaving(node);
+    Optional<String> objection = placement.objections(state.map()).toLeaving(node);
     return ifUpgraded(
         () -> objection.map(text -> refused(ClusterChange.Reason.NEEDED, text)).orElseGet(leave));
   }

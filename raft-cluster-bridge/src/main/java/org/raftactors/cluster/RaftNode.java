@@ -27,14 +27,16 @@ import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.formation.PekkoCluster;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.ClusterReports;
-import org.raftactors.cluster.node.Health;
-import org.raftactors.cluster.node.NodeRoutes;
-import org.raftactors.cluster.node.NodeState;
-import org.raftactors.cluster.node.ReplicaRefs;
-import org.raftactors.cluster.node.ReplicaStatuses;
+import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.moves.ReportPolls;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeRoutes;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.ReplicaRefs;
+import org.raftactors.cluster.status.ClusterReports;
+import org.raftactors.cluster.status.Health;
+import org.raftactors.cluster.status.ReplicaStatuses;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
@@ -150,6 +152,7 @@ public final class RaftNode implements Extension {
   private final PartitionSettings partitionSettings;
   private final Addresses addresses;
   private final NodeState state;
+  private final NodePlacement placement;
   private final NodeRoutes routes;
   private final NodeLifecycle lifecycle;
   private final RaftLeaders leaders;
@@ -164,10 +167,12 @@ public final class RaftNode implements Extension {
     SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());
     this.state = new NodeState(settings);
+    this.placement = new NodePlacement(settings, state);
+    ReportPolls polls = new ReportPolls(system, state, addresses, placement);
     this.routes =
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
-        new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes);
+        new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
     Duration longestDrain = settings.reshape().giveUpAfter();
     this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
@@ -175,10 +180,11 @@ public final class RaftNode implements Extension {
         new RaftCluster(
             ProcessEnvironment.of(system),
             state,
+            placement,
             new ClusterReports(system, state, addresses),
             lifecycle::changes,
             this::ready,
-            new ClusterPartitions(system, settings, state, routes, addresses, lifecycle::changes));
+            new ClusterPartitions(system, settings, state, routes, polls, lifecycle::changes));
     Monitor.get(system)
         .nameNodes(
             id().value(), (partition, replica) -> nodeOf(partition, replica).map(NodeId::value));
@@ -483,7 +489,7 @@ public final class RaftNode implements Extension {
                           statuses,
                           starts(),
                           lifecycle.partitionSettings().snapshots().directory(),
-                          Health.byTheMap(state),
+                          Health.byTheMap(state, placement::nextChange),
                           lifecycle.store())
                       : List.of("a replica did not say how it is: " + failure);
               return new NodeHealth(true, problems.isEmpty(), problems);

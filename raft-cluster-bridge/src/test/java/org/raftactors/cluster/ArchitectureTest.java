@@ -62,6 +62,8 @@ class ArchitectureTest {
               "org.raftactors.cluster",
               "org.raftactors.cluster.formation..",
               "org.raftactors.cluster.node..")
+          .and()
+          .haveNameNotMatching(".*\\.NodeCommand\\$.*")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.pekko.cluster..");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.NodeProgress.Stage;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.formation.ClusterView;
-import org.raftactors.cluster.node.NodeCommand;
+import org.raftactors.cluster.state.NodeCommand;
 
 /** Requests to the cluster as a program makes them: their stages, refusals and freshness. */
 class ClusterRequestsTest {

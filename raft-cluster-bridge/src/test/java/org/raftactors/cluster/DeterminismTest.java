@@ -43,7 +43,9 @@ class DeterminismTest {
           "cluster.RefusedStart"); // its thread starts only with exit-jvm = on
 
   /** Packages that still use the JVM directly, and cannot be simulated until they stop. */
-  private static final List<String> NOT_CONVERTED = List.of("cluster.node");
+  private static final List<String> NOT_CONVERTED =
+      List.of(
+          "cluster.node", "cluster.state", "cluster.hosting", "cluster.status", "cluster.moves");
 
   private static final String FUTURE = "java.util.concurrent.(CompletableFuture|CompletionStage)";
 

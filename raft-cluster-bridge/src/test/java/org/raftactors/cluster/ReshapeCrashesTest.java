@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.GatedRegisters.Gate;
-import org.raftactors.cluster.system.MoveStep;
+import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.Plan.Phase;
 import org.raftactors.cluster.system.PlanStep;

@@ -20,8 +20,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.formation.PekkoCluster;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.NodeCommand;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.system.ClusterMap;
 
 class RollingRestartTest {

@@ -9,9 +9,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.NodeState;
 import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
 

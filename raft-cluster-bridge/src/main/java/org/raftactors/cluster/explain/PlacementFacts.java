@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.system.Intent;
+import org.raftactors.cluster.placement.Intent;
 
 /**
  * Reasons for waiting that only the node knows which leads the system partition.
@@ -24,7 +24,7 @@ public record PlacementFacts(List<Unbegun> unbegun, Map<Long, String> open) {
   /**
    * A change that waits.
    *
-   * @param obstacle name of an {@link org.raftactors.cluster.system.Intent.Obstacle}; later
+   * @param obstacle name of an {@link org.raftactors.cluster.placement.Intent.Obstacle}; later
    *     releases have more
    * @param cause the same for waits that are told together
    */

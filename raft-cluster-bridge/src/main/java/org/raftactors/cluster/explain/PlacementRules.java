@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
-import org.raftactors.cluster.system.Intent;
+import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;

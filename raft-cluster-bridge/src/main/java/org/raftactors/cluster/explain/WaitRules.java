@@ -2,7 +2,7 @@ package org.raftactors.cluster.explain;
 
 import java.util.Arrays;
 import org.raftactors.cluster.Finding.Severity;
-import org.raftactors.cluster.system.Intent.Obstacle;
+import org.raftactors.cluster.placement.Intent.Obstacle;
 
 /** Gives each change that cannot begin a severity and a remedy. */
 final class WaitRules {

@@ -26,6 +26,7 @@ import org.raftactors.cluster.rollback.KnownMark;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.storage.PassingFailure;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;

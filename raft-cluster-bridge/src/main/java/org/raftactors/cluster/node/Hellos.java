@@ -17,10 +17,15 @@ import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
 import org.raftactors.cluster.bootstrap.Strangers;
 import org.raftactors.cluster.formation.ClusterView;
-import org.raftactors.cluster.node.NodeCommand.Hello;
+import org.raftactors.cluster.hosting.Sleepers;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeCommand.Hello;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.monitoring.LogText;
@@ -83,6 +88,7 @@ final class Hellos {
       NodeSettings settings,
       Addresses addresses,
       NodeState state,
+      Sleepers sleepers,
       long run,
       StoreTeller stores) {
     this.log = log;
@@ -95,7 +101,7 @@ final class Hellos {
     this.map = state::map;
     this.newestVersion = state::newestVersion;
     this.presence = state.presence();
-    this.sleepers = state.sleepers();
+    this.sleepers = sleepers;
     this.following = new Following(log, addresses, state);
   }
 

@@ -23,9 +23,15 @@ import org.raftactors.cluster.bootstrap.ClusterEntry;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
+import org.raftactors.cluster.hosting.Hosting;
+import org.raftactors.cluster.hosting.Sleepers;
 import org.raftactors.cluster.rollback.MemoryOutput;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.state.ReplicaRefs;
+import org.raftactors.cluster.status.ClusterReports;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
@@ -82,6 +88,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     super(context);
     this.setup = setup;
     this.settings = setup.settings();
+    Sleepers sleepers = new Sleepers(settings.self(), settings.sleep(), setup.state()::map);
     this.hosting =
         new Hosting(
             context,
@@ -91,11 +98,12 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             setup.ending(),
             setup.merges(),
             new ReplicaRefs(settings.self(), setup.addresses(), setup.state()),
+            sleepers,
             setup.state());
     long presence = settings.helloInterval().multipliedBy(Presence.MISSED_HELLOS).toNanos();
     this.entering = new Entering(context, setup, presence);
     this.admissions = new Admissions(context, setup);
-    this.upkeep = new Upkeep(context, setup);
+    this.upkeep = new Upkeep(context, setup, sleepers);
     this.reports = new ClusterReports(context.getSystem(), setup.state(), setup.addresses());
     long run = ThreadLocalRandom.current().nextLong();
     this.rollbackGuard = new RollbackGuard(context, setup, entering.identity(), run, presence);
@@ -106,6 +114,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             settings,
             setup.addresses(),
             setup.state(),
+            sleepers,
             run,
             (to, address, answered) -> rollbackGuard.news(to, address, answered, now()));
     this.joiner = new ClusterJoiner(context, setup, presence);
@@ -114,7 +123,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     timers.startTimerWithFixedDelay(new NodeCommand.Tick(), settings.helloInterval());
   }
 
-  /** The behavior, to be spawned under the name {@link Addresses#NODE} below {@code /system}. */
+  /** The behavior, to be spawned under the name {@code Addresses.NODE} below {@code /system}. */
   public static Behavior<NodeCommand> create(NodeSetup setup) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new NodeActor(context, timers, setup)));

@@ -3,7 +3,14 @@ package org.raftactors.cluster.node;
 import java.util.function.Consumer;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Restoration;
+import org.raftactors.cluster.hosting.MergeWatch;
+import org.raftactors.cluster.hosting.PartitionSpawner;
+import org.raftactors.cluster.hosting.ReplicaEnding;
+import org.raftactors.cluster.hosting.SystemSpawner;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /**

@@ -28,6 +28,8 @@ import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.rollback.StoreNews.OtherRun;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodePlugins;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Whereabouts;

@@ -21,7 +21,13 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.formation.NameWatch;
+import org.raftactors.cluster.hosting.HandOver;
+import org.raftactors.cluster.hosting.Sleepers;
+import org.raftactors.cluster.hosting.Waker;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.state.MapCourier;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemCommand;
@@ -71,10 +77,10 @@ final class Upkeep {
 
   private volatile long kept;
 
-  Upkeep(ActorContext<NodeCommand> context, NodeSetup setup) {
+  Upkeep(ActorContext<NodeCommand> context, NodeSetup setup, Sleepers sleepers) {
     this.context = context;
     this.setup = setup;
-    this.waker = new Waker(context, setup);
+    this.waker = new Waker(context, setup.state(), setup.addresses(), setup.store(), sleepers);
     this.self = setup.settings().self();
     this.courier =
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);

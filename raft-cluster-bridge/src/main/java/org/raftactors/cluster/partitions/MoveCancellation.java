@@ -10,11 +10,12 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MoveStep;
 import org.raftactors.core.Role;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -29,6 +30,7 @@ public final class MoveCancellation {
 
   private final ProcessEnvironment process;
   private final NodeState state;
+  private final NodePlacement placement;
   private final MapChanges changes;
   private final ReplicaQuestions replicas;
   private final PlanWatch plans;
@@ -39,6 +41,7 @@ public final class MoveCancellation {
   /** Makes a request whose time begins now. */
   public MoveCancellation(
       NodeState state,
+      NodePlacement placement,
       MapChanges changes,
       ReplicaQuestions replicas,
       PlanWatch plans,
@@ -46,6 +49,7 @@ public final class MoveCancellation {
       Duration within) {
     this.process = ProcessEnvironment.of(replicas.system());
     this.state = state;
+    this.placement = placement;
     this.changes = changes;
     this.replicas = replicas;
     this.plans = plans;
@@ -56,7 +60,7 @@ public final class MoveCancellation {
   /** Runs it, once. The hold keeps balancing from beginning the same move again. */
   public CompletionStage<PartitionChange> run() {
     return changes
-        .change(map -> state.placement().hold(map, move.partition()), left())
+        .change(map -> placement.hold(map, move.partition()), left())
         .thenCompose(held -> attempt())
         .exceptionally(failure -> unfinished("the system partition"));
   }

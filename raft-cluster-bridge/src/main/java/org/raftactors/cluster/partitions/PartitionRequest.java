@@ -15,11 +15,12 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
 import org.raftactors.cluster.backup.Restoration;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.NodeState;
-import org.raftactors.cluster.node.NotChangedException;
+import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.NotChangedException;
 import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.process.ProcessEnvironment;
@@ -37,6 +38,7 @@ public final class PartitionRequest {
 
   private final ProcessEnvironment process;
   private final NodeState state;
+  private final NodePlacement placement;
   private final MapChanges changes;
   private final Preflight preflight;
   private final PlanWatch plans;
@@ -49,9 +51,15 @@ public final class PartitionRequest {
 
   /** Makes a request whose time begins now. */
   public PartitionRequest(
-      NodeState state, MapChanges changes, Preflight preflight, PlanWatch plans, Duration within) {
+      NodeState state,
+      NodePlacement placement,
+      MapChanges changes,
+      Preflight preflight,
+      PlanWatch plans,
+      Duration within) {
     this.process = preflight.process();
     this.state = state;
+    this.placement = placement;
     this.changes = changes;
     this.preflight = preflight;
     this.plans = plans;
@@ -102,7 +110,7 @@ public final class PartitionRequest {
   /** Makes the changes that have to come before a move or a merge. */
   private CompletionStage<SystemAnswer> makeWay(SystemCommand command, SystemAnswer ready) {
     if (command instanceof SystemCommand.Assign move) {
-      return changes.change(map -> state.placement().hold(map, move.partition()), left());
+      return changes.change(map -> placement.hold(map, move.partition()), left());
     } else if (command instanceof SystemCommand.PlanMerge merge) {
       List<PartitionId> ids = Stream.of(merge.one(), merge.other()).sorted().toList();
       return new SurvivorGrowth(process, state, changes, ids.get(1), ids.get(0)).run(left());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;

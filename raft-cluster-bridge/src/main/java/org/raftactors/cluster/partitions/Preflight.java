@@ -12,11 +12,11 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
-import org.raftactors.cluster.node.NodeState;
-import org.raftactors.cluster.node.ReportPolls;
+import org.raftactors.cluster.moves.ReportPolls;
+import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.SystemCommand;
@@ -70,7 +70,7 @@ public record Preflight(
   }
 
   private Optional<PartitionChange> objection(ClusterMap map, SystemCommand command) {
-    return state
+    return reports
         .placement()
         .objections(map)
         .to(command)

@@ -15,9 +15,9 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.client.DirectAsk;
-import org.raftactors.cluster.node.NodeRoutes;
+import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MoveStep;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Asks replicas on any node for their status, and leaders for other members. Keeps nothing. */

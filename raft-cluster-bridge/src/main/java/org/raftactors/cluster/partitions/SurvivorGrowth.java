@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.Objections;
+import org.raftactors.cluster.system.MergeCopies;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.process.ProcessEnvironment;
@@ -74,6 +74,6 @@ record SurvivorGrowth(
   private Optional<String> fewerCopies(ClusterMap map) {
     MappedPartition from = map.partition(source);
     MappedPartition to = map.partition(survivor);
-    return from == null || to == null ? Optional.empty() : Objections.fewerCopies(from, to);
+    return from == null || to == null ? Optional.empty() : MergeCopies.fewerCopies(from, to);
   }
 }

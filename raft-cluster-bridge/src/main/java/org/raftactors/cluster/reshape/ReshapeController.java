@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -21,9 +22,9 @@ import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -81,6 +82,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private final NodeState state;
   private final Addresses addresses;
   private final MapChanges changes;
+  private final BiConsumer<Long, String> waits;
   private final Map<Long, PlanAttempt> attempts = new HashMap<>();
 
   /** The plans of these attempts, as they were seen last. */
@@ -94,7 +96,8 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       Duration giveUpAfter,
       NodeState state,
       Addresses addresses,
-      MapChanges changes) {
+      MapChanges changes,
+      BiConsumer<Long, String> waits) {
     super(context);
     this.process = ProcessEnvironment.of(context.getSystem());
     this.timers = timers;
@@ -102,18 +105,23 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     this.state = state;
     this.addresses = addresses;
     this.changes = changes;
+    this.waits = waits;
     context.pipeToSelf(state.stopped(), (done, failure) -> Signal.STOP);
     timers.startSingleTimer(Signal.LOOK, PAUSE);
   }
 
   static Behavior<Event> create(
-      Duration giveUpAfter, NodeState state, Addresses addresses, MapChanges changes) {
+      Duration giveUpAfter,
+      NodeState state,
+      Addresses addresses,
+      MapChanges changes,
+      BiConsumer<Long, String> waits) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new ReshapeController(
-                        context, timers, giveUpAfter, state, addresses, changes)));
+                        context, timers, giveUpAfter, state, addresses, changes, waits)));
   }
 
   @Override
@@ -238,9 +246,9 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     }
     PlanStep step = attempt.next(map, plan, giveUpAfter, process.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
-      state.placement().planWaits(id, attempt.describe(wait.reason()));
+      waits.accept(id, attempt.describe(wait.reason()));
     } else if (step instanceof PlanStep.Append append && attempt.take(step)) {
-      state.placement().planWaits(id, attempt.describe(attempt.awaitedEntry(append)));
+      waits.accept(id, attempt.describe(attempt.awaitedEntry(append)));
       append(map, id, append);
     } else if (step instanceof PlanStep.Tell tell && attempt.take(step)) {
       tell(plan, tell);
@@ -293,9 +301,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     if (attempt != null) {
       attempt.answered(event.step());
       event.refusal().ifPresent(attempt::refused);
-      event
-          .refusal()
-          .ifPresent(reason -> state.placement().planWaits(event.plan(), attempt.describe(reason)));
+      event.refusal().ifPresent(reason -> waits.accept(event.plan(), attempt.describe(reason)));
       timers.startSingleTimer(new Round(event.plan()), attempt.pause(process.nanoTime()));
     }
     return this;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -13,11 +14,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.cluster.backup.SnapshotLender;
-import org.raftactors.cluster.node.Addresses;
-import org.raftactors.cluster.node.MapChanges;
-import org.raftactors.cluster.node.MergeWatch;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.hosting.MergeWatch;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.storage.StagedFiles;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.monitoring.Monitor;
@@ -46,6 +47,7 @@ public final class Reshaping implements MergeWatch {
    * @param state its map and its replicas
    * @param addresses of all nodes
    * @param changes to the map
+   * @param waits is told the id of an open plan and the reason why it waits
    */
   public Reshaping(
       ActorSystem<?> system,
@@ -54,7 +56,8 @@ public final class Reshaping implements MergeWatch {
       String storeId,
       NodeState state,
       Addresses addresses,
-      MapChanges changes) {
+      MapChanges changes,
+      BiConsumer<Long, String> waits) {
     this.files = new StagedFiles(ProcessEnvironment.of(system), partitions.snapshots(), storeId);
     this.sealed = new SealedSnapshots(system, partitions, state);
     SourceCopier copier = new SourceCopier(system, partitions.snapshots(), files, state::clusterId);
@@ -74,7 +77,8 @@ public final class Reshaping implements MergeWatch {
         spawn(
             system,
             "raft-reshapes",
-            ReshapeController.create(settings.reshape().giveUpAfter(), state, addresses, changes));
+            ReshapeController.create(
+                settings.reshape().giveUpAfter(), state, addresses, changes, waits));
     state.listen(
         Runnable::run,
         (old, map) -> {

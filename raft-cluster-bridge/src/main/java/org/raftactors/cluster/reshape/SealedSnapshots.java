@@ -17,7 +17,7 @@ import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.backup.OwnSnapshots;
 import org.raftactors.cluster.backup.SnapshotLender;
 import org.raftactors.cluster.client.DirectAsk;
-import org.raftactors.cluster.node.NodeState;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;

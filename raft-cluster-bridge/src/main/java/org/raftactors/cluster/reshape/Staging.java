@@ -10,7 +10,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Loan;
-import org.raftactors.cluster.node.MergeWatch;
+import org.raftactors.cluster.hosting.MergeWatch;
 import org.raftactors.cluster.storage.StagedCopy;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;

@@ -189,7 +189,7 @@ public record ClusterMap(
   }
 
   /** The next version, with a node added or changed. */
-  ClusterMap with(MappedNode node) {
+  public ClusterMap with(MappedNode node) {
     Stream<MappedNode> others = nodes.stream().filter(each -> !each.id().equals(node.id()));
     List<MappedNode> all = Stream.concat(others, Stream.of(node)).toList();
     return next(level, all, system, partitions, lastPartition, lastPlan, settings);
@@ -206,7 +206,7 @@ public record ClusterMap(
   }
 
   /** The next version, with a partition changed. */
-  ClusterMap with(MappedPartition changed, long plan) {
+  public ClusterMap with(MappedPartition changed, long plan) {
     boolean own = changed.id().equals(SYSTEM);
     return next(
         level,
@@ -256,7 +256,7 @@ public record ClusterMap(
   }
 
   /** The next version, with a setting changed, or removed if its value is empty. */
-  ClusterMap withSetting(String key, String value) {
+  public ClusterMap withSetting(String key, String value) {
     Map<String, String> changed = new TreeMap<>(settings);
     if (value.isEmpty()) {
       changed.remove(key);

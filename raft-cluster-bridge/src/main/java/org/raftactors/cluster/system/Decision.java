@@ -6,7 +6,7 @@ package org.raftactors.cluster.system;
  * @param map the same object as before if nothing changes
  * @param answer for the proposer
  */
-record Decision(ClusterMap map, SystemAnswer answer) {
+public record Decision(ClusterMap map, SystemAnswer answer) {
 
   /** The map changes, or is as wanted already. */
   static Decision done(ClusterMap map, long id) {

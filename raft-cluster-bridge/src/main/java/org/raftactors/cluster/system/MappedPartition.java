@@ -87,7 +87,7 @@ public record MappedPartition(
   }
 
   /** The same partition with other replicas. */
-  MappedPartition with(
+  public MappedPartition with(
       List<MappedReplica> other, long last, long comparedAt, Optional<Move> openMove) {
     return new MappedPartition(
         id,

@@ -41,7 +41,7 @@ final class PlanProgress {
   private PlanStep prepare() {
     Optional<String> fewerCopies =
         plan.kind() == Kind.MERGE
-            ? Objections.fewerCopies(partition(plan.source()), partition(target()))
+            ? MergeCopies.fewerCopies(partition(plan.source()), partition(target()))
             : Optional.empty();
     if (fewerCopies.isPresent()) {
       return abandon(fewerCopies.get());

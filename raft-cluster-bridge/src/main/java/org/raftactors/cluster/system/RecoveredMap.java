@@ -13,7 +13,7 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Makes the maps that a recovered cluster begins with. Each partition has one replica, its only
- * voter; the system partition has one on each survivor. The {@link Planner} adds the others as it
+ * voter; the system partition has one on each survivor. The {@code Planner} adds the others as it
  * does in any cluster.
  */
 public final class RecoveredMap {

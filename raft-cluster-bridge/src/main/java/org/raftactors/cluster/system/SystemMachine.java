@@ -98,7 +98,7 @@ public final class SystemMachine implements StateMachine<SystemCommand, SystemQu
   }
 
   /** Decides on a command that was made for this very map. */
-  static Decision decide(ClusterMap map, SystemCommand command) {
+  public static Decision decide(ClusterMap map, SystemCommand command) {
     if (command instanceof SystemCommand.PutNode put) {
       return put.factor().isPresent()
           ? NodeRules.put(map, put.node(), put.factor().get())

@@ -9,11 +9,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
 
 /** The way of a node into the cluster's map. */

@@ -35,6 +35,7 @@ import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.StoreMark;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.rollback.StoreStart;
+import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 

@@ -18,9 +18,13 @@ import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.hosting.Sleepers;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.rollback.StoreStart;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
@@ -52,6 +56,7 @@ class HellosTest {
         settings,
         new Addresses(kit.system(), settings.roster()),
         state,
+        new Sleepers(settings.self(), settings.sleep(), state::map),
         1,
         (to, address, answered) -> news(address));
   }

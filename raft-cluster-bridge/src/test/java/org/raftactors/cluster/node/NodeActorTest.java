@@ -22,6 +22,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.Ports;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;

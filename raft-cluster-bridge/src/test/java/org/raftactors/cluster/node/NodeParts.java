@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
 

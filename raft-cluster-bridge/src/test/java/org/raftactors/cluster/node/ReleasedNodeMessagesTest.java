@@ -27,6 +27,7 @@ import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RestoredAt;
 import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.state.NodeCommand;
 
 /**
  * Messages and notes of nodes of released versions are read as what they was. Each line of a file

@@ -32,8 +32,16 @@ import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.hosting.NoMerges;
+import org.raftactors.cluster.hosting.SystemPartition;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeRoutes;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.Role;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -43,7 +51,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStores;
  * The actor of a node in an actor system of its own, with a store and remoting, but with replicas
  * that only say what the test wants: who leads, and in which term.
  */
-final class TestNode {
+public final class TestNode {
 
   final ActorSystem<Void> system;
   final NodeState state;
@@ -57,12 +65,12 @@ final class TestNode {
   final AtomicLong leads = new AtomicLong();
 
   /** True if the replicas say nothing of how they are. */
-  volatile boolean silent;
+  public volatile boolean silent;
 
   /** Number of times that they were asked. */
-  final AtomicLong asked = new AtomicLong();
+  public final AtomicLong asked = new AtomicLong();
 
-  TestNode(String id, List<String> roster, Path directory, String... more) {
+  public TestNode(String id, List<String> roster, Path directory, String... more) {
     this(false, id, roster, directory, more);
   }
 
@@ -221,7 +229,7 @@ final class TestNode {
     return state.started().join();
   }
 
-  void stop() {
+  public void stop() {
     ActorTestKit.shutdown(system, Duration.ofSeconds(60));
   }
 

@@ -1,7 +1,7 @@
 package org.raftactors.cluster.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.system.Planner.after;
+import static org.raftactors.cluster.placement.Planner.after;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
 

@@ -9,7 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
-import org.raftactors.cluster.system.Planner;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.core.RaftCore;
 
 /**

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Intent;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.MoveStep;
-import org.raftactors.cluster.system.Planner;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.Role;
 

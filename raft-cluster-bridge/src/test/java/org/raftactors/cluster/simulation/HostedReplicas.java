@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.node.HostingRules;
+import org.raftactors.cluster.hosting.HostingRules;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Genesis;

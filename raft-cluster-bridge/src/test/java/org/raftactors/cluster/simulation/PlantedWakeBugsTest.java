@@ -28,9 +28,9 @@ class PlantedWakeBugsTest {
       String name, String original, String replacement, String scenario, @TempDir Path directory)
       throws IOException, ReflectiveOperationException {
     var bug =
-        new ClusterBug(name, Promise.CONVERGENCE, "node/Sleepers.java", original, replacement);
+        new ClusterBug(name, Promise.CONVERGENCE, "hosting/Sleepers.java", original, replacement);
     try (URLClassLoader buggy = bug.plant(directory)) {
-      Class<?> scenarios = buggy.loadClass("org.raftactors.cluster.node.SleepersTest");
+      Class<?> scenarios = buggy.loadClass("org.raftactors.cluster.hosting.SleepersTest");
       Constructor<?> constructor = scenarios.getDeclaredConstructor();
       constructor.setAccessible(true);
       Object nodes = constructor.newInstance();

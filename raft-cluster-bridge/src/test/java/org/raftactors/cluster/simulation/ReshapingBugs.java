@@ -10,7 +10,7 @@ final class ReshapingBugs {
           new ClusterBug(
               "child-starts-before-its-parent-has-split",
               Promise.EVERY_PLAN_ENDS,
-              "node/HostingRules.java",
+              "hosting/HostingRules.java",
               "isHere && parentGeneration < origin.generation()",
               "false"),
           new ClusterBug(

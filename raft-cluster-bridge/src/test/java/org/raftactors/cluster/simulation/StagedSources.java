@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.node.HostingRules;
+import org.raftactors.cluster.hosting.HostingRules;
 import org.raftactors.cluster.storage.StagedCopy;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;

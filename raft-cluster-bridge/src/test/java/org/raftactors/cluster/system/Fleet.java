@@ -15,6 +15,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.Occupancy;
+import org.raftactors.cluster.placement.Outlook;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
 
 /** A map whose nodes a test controls. Its moves and plans end when the test says so. */
@@ -50,12 +54,12 @@ public final class Fleet implements Planner.Sight {
     map = Planner.after(map, command);
   }
 
-  void set(String key, Object value) {
+  public void set(String key, Object value) {
     apply(new SystemCommand.PutSetting(map.version(), key, value.toString()));
   }
 
   /** Adds a node, and plans until it is up. */
-  void join(String zone) {
+  public void join(String zone) {
     MappedNode node =
         TestMap.node(map.nodes().size() + 1, NodeStanding.JOINING, ClusterMap.NEWEST_LEVEL)
             .in(zone);
@@ -67,7 +71,7 @@ public final class Fleet implements Planner.Sight {
   }
 
   /** Does nothing if the map refuses. */
-  void leave(NodeId node) {
+  public void leave(NodeId node) {
     map =
         Planner.after(
             map,
@@ -88,12 +92,12 @@ public final class Fleet implements Planner.Sight {
     settle();
   }
 
-  void settle() {
+  public void settle() {
     map = Outlook.settled(map);
   }
 
   /** Takes all steps that can begin side by side. */
-  List<Intent.Step> begin(MoveLimits limits) {
+  public List<Intent.Step> begin(MoveLimits limits) {
     List<Intent.Step> steps = new ArrayList<>();
     for (Optional<Intent.Step> next = Planner.step(map, this, limits);
         next.isPresent();
@@ -105,7 +109,7 @@ public final class Fleet implements Planner.Sight {
   }
 
   /** Plans until nothing is left to do. */
-  List<Intent.Step> rest(MoveLimits limits) {
+  public List<Intent.Step> rest(MoveLimits limits) {
     List<Intent.Step> steps = new ArrayList<>();
     do {
       settle();
@@ -114,7 +118,7 @@ public final class Fleet implements Planner.Sight {
     return steps;
   }
 
-  long voters(NodeId node) {
+  public long voters(NodeId node) {
     return map.partitions().all().stream()
         .filter(each -> Occupancy.votersBeside(each, null).contains(node))
         .count();

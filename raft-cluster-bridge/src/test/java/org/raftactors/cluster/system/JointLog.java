@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
@@ -16,7 +17,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Configurations of a partition as its leaders append, commit and lose them: voters change through
  * joint ones, and nothing is appended behind one that is not committed.
  */
-final class JointLog {
+public final class JointLog {
 
   /** A configuration and its place in the log. */
   record Stated(long index, Configuration members) {}
@@ -27,25 +28,25 @@ final class JointLog {
   private Optional<Stated> appended = Optional.empty();
   private long lastIndex;
 
-  JointLog(MappedPartition partition) {
+  public JointLog(MappedPartition partition) {
     this.partition = partition.id();
     Genesis genesis = partition.genesis();
     committed.add(new Stated(0, new Configuration(genesis.voters(), genesis.learners())));
   }
 
-  Configuration latest() {
+  public Configuration latest() {
     return committed.get(committed.size() - 1).members();
   }
 
   /** Configurations that may count from now on. */
-  List<Configuration> possible() {
+  public List<Configuration> possible() {
     List<Configuration> all = new ArrayList<>(List.of(latest()));
     appended.ifPresent(stated -> all.add(stated.members()));
     return all;
   }
 
   /** The status of the leader, or of one that was deposed some configurations ago. */
-  PartitionStatus status(int ago) {
+  public PartitionStatus status(int ago) {
     Stated known = committed.get(Math.max(0, committed.size() - 1 - ago));
     Configuration members = known.members();
     return new PartitionStatus(
@@ -74,7 +75,7 @@ final class JointLog {
   }
 
   /** Asks the leader for other members; returns those who would be none any more. */
-  List<ReplicaId> change(MoveStep.Change request) {
+  public List<ReplicaId> change(MoveStep.Change request) {
     Configuration latest = latest();
     Configuration wanted = new Configuration(request.voters(), request.learners());
     boolean isLate = request.expectedIndex() != committed.get(committed.size() - 1).index();
@@ -106,12 +107,12 @@ final class JointLog {
   }
 
   /** The leader crashes, and with it goes what only it had. */
-  void loseAppended() {
+  public void loseAppended() {
     appended = Optional.empty();
   }
 
   /** Commits what a quorum has, lets learners catch up, and ends a joint configuration. */
-  void work(Predicate<ReplicaId> lives) {
+  public void work(Predicate<ReplicaId> lives) {
     latest().learners().stream().filter(lives).forEach(caughtUp::add);
     Optional<Stated> next = appended;
     if (next.isPresent()) {

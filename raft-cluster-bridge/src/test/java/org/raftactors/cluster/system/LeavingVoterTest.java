@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.core.membership.ReplicaId;
 
 /** The way out for n1, a voter of the system partition that holds no other replica. */

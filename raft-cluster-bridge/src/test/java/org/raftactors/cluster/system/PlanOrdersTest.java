@@ -14,6 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 

@@ -2,6 +2,7 @@ package org.raftactors.cluster.system;
 
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Planner;
 
 /** Views of the nodes for tests that do not vary them. */
 public final class Sights {

@@ -19,42 +19,42 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.core.membership.ReplicaId;
 
 /** A system partition without log and network: commands and answers go through their formats. */
-final class TestMap implements ApplyContext {
+public final class TestMap implements ApplyContext {
 
   /** The maps that were published, in order. */
-  final List<ClusterMap> published = new ArrayList<>();
+  public final List<ClusterMap> published = new ArrayList<>();
 
   private final SystemMachine machine = new SystemMachine(published::add);
 
   /** With nodes n1 to n3, and 4 partitions that hold the key space. */
-  static TestMap founded() {
+  public static TestMap founded() {
     TestMap map = new TestMap();
     map.apply(new SystemCommand.Found(4, List.of(node(1), node(2), node(3))));
     return map;
   }
 
-  static MappedNode node(int number) {
+  public static MappedNode node(int number) {
     return MappedNode.initial(new NodeId("n" + number), "s" + number, "host" + number, 7_000);
   }
 
-  static MappedNode node(int number, NodeStanding standing, int level) {
+  public static MappedNode node(int number, NodeStanding standing, int level) {
     return new MappedNode(
         new NodeId("n" + number), "s" + number, "host" + number, 7_000, "", level, true, standing);
   }
 
-  ClusterMap now() {
+  public ClusterMap now() {
     return published.get(published.size() - 1);
   }
 
-  long version() {
+  public long version() {
     return published.isEmpty() ? 0 : now().version();
   }
 
-  MappedPartition partition(long id) {
+  public MappedPartition partition(long id) {
     return Optional.ofNullable(now().partitions().get(new PartitionId(id))).orElseThrow();
   }
 
-  SystemAnswer apply(SystemCommand command) {
+  public SystemAnswer apply(SystemCommand command) {
     SystemAnswer answer = machine.apply(this, copy(SystemMachine.CODECS.command(), command));
     machine.endBatch(0);
     return copy(SystemMachine.CODECS.result(), answer);
@@ -65,7 +65,7 @@ final class TestMap implements ApplyContext {
   }
 
   /** Moves a replica; returns the answer. */
-  SystemAnswer assign(long partition, int node, long removed) {
+  public SystemAnswer assign(long partition, int node, long removed) {
     return apply(
         new SystemCommand.Assign(
             version(),

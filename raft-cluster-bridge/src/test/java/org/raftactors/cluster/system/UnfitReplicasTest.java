@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Choice of the replica that goes while others are silent or damaged. */

@@ -14,6 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.placement.Objections;
+import org.raftactors.cluster.placement.Occupancy;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.core.membership.ReplicaId;
 

@@ -1,0 +1,119 @@
+package org.raftactors.cluster.hosting;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.LogStore;
+import org.raftactors.PartitionSettings;
+import org.raftactors.RaftPartition;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.snapshot.SnapshotLimits;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the replicas of a node, and lists each completed end in a file beside the store, so that
+ * later starts neither run nor delete that replica again. The file is only a hint: it is not
+ * synced, and a line that is lost or torn costs one more deletion. The mark in the journal is what
+ * keeps an ended replica from voting. Releases 0.1.0 and 0.2.0 ignore the file.
+ */
+public final class EndedReplicas implements ReplicaEnding {
+
+  private static final Logger LOG = LoggerFactory.getLogger(EndedReplicas.class);
+
+  private final ActorSystem<?> system;
+  private final PartitionSettings settings;
+  private final LogStore logStore;
+  private final StateMachineFactory<?, ?, ?> factory;
+  private final NodeId self;
+  private final Path file;
+  private final Set<String> earlier;
+
+  /** Reads the file in the directory of the store. Blocks. */
+  public EndedReplicas(
+      ActorSystem<?> system,
+      PartitionSettings settings,
+      LogStore logStore,
+      StateMachineFactory<?, ?, ?> factory,
+      NodeId self,
+      Path store) {
+    this.system = system;
+    this.settings = settings;
+    this.logStore = logStore;
+    this.factory = factory;
+    this.self = self;
+    this.file = store.resolve("ended-replicas");
+    this.earlier = read(file);
+  }
+
+  private static Set<String> read(Path file) {
+    try {
+      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+          .lines()
+          .collect(Collectors.toUnmodifiableSet());
+    } catch (NoSuchFileException e) {
+      return Set.of();
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot be read, so the replicas that have ended are deleted once more: {}",
+          file,
+          NodeDirectory.describe(e));
+      return Set.of();
+    }
+  }
+
+  /** The last word keeps a torn line from being taken for the id of another replica. */
+  private static String line(String persistenceId) {
+    return persistenceId + " ended";
+  }
+
+  @Override
+  public boolean endedEarlier(String persistenceId) {
+    return earlier.contains(line(persistenceId));
+  }
+
+  /** The system partition's replica is never listed: its mark tells a node that it has left. */
+  @Override
+  public CompletionStage<Done> end(ReplicaSpec replica, boolean last) {
+    if (replica.partition().equals(ClusterMap.SYSTEM)) {
+      return RaftPartition.end(system, settings, replica, logStore);
+    }
+    CompletionStage<Done> deleted =
+        last
+            ? RaftPartition.end(
+                system, settings, replica, logStore, factory, Optional.of(self.value()))
+            : RaftPartition.end(system, settings, replica, logStore);
+    return deleted.thenApplyAsync(done -> note(replica), SnapshotLimits.get(system).blocking());
+  }
+
+  private Done note(ReplicaSpec replica) {
+    try {
+      Files.writeString(
+          file,
+          line(replica.persistenceId()) + "\n",
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot be written, so the next start deletes {}/{} once more: {}",
+          file,
+          replica.partition(),
+          replica.self(),
+          NodeDirectory.describe(e));
+    }
+    return Done.getInstance();
+  }
+}

@@ -1,0 +1,204 @@
+package org.raftactors.cluster.hosting;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+import org.raftactors.TransferLeadership;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.Role;
+import org.raftactors.core.TransferOutcome;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands over leadership of the partitions on this node, so that its stop costs no election. A
+ * courtesy within bounds: what cannot be handed over in time is left to an election. Leaders that
+ * are awake go first, and only some at once, since thousands of elections would all time out.
+ */
+public final class HandOver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final int AT_ONCE = 128;
+
+  /** Partitions that get a line of their own in the log. */
+  private static final int NAMED_IN_LOG = 16;
+
+  /** A replica to ask, and its successor; empty for the voter that is furthest. */
+  private record Task(
+      PartitionId id, ActorRef<RaftPartition.Command> replica, Optional<ReplicaId> successor) {}
+
+  private final ActorSystem<?> system;
+  private final long end;
+  private final boolean retries;
+  private final Queue<Task> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger handedOver = new AtomicInteger();
+
+  private HandOver(ActorSystem<?> system, Duration within, boolean retries) {
+    this.system = system;
+    this.end = System.nanoTime() + within.toNanos();
+    this.retries = retries;
+  }
+
+  /**
+   * Starts it for a node that stops. The voters of a sleeping partition are equally far, so they
+   * take turns as successors.
+   *
+   * @return completes when it is done, or the time is over; never fails
+   */
+  public static CompletionStage<Done> beforeStop(
+      ActorSystem<?> system, NodeState state, Duration within) {
+    HandOver handOver = new HandOver(system, within, true);
+    for (PartitionStatus leader : leaders(system, state)) {
+      PartitionId id = leader.partition();
+      handOver.add(state, id, leader.asleep() ? successor(state, id, 0) : Optional.empty());
+    }
+    return handOver.run().whenComplete((done, never) -> handOver.logRest());
+  }
+
+  /**
+   * Starts it for a node that is drained. Asks each leader once at most, and only for a successor
+   * on a node that may lead.
+   *
+   * @param turn chooses among the successors: another one each time
+   * @return completes when it is done, or the time is over; never fails
+   */
+  public static CompletionStage<Done> forDrain(
+      ActorSystem<?> system, NodeState state, long turn, Duration within) {
+    HandOver handOver = new HandOver(system, within, false);
+    for (PartitionStatus leader : leaders(system, state)) {
+      Optional<ReplicaId> successor = successor(state, leader.partition(), turn);
+      if (successor.isPresent()) {
+        handOver.add(state, leader.partition(), successor);
+      }
+    }
+    return handOver.run();
+  }
+
+  /** Reads samples, which each change of role renews. A candidate may lead when it is asked. */
+  private static List<PartitionStatus> leaders(ActorSystem<?> system, NodeState state) {
+    Monitor monitor = Monitor.get(system);
+    return state.replicas().keySet().stream()
+        .flatMap(id -> monitor.replica(id).stream())
+        .map(ReplicaSample::status)
+        .filter(status -> status.role() == Role.LEADER || status.role() == Role.CANDIDATE)
+        .sorted(
+            Comparator.comparing(PartitionStatus::asleep).thenComparing(PartitionStatus::partition))
+        .toList();
+  }
+
+  private static Optional<ReplicaId> successor(NodeState state, PartitionId id, long turn) {
+    ClusterMap map = state.map();
+    MappedPartition partition = map.partition(id);
+    List<ReplicaId> fit = new ArrayList<>();
+    for (MappedReplica replica :
+        partition == null ? List.<MappedReplica>of() : partition.replicas()) {
+      MappedNode node = map.node(replica.node());
+      if (replica.role() == ReplicaRole.VOTER
+          && node != null
+          && node.mayLead()
+          && !node.id().equals(state.presence().self())
+          && state.presence().isPresent(node.id())) {
+        fit.add(replica.id());
+      }
+    }
+    return fit.isEmpty()
+        ? Optional.empty()
+        : Optional.of(fit.get(Math.floorMod(turn + id.value(), fit.size())));
+  }
+
+  private void add(NodeState state, PartitionId id, Optional<ReplicaId> successor) {
+    state.replica(id).ifPresent(replica -> waiting.add(new Task(id, replica, successor)));
+  }
+
+  private CompletionStage<Done> run() {
+    List<CompletableFuture<Done>> lanes =
+        Stream.generate(CompletableFuture<Done>::new).limit(AT_ONCE).toList();
+    lanes.forEach(this::next);
+    return CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new))
+        .thenApply(
+            all -> {
+              if (handedOver.get() > NAMED_IN_LOG) {
+                LOG.info("leadership of {} partitions was handed over", handedOver.get());
+              }
+              return Done.getInstance();
+            });
+  }
+
+  /** Asks the next replica, or completes the lane. */
+  private void next(CompletableFuture<Done> lane) {
+    long left = end - System.nanoTime();
+    Task task = left > 0 ? waiting.poll() : null;
+    if (task == null) {
+      lane.complete(Done.getInstance());
+      return;
+    }
+    var unused =
+        DirectAsk.<RaftPartition.Command, TransferOutcome>stage(
+                task.replica(),
+                replyTo -> new TransferLeadership(task.successor(), replyTo),
+                Duration.ofNanos(left),
+                system)
+            .exceptionally(failure -> TransferOutcome.TIMED_OUT)
+            .thenAcceptAsync(outcome -> ended(task, outcome, lane), system.executionContext())
+            .exceptionally(
+                systemHasEnded -> {
+                  lane.complete(Done.getInstance());
+                  return null;
+                });
+  }
+
+  private void ended(Task task, TransferOutcome outcome, CompletableFuture<Done> lane) {
+    if (outcome == TransferOutcome.DONE && handedOver.incrementAndGet() <= NAMED_IN_LOG) {
+      LOG.info("leadership of partition {} was handed over", task.id());
+    }
+    boolean mayWorkLater =
+        switch (outcome) {
+          case DONE, NOT_LEADER, ALREADY_LEADER -> false;
+          case NO_SUCH_VOTER -> task.successor().isPresent();
+          case IN_PROGRESS, TIMED_OUT -> true;
+        };
+    if (retries && mayWorkLater) {
+      Runnable again =
+          () -> {
+            waiting.add(new Task(task.id(), task.replica(), Optional.empty()));
+            next(lane);
+          };
+      var unused = system.scheduler().scheduleOnce(PAUSE, again, system.executionContext());
+    } else {
+      next(lane);
+    }
+  }
+
+  private void logRest() {
+    if (waiting.size() > NAMED_IN_LOG) {
+      LOG.info("leadership of {} partitions was not handed over in time", waiting.size());
+    } else {
+      waiting.forEach(
+          task -> LOG.info("leadership of partition {} was not handed over in time", task.id()));
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package org.raftactors.cluster.hosting;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.PartitionStatus;
+import org.raftactors.WakeUp;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.core.Role;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.StorePressure;
+
+/**
+ * Wakes the replicas that {@link Sleepers} has queued, a few at a time, as part of the node's
+ * actor. It has a timer only while some wait. Nothing of it is durable.
+ */
+public final class Waker {
+
+  private static final Duration SLICE = Duration.ofMillis(50);
+
+  /** Hello intervals after which replicas without a leader try again: a minute by default. */
+  private static final int RETRY_EVERY = 120;
+
+  private static final int MOST_CAMPAIGNS = 100;
+
+  /** Never a stop: some partitions may campaign for ever. */
+  private static final int SLOWDOWN = 10;
+
+  private final ActorContext<NodeCommand> context;
+  private final NodeState state;
+  private final Addresses addresses;
+  private final RocksDbStore store;
+  private final Sleepers sleepers;
+  private boolean pausing;
+  private long ticks;
+  private long wokeAt = System.nanoTime();
+
+  public Waker(
+      ActorContext<NodeCommand> context,
+      NodeState state,
+      Addresses addresses,
+      RocksDbStore store,
+      Sleepers sleepers) {
+    this.context = context;
+    this.state = state;
+    this.addresses = addresses;
+    this.store = store;
+    this.sleepers = sleepers;
+  }
+
+  /** Takes a hello that was accepted. A node that has lost its data is as good as silent. */
+  public void heard(NodeCommand.Hello hello) {
+    MappedNode sender = state.map().named(hello.greeting().from());
+    if (sender == null || (state.isMapped() && !sender.store().equals(hello.greeting().store()))) {
+      return;
+    }
+    List<Long> parts = sleepers.heard(sender.id(), hello.run(), hello.sleep());
+    if (!parts.isEmpty()) {
+      String self = state.presence().self().value();
+      addresses
+          .<NodeCommand>service(sender, Addresses.NODE)
+          .tell(new NodeCommand.SleepCheck(NodeCommand.VERSION, self, parts));
+    }
+    wakeSome();
+  }
+
+  public void compare(NodeCommand.SleepCheck check) {
+    MappedNode sender = state.map().named(check.from());
+    if (check.version() == NodeCommand.VERSION && sender != null) {
+      sleepers.compare(sender.id(), check.parts());
+      wakeSome();
+    }
+  }
+
+  public void tick() {
+    sleepers.look(state.presence()::isPresent);
+    sleepers.countAwake(Monitor.get(context.getSystem()).active().size());
+    if (++ticks % RETRY_EVERY == 0) {
+      sleepers.retryElections();
+    }
+    sleepers.followDisk(store.pressure() == StorePressure.NONE);
+    wakeSome();
+  }
+
+  public void pauseEnded() {
+    pausing = false;
+    wakeSome();
+  }
+
+  /** Divisor of the pace. Elections that queue behind each other time out, and begin again. */
+  static int slowdown(Stream<Role> roles) {
+    long campaigning =
+        roles.filter(role -> role == Role.PRE_CANDIDATE || role == Role.CANDIDATE).count();
+    return campaigning > MOST_CAMPAIGNS ? SLOWDOWN : 1;
+  }
+
+  private void wakeSome() {
+    if (pausing || !sleepers.areWaiting()) {
+      return;
+    }
+    List<PartitionStatus> awake = Monitor.get(context.getSystem()).active();
+    long now = System.nanoTime();
+    // Timers are late by up to two ticks of the scheduler: the pace counts the time that passed.
+    Duration slice = Duration.ofNanos(Math.min(now - wokeAt, 2 * SLICE.toNanos()));
+    wokeAt = now;
+    sleepers
+        .take(slice.dividedBy(slowdown(awake.stream().map(PartitionStatus::role))))
+        .forEach(
+            (partition, cause) ->
+                state.replica(partition).ifPresent(replica -> replica.tell(new WakeUp(cause))));
+    pausing = true;
+    context.scheduleOnce(SLICE, context.getSelf(), new NodeCommand.WakeMore());
+  }
+}

@@ -1,0 +1,74 @@
+package org.raftactors.cluster.moves;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Holds;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Shortages;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * Asks the {@link Planner}, which looks at every partition, only if the map or the sight of the
+ * nodes has changed. For any thread.
+ */
+final class NextChange {
+
+  private record Known(ClusterMap map, List<?> sight, Optional<SystemCommand> next) {}
+
+  private record Seen(boolean present, boolean suspected, boolean lost) {}
+
+  private final Presence presence;
+  private final Duration repairAfter;
+  private volatile @Nullable Known known;
+
+  NextChange(Presence presence, Duration repairAfter) {
+    this.presence = presence;
+    this.repairAfter = repairAfter;
+  }
+
+  /** The command that the planner would give now, without limits. */
+  @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
+  Optional<SystemCommand> of(ClusterMap map, Reports reports) {
+    List<?> before = fingerprint(map, reports);
+    Known last = known;
+    if (last != null && last.map() == map && last.sight().equals(before)) {
+      return last.next();
+    }
+    Optional<SystemCommand> next =
+        Planner.next(
+            map,
+            new ReportedSight(
+                presence, presence.sight(repairAfter), reports, Shortages.NONE, node -> true));
+    known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
+    return next;
+  }
+
+  /** All that the answers of a {@link Planner.Sight} depend on. */
+  private List<?> fingerprint(ClusterMap map, Reports reports) {
+    Planner.Sight sight = presence.sight(repairAfter);
+    List<Object> all = new ArrayList<>(List.of(reports, Holds.of(map, Instant.now())));
+    for (MappedNode node : map.nodes()) {
+      NodeId id = node.id();
+      all.add(new Seen(sight.isPresent(id), sight.isSuspected(id), isLong(presence.silence(id))));
+      all.add(presence.damaged(id));
+      presence.damaged(id).stream()
+          .filter(each -> isLong(presence.outage(each, id)))
+          .forEach(all::add);
+    }
+    map.system().replicas().forEach(each -> all.add(sight.isLost(ClusterMap.SYSTEM, each)));
+    return all;
+  }
+
+  private boolean isLong(Duration outage) {
+    return outage.compareTo(repairAfter) >= 0;
+  }
+}

@@ -1,0 +1,195 @@
+package org.raftactors.cluster.moves;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.PlacementFacts;
+import org.raftactors.cluster.placement.Holds;
+import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.Objections;
+import org.raftactors.cluster.placement.Outlook;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Shortages;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.state.Releases;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.Move;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * This node's view of placement: the {@link Planner} with the last reports, and the reasons that
+ * its controllers have for waiting. Nothing of it is durable, and old reports count as none. For
+ * any thread.
+ */
+public final class NodePlacement {
+
+  private record Received(Reports reports, long at) {}
+
+  private static final Duration NEVER = Duration.ofDays(1_000);
+
+  /** Time beyond their interval for which reports count. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** Time between polls while a node has not reported its start. */
+  private static final Duration SOON = Duration.ofMillis(500);
+
+  private final NodeSettings settings;
+  private final Presence presence;
+  private final Releases releases;
+  private final Supplier<ClusterMap> maps;
+  private final NextChange withoutRepairs;
+  private final Map<Long, String> planWaits = new ConcurrentHashMap<>();
+  private volatile List<Intent.Wait> reshapeWaits = List.of();
+  private volatile @Nullable Received received;
+  private volatile Shortages shortages = Shortages.NONE;
+
+  /** Makes the view of a node that has not polled any reports yet. */
+  public NodePlacement(NodeSettings settings, NodeState state) {
+    this.settings = settings;
+    this.presence = state.presence();
+    this.releases = state.releases();
+    this.maps = state::map;
+    this.withoutRepairs = new NextChange(presence, NEVER);
+  }
+
+  /** The coming moves and the present waits. {@link ReportPolls#refresh} comes first. */
+  public Outlook outlook(ClusterMap map) {
+    return Outlook.of(map, sight(), settings.placement().limits());
+  }
+
+  /** The first voters of new partitions, as of {@link Planner#founders}. */
+  public List<List<SystemCommand.NewReplica>> place(ClusterMap map, int partitions, int factor) {
+    return Planner.founders(map, sight(), partitions, factor);
+  }
+
+  /** The checks of an operator's request. Those of room need {@link ReportPolls#refresh} first. */
+  public Objections objections(ClusterMap map) {
+    return new Objections(map, sight());
+  }
+
+  /** The command that keeps balancing from a partition which an operator is about to move. */
+  public Optional<SystemCommand> hold(ClusterMap map, PartitionId partition) {
+    return Holds.add(map, partition, Instant.now(), settings.placement().manualMoveHold());
+  }
+
+  /** The command that gives all held partitions back to balancing. */
+  public Optional<SystemCommand> balance(ClusterMap map) {
+    return Holds.end(map);
+  }
+
+  /** Notes the reason why an open plan or move waits; empty if it goes on. */
+  public void planWaits(long plan, String reason) {
+    if (planWaits.put(plan, reason) == null) {
+      ClusterMap map = maps.get();
+      Set<Long> open = new HashSet<>();
+      map.plans().forEach(each -> open.add(each.id()));
+      MoveController.moving(map).forEach(each -> open.add(each.move().orElseThrow().id()));
+      planWaits.keySet().retainAll(open);
+    }
+  }
+
+  void reshapeWaits(List<Intent.Wait> waits) {
+    reshapeWaits = waits;
+  }
+
+  /** All reasons for waiting. Without a poll, no node is blamed for a missing report. */
+  public PlacementFacts facts() {
+    Planner.Sight sight = reports().isPresent() ? sight() : sight(node -> true);
+    return new PlacementFacts(
+        Stream.concat(
+                Planner.waits(maps.get(), sight, settings.placement().limits()).stream(),
+                reshapeWaits.stream())
+            .map(PlacementFacts.Unbegun::of)
+            .toList(),
+        openWaits());
+  }
+
+  /** The youngest replica of a moving partition is the one that needs room. */
+  private Map<Long, String> openWaits() {
+    Map<Long, String> waits = new HashMap<>(planWaits);
+    for (MappedPartition partition : maps.get().partitions().moving()) {
+      Move move = partition.move().orElseThrow();
+      NodeId target = partition.replicas().get(partition.replicas().size() - 1).node();
+      if (shortages.isShort(move, target)) {
+        waits.put(move.id(), target + " has too little disk space for the partition");
+      }
+    }
+    return Map.copyOf(waits);
+  }
+
+  /** The next change of a map, unless it is a repair. */
+  public Optional<SystemCommand> nextChange(ClusterMap map) {
+    return withoutRepairs.of(map, reports().orElse(Reports.NONE));
+  }
+
+  /** The step to take now. There is none before a poll: disks may be full. */
+  Optional<Intent.Step> step(ClusterMap map) {
+    return reports().flatMap(any -> Planner.step(map, sight(), settings.placement().limits()));
+  }
+
+  Planner.Sight sight() {
+    return sight(this::cannotReport);
+  }
+
+  private Planner.Sight sight(Predicate<NodeId> trusted) {
+    return new ReportedSight(
+        presence,
+        presence.sight(settings.repairAfter()),
+        reports().orElse(Reports.NONE),
+        shortages,
+        trusted);
+  }
+
+  private boolean cannotReport(NodeId id) {
+    MappedNode node = maps.get().node(id);
+    return node != null && releases.wasHeard(id) && releases.level(node) < ClusterMap.RESHAPE_LEVEL;
+  }
+
+  Duration reportInterval() {
+    return settings.placement().reportInterval();
+  }
+
+  synchronized void reported(Reports reports) {
+    long now = System.nanoTime();
+    received = new Received(reports, now);
+    shortages =
+        shortages.after(MoveController.moving(maps.get()), reports, settings.repairAfter(), now);
+  }
+
+  boolean needsReports() {
+    Planner.Sight sight = sight();
+    boolean allStarted =
+        maps.get().nodes().stream()
+            .filter(node -> node.standing() != NodeStanding.GONE && presence.isPresent(node.id()))
+            .allMatch(node -> sight.hasStarted(node.id()));
+    return youngerThan(allStarted ? reportInterval() : SOON).isEmpty();
+  }
+
+  private Optional<Reports> reports() {
+    return youngerThan(reportInterval().plus(GRACE));
+  }
+
+  private Optional<Reports> youngerThan(Duration age) {
+    return Optional.ofNullable(received)
+        .filter(last -> System.nanoTime() - last.at() < age.toNanos())
+        .map(Received::reports);
+  }
+}

@@ -1,0 +1,60 @@
+package org.raftactors.cluster.moves;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Move;
+
+/**
+ * Plans with reports, and polls for them only while the planner has work or a move is open. Part of
+ * one actor.
+ */
+final class PolledPlanning implements MoveController.Planning {
+  private final NodePlacement placement;
+  private final ReportPolls polls;
+  private final NextChange wanted;
+  private CompletableFuture<Reports> poll = CompletableFuture.completedFuture(Reports.NONE);
+
+  PolledPlanning(NodeSettings settings, ReportPolls polls) {
+    this.placement = polls.placement();
+    this.polls = polls;
+    this.wanted = new NextChange(polls.state().presence(), settings.repairAfter());
+  }
+
+  /** Every node polls: one that joins is ready when no more replicas can come. */
+  @Override
+  public boolean hasWork(ClusterMap map) {
+    boolean hasWork = wanted.of(map, Reports.NONE).isPresent();
+    if (hasWork) {
+      pollIfDue();
+    }
+    return hasWork;
+  }
+
+  private void pollIfDue() {
+    if (poll.isDone() && placement.needsReports()) {
+      poll = polls.refresh().toCompletableFuture();
+    }
+  }
+
+  @Override
+  public Optional<Intent.Step> step(ClusterMap map) {
+    return placement.step(map);
+  }
+
+  /** The disk of a move's target may fill up on the way. */
+  @Override
+  public Planner.Sight sight() {
+    pollIfDue();
+    return placement.sight();
+  }
+
+  @Override
+  public void waits(Move move, String reason) {
+    placement.planWaits(move.id(), reason);
+  }
+}

@@ -1,0 +1,109 @@
+package org.raftactors.cluster.moves;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.placement.NodeReport;
+import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Usage;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.status.FactsActor;
+import org.raftactors.cluster.status.FactsMessage;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.NodeStanding;
+
+/** Asks the nodes that are heard for their reports. Keeps nothing, and its stages never fail. */
+public record ReportPolls(
+    ActorSystem<?> system, NodeState state, Addresses addresses, NodePlacement placement) {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** Gives this node's {@link NodePlacement} new reports. */
+  public CompletionStage<Reports> refresh() {
+    return refresh(List.of());
+  }
+
+  /** The same with figures of certain partitions. */
+  public CompletionStage<Reports> refresh(List<PartitionId> partitions) {
+    return poll(reachable(), partitions, true)
+        .thenApply(
+            reports -> {
+              placement.reported(reports);
+              return reports;
+            });
+  }
+
+  /** Load and size of some partitions. Wakes none. */
+  public CompletionStage<Map<PartitionId, Usage>> usage(List<MappedPartition> partitions) {
+    return usage(reachable(), partitions, new HashMap<>());
+  }
+
+  /** A node that misses one page is not waited for again. */
+  private CompletionStage<Map<PartitionId, Usage>> usage(
+      List<MappedNode> nodes, List<MappedPartition> rest, Map<PartitionId, Usage> found) {
+    if (rest.isEmpty()) {
+      return CompletableFuture.completedStage(found);
+    }
+    List<MappedPartition> page = rest.subList(0, Math.min(rest.size(), NodeReport.MOST_ASKED));
+    return poll(nodes, page.stream().map(MappedPartition::id).toList(), false)
+        .thenComposeAsync(
+            reports -> {
+              page.forEach(each -> found.put(each.id(), reports.usage(each)));
+              return usage(
+                  nodes.stream().filter(node -> reports.of(node.id()).isPresent()).toList(),
+                  rest.subList(page.size(), rest.size()),
+                  found);
+            },
+            system.executionContext());
+  }
+
+  private Stream<MappedNode> present() {
+    return state.map().nodes().stream()
+        .filter(
+            node -> node.standing() != NodeStanding.GONE && state.presence().isPresent(node.id()));
+  }
+
+  private List<MappedNode> reachable() {
+    return present()
+        .filter(
+            node ->
+                state.releases().wasHeard(node.id())
+                    && state.releases().level(node) >= ClusterMap.RESHAPE_LEVEL)
+        .toList();
+  }
+
+  private CompletionStage<Reports> poll(
+      List<MappedNode> nodes, List<PartitionId> partitions, boolean outstanding) {
+    List<CompletableFuture<Optional<NodeReport>>> asked =
+        nodes.stream().map(node -> ask(node, partitions, outstanding)).toList();
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .thenApply(done -> asked.stream().flatMap(each -> each.join().stream()).toList())
+        .thenApply(reports -> new Reports(reports, reports.size() >= present().count()));
+  }
+
+  private CompletableFuture<Optional<NodeReport>> ask(
+      MappedNode node, List<PartitionId> partitions, boolean outstanding) {
+    return AskPattern.<FactsMessage.Poll, FactsMessage.Polled>ask(
+            addresses.service(node, FactsActor.NAME),
+            replyTo -> new FactsMessage.Poll(partitions, outstanding, replyTo),
+            PATIENCE,
+            system.scheduler())
+        .handle(
+            (polled, silence) ->
+                Optional.ofNullable(polled)
+                    .map(FactsMessage.Polled::report)
+                    .filter(report -> report.node().equals(node.id())))
+        .toCompletableFuture();
+  }
+}

@@ -1,0 +1,75 @@
+package org.raftactors.cluster.moves;
+
+import java.time.Instant;
+import java.util.function.Predicate;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.NodeReport;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.placement.Reports;
+import org.raftactors.cluster.placement.Shortages;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Move;
+
+/**
+ * The nodes as they are heard, with what they have reported.
+ *
+ * @param heard the sight of {@code presence}
+ * @param trusted true of nodes that count as started whatever they report
+ */
+record ReportedSight(
+    Presence presence,
+    Planner.Sight heard,
+    Reports reports,
+    Shortages shortages,
+    Predicate<NodeId> trusted)
+    implements Planner.Sight {
+
+  @Override
+  public boolean isPresent(NodeId node) {
+    return heard.isPresent(node);
+  }
+
+  @Override
+  public boolean isLost(PartitionId partition, MappedReplica replica) {
+    NodeId node = replica.node();
+    return (!isPresent(node) || isDamaged(partition, node)) && heard.isLost(partition, replica);
+  }
+
+  @Override
+  public boolean isSuspected(NodeId node) {
+    return heard.isSuspected(node);
+  }
+
+  @Override
+  public boolean isDamaged(PartitionId partition, NodeId node) {
+    return presence.damaged(node).contains(partition);
+  }
+
+  @Override
+  public boolean hasRunOutOfRoom(Move move, NodeId node) {
+    return shortages.endsMove(move, node);
+  }
+
+  @Override
+  public boolean hasStarted(NodeId node) {
+    return reports.of(node).filter(NodeReport::started).isPresent() || trusted.test(node);
+  }
+
+  @Override
+  public long room(NodeId node) {
+    return reports.of(node).map(NodeReport::room).orElse(Long.MAX_VALUE);
+  }
+
+  @Override
+  public long bytes(MappedPartition partition) {
+    return reports.mostBytes(partition);
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
+  }
+}

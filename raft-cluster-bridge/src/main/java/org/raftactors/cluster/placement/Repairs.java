@@ -1,0 +1,213 @@
+package org.raftactors.cluster.placement;
+
+import static org.raftactors.cluster.placement.Occupancy.voters;
+import static org.raftactors.cluster.placement.Occupancy.votersBeside;
+import static org.raftactors.cluster.system.ReplicaRole.LEARNER;
+import static org.raftactors.cluster.system.ReplicaRole.VOTER;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Intent.Obstacle;
+import org.raftactors.cluster.settings.MoveLimits;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+
+/**
+ * Plans the moves that give each partition as many voters as its replication factor says, on nodes
+ * that stay. None gets fewer than that because a node is silent.
+ */
+final class Repairs {
+
+  /** Needs of a partition, the most urgent first. */
+  private enum Need {
+    LOST,
+    MISSING,
+    LEAVING,
+    SURPLUS,
+    NONE
+  }
+
+  private final ClusterMap map;
+  private final Planner.Sight sight;
+  private final MoveLimits limits;
+  private final Occupancy nodes;
+  private final List<MappedPartition> whole = new ArrayList<>();
+  private final List<MappedPartition> needy = new ArrayList<>();
+
+  Repairs(ClusterMap map, Planner.Sight sight, MoveLimits limits, Occupancy nodes) {
+    this.map = map;
+    this.sight = sight;
+    this.limits = limits;
+    this.nodes = nodes;
+    map.partitions().all().stream()
+        .filter(each -> each.move().isEmpty() && !each.isRetired())
+        .collect(Collectors.groupingBy(this::need, TreeMap::new, Collectors.toList()))
+        .forEach((need, partitions) -> (need == Need.NONE ? whole : needy).addAll(partitions));
+  }
+
+  Stream<Intent> intents() {
+    return needy.stream().flatMap(each -> repair(each).stream());
+  }
+
+  /** The partitions that do not move, and have all that they need. */
+  List<MappedPartition> whole() {
+    return whole;
+  }
+
+  private Need need(MappedPartition partition) {
+    int surplus = -map.factorOf(partition);
+    boolean leaves = false;
+    for (MappedReplica replica : partition.replicas()) {
+      surplus += replica.role() == VOTER ? 1 : 0;
+      if (nodes.mustLeave(partition, replica)) {
+        if (!nodes.isWell(partition, replica)) {
+          return Need.LOST;
+        }
+        leaves = true;
+      }
+    }
+    if (surplus < 0) {
+      return Need.MISSING;
+    }
+    return leaves ? Need.LEAVING : surplus > 0 ? Need.SURPLUS : Need.NONE;
+  }
+
+  /** The first step that can be taken, else the first wait. */
+  private Optional<Intent> repair(MappedPartition partition) {
+    List<Intent> intents = new ArrayList<>();
+    partition.replicas().stream()
+        .filter(replica -> nodes.mustLeave(partition, replica))
+        .sorted(Comparator.comparing(replica -> nodes.isWell(partition, replica)))
+        .forEach(replica -> intents.add(replace(partition, replica)));
+    int voters = voters(partition).size();
+    int factor = map.factorOf(partition);
+    String reason =
+        "its replication factor is "
+            + factor
+            + " and it has "
+            + voters
+            + (voters == 1 ? " voter" : " voters");
+    if (voters < factor) {
+      intents.add(
+          toFreeNode(partition, null, reason)
+              .or(() -> toLearner(partition, null, reason))
+              .orElseGet(() -> noTarget(partition, null, reason)));
+    } else if (voters > factor && intents.isEmpty()) {
+      intents.add(move(partition, null, surplus(partition), reason));
+    }
+    return intents.stream().min(Comparator.comparing(Intent.Wait.class::isInstance));
+  }
+
+  /** A silent one first: without another one, the rest might be no majority. */
+  private MappedReplica surplus(MappedPartition partition) {
+    List<NodeId> all = votersBeside(partition, null);
+    return Collections.max(
+        voters(partition),
+        Comparator.comparing((MappedReplica voter) -> !sight.isPresent(voter.node()))
+            .thenComparing(voter -> sight.isDamaged(partition.id(), voter.node()))
+            .thenComparing(voter -> sight.room(voter.node()) == 0)
+            .thenComparingInt(voter -> nodes.neighbours(voter.node(), all))
+            .thenComparingInt(voter -> nodes.load(voter.node())));
+  }
+
+  private Intent replace(MappedPartition partition, MappedReplica old) {
+    String reason = nodes.whyLeaving(old);
+    if (old.role() == LEARNER && nodes.nodes().contains(old.node())) {
+      // It is wanted on that node.
+      return renew(partition, old, reason)
+          .orElseGet(
+              () -> waits(partition, old, reason, Obstacle.TURN, "its voters are replaced first"));
+    }
+    Optional<Intent> moved = toFreeNode(partition, old, reason);
+    if (moved.isPresent()) {
+      return moved.get();
+    } else if (old.role() == LEARNER || voters(partition).size() > map.factorOf(partition)) {
+      return move(partition, null, old, reason);
+    }
+    return renew(partition, old, reason)
+        .or(() -> toLearner(partition, old, reason))
+        .orElseGet(() -> noTarget(partition, old, reason));
+  }
+
+  private Optional<Intent> renew(MappedPartition partition, MappedReplica old, String reason) {
+    return nodes.canRenew(partition, old)
+        ? Optional.of(move(partition, old.node(), old, reason))
+        : Optional.empty();
+  }
+
+  private Optional<Intent> toFreeNode(
+      MappedPartition partition, @Nullable MappedReplica old, String reason) {
+    return nodes.without(partition).stream()
+        .filter(node -> nodes.hasRoom(node, partition))
+        .min(nodes.preference(votersBeside(partition, old)))
+        .map(node -> move(partition, node, old, reason));
+  }
+
+  /** The last resort. As a voter, the replica still does all that it was put there for. */
+  private Optional<Intent> toLearner(
+      MappedPartition partition, @Nullable MappedReplica old, String reason) {
+    return partition.replicas().stream()
+        .filter(each -> each.role() == LEARNER && nodes.isWell(partition, each))
+        .map(MappedReplica::node)
+        .filter(node -> nodes.nodes().contains(node) && sight.room(node) > 0)
+        .min(nodes.preference(votersBeside(partition, old)))
+        .map(
+            node ->
+                move(
+                    partition,
+                    node,
+                    old,
+                    reason + ", and only the learner on " + node + " can become a voter"));
+  }
+
+  private Intent noTarget(MappedPartition partition, @Nullable MappedReplica old, String reason) {
+    List<NodeId> full = nodes.without(partition);
+    return full.isEmpty()
+        ? waits(partition, old, reason, Obstacle.NO_NODE, "no other node is up to take one")
+        : waits(
+            partition, old, reason, Obstacle.NO_ROOM, "no disk of " + full + " has room for it");
+  }
+
+  private Intent move(
+      MappedPartition partition, @Nullable NodeId to, @Nullable MappedReplica old, String reason) {
+    if (!nodes.hasMajority(partition)) {
+      return waits(
+          partition,
+          old,
+          reason,
+          Obstacle.NO_MAJORITY,
+          "too few of its voters work to change its members");
+    } else if (to == null
+        && old != null
+        && old.role() == VOTER
+        && !nodes.keepsMajority(partition, old)) {
+      return nodes.awaitMajority(partition, old, reason);
+    }
+    return partition
+        .plan()
+        .map(plan -> plan.title() + " is open")
+        .or(() -> nodes.limit(limits, true, old == null ? null : old.node(), to))
+        .map(cause -> waits(partition, old, reason, Obstacle.TURN, cause))
+        .orElseGet(() -> nodes.move(partition, to, old == null ? VOTER : old.role(), old, reason));
+  }
+
+  private static Intent waits(
+      MappedPartition partition,
+      @Nullable MappedReplica old,
+      String reason,
+      Obstacle obstacle,
+      String cause) {
+    String wish =
+        old == null ? "is to get another voter" : "is to give up its replica on " + old.node();
+    return new Intent.Wait(partition.id(), wish, reason, obstacle, cause);
+  }
+}

@@ -1,0 +1,142 @@
+package org.raftactors.cluster.placement;
+
+import static org.raftactors.cluster.placement.Occupancy.voters;
+import static org.raftactors.cluster.system.ReplicaRole.LEARNER;
+import static org.raftactors.cluster.system.ReplicaRole.VOTER;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.ReplicaRole;
+
+/** Plans the replicas of the system partition: one on each node, of which up to five vote. */
+record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
+
+  private static final int MOST_SYSTEM_VOTERS = 5;
+
+  Stream<Intent> intents() {
+    return map.system().move().isPresent()
+        ? Stream.empty()
+        : Stream.concat(
+            map.nodes().stream().flatMap(node -> replica(node).stream()), voter().stream());
+  }
+
+  private Optional<Intent> replica(MappedNode node) {
+    MappedReplica replica = map.system().replicaOn(node.id());
+    boolean present = sight.isPresent(node.id());
+    if (node.standing() == NodeStanding.GONE) {
+      // One that is still there has to hear first that it has left.
+      return replica == null || present
+          ? Optional.empty()
+          : move(null, LEARNER, replica, node.id() + " has left");
+    }
+    if (replica != null
+        && replica.role() == LEARNER
+        && present
+        && sight.isLost(ClusterMap.SYSTEM, replica)) {
+      return move(node.id(), LEARNER, replica, "its replica on " + node.id() + " is damaged");
+    }
+    return replica == null && (present || node.standing() == NodeStanding.JOINING)
+        ? move(node.id(), LEARNER, null, node.id() + " needs the map")
+        : Optional.empty();
+  }
+
+  private Optional<Intent> voter() {
+    MappedPartition system = map.system();
+    if (!nodes.hasMajority(system)) {
+      return Optional.empty();
+    }
+    List<MappedReplica> voters = voters(system);
+    List<MappedReplica> unfit =
+        voters.stream().filter(voter -> nodes.mustLeave(system, voter)).toList();
+    List<NodeId> fit =
+        voters.stream().filter(voter -> !unfit.contains(voter)).map(MappedReplica::node).toList();
+    Optional<NodeId> next =
+        system.replicas().stream()
+            .filter(replica -> replica.role() == LEARNER && !sight.isLost(system.id(), replica))
+            .map(MappedReplica::node)
+            .filter(nodes.nodes()::contains)
+            .min(
+                Comparator.comparing((NodeId node) -> sight.room(node) == 0)
+                    .thenComparingInt(node -> nodes.neighbours(node, fit)));
+    int wanted = systemVoters(stayingNodes());
+    for (MappedReplica voter : unfit) {
+      if (!nodes.isWell(system, voter)) {
+        if (next.isPresent() || voters.size() > wanted) {
+          return move(next.orElse(null), VOTER, voter, nodes.whyLeaving(voter));
+        }
+        return nodes.canRenew(system, voter)
+            ? move(voter.node(), VOTER, voter, nodes.whyLeaving(voter))
+            : Optional.empty();
+      }
+    }
+    if (fit.size() < wanted) {
+      return next.flatMap(
+          node ->
+              move(
+                  node,
+                  VOTER,
+                  null,
+                  "%d of the %d voters that it needs stay".formatted(fit.size(), wanted)));
+    }
+    return unfit.isEmpty() ? spread(fit, next, wanted) : demote(unfit.get(0));
+  }
+
+  /** A node that is there goes on to learn: else it would hear of no new map. */
+  private Optional<Intent> demote(MappedReplica voter) {
+    return nodes.keepsMajority(map.system(), voter)
+        ? move(voter.node(), LEARNER, null, nodes.whyLeaving(voter))
+        : Optional.of(nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(voter)));
+  }
+
+  /**
+   * A learner in an emptier zone becomes a voter, and then a voter of the fullest zone a learner.
+   * The first change of members raises the level for good. So it is made for the sake of zones only
+   * if the loss of one zone would leave the system partition without a majority.
+   */
+  private Optional<Intent> spread(List<NodeId> voters, Optional<NodeId> next, int wanted) {
+    NodeId crowded =
+        Collections.max(voters, Comparator.comparingInt(node -> nodes.neighbours(node, voters)));
+    int neighbours = nodes.neighbours(crowded, voters);
+    boolean dependsOnOneZone = voters.size() == wanted && 2 * (neighbours + 1) > voters.size();
+    if (neighbours == 0
+        || (map.level() < ClusterMap.MEMBERS_LEVEL && !dependsOnOneZone)
+        || !nodes.nodes().containsAll(voters)) {
+      return Optional.empty();
+    }
+    String reason =
+        "%d of its voters are in zone %s".formatted(neighbours + 1, nodes.zone(crowded));
+    return voters.size() > wanted
+        ? move(crowded, LEARNER, null, reason)
+        : next.filter(node -> nodes.neighbours(node, voters) < neighbours && sight.room(node) > 0)
+            .flatMap(node -> move(node, VOTER, null, reason));
+  }
+
+  private Optional<Intent> move(
+      @Nullable NodeId to, ReplicaRole role, @Nullable MappedReplica removed, String reason) {
+    return Optional.of(nodes.move(map.system(), to, role, removed, reason));
+  }
+
+  /** Nodes that are up, without replaced ones: those only wait for their turn to leave. */
+  private long stayingNodes() {
+    List<MappedNode> up =
+        map.nodes().stream().filter(node -> node.standing() == NodeStanding.UP).toList();
+    List<NodeId> replaced = up.stream().flatMap(node -> node.replaces().stream()).toList();
+    return up.stream().filter(node -> !replaced.contains(node.id())).count();
+  }
+
+  /** An odd number: one more would make the loss of as many nodes no easier to bear. */
+  private static int systemVoters(long nodes) {
+    long most = Math.min(nodes, MOST_SYSTEM_VOTERS);
+    return (int) (most % 2 == 0 ? Math.max(1, most - 1) : most);
+  }
+}

@@ -1,0 +1,72 @@
+package org.raftactors.cluster.state;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.security.NodeDirectory;
+import org.raftactors.security.NodeTls;
+import org.raftactors.security.Security;
+
+/** Tells TLS which node belongs at an address and to a replica, by the map. For any thread. */
+public final class CertifiedNodes implements NodeDirectory {
+
+  private record Index(@Nullable ClusterMap map, Map<Long, MappedPartition> groups) {}
+
+  private final Addresses addresses;
+  private final NodeState state;
+  private volatile String clusterId = "";
+  private volatile Index index = new Index(null, Map.of());
+
+  private CertifiedNodes(Addresses addresses, NodeState state) {
+    this.addresses = addresses;
+    this.state = state;
+  }
+
+  /** Makes TLS, if there is any, go by the map of a node. */
+  public static void install(ActorSystem<?> system, Addresses addresses, NodeState state) {
+    Optional<NodeTls> tls = Security.get(system).tls();
+    if (tls.isPresent()) {
+      CertifiedNodes nodes = new CertifiedNodes(addresses, state);
+      var unused = state.started().thenAccept(id -> nodes.clusterId = id);
+      tls.get().expect(nodes);
+    }
+  }
+
+  @Override
+  public Set<String> nodesAt(String host, int port) {
+    return addresses.nodes(state.map()).stream()
+        .filter(node -> node.port() == port && node.host().equalsIgnoreCase(host))
+        .map(node -> node.id().value())
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public @Nullable String nodeOf(long group, ReplicaId replica) {
+    MappedPartition partition = clusterId.isEmpty() ? null : groups().get(group);
+    MappedReplica mapped = partition == null ? null : partition.replica(replica);
+    return mapped == null ? null : mapped.node().value();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version
+  private Map<Long, MappedPartition> groups() {
+    ClusterMap map = state.map();
+    Index present = index;
+    if (present.map() != map) {
+      Map<Long, MappedPartition> groups = new HashMap<>();
+      Stream.concat(Stream.of(map.system()), map.partitions().all().stream())
+          .forEach(each -> groups.put(NodeDirectory.group(clusterId, each.id()), each));
+      present = new Index(map, groups);
+      index = present;
+    }
+    return present.groups();
+  }
+}

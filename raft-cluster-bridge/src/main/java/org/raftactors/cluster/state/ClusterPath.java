@@ -1,0 +1,47 @@
+package org.raftactors.cluster.state;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.NodeId;
+
+/**
+ * A second path to the actors of a node, which names the cluster and the node: {@code
+ * /temp/raft-CLUSTER.NODE} stands for {@code /system}. Every message that is sent to this path
+ * therefore names its cluster and its receiver, whatever its type and format.
+ *
+ * <p>Remoting resolves the path to the actor itself, so no actor forwards anything. In any other
+ * process, including one of an earlier release, the path leads to no actor. The message becomes a
+ * dead letter there, and a request to a replica is rejected as not carried out.
+ *
+ * <p>{@code /temp} is the only place where Pekko lets a library register a name for an existing
+ * reference. The name lasts as long as the actor system. {@code OtherClusterTest} fails if a
+ * version of Pekko resolves it differently.
+ */
+final class ClusterPath {
+
+  private ClusterPath() {}
+
+  /** Makes the path lead to the actors of this process, unless it does already. */
+  static synchronized void open(ActorSystem<?> system, String cluster, NodeId self) {
+    ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+    ActorPath path = provider.tempContainer().path().child(name(cluster, self));
+    // Pekko stops the actor that a registration replaces, which would end the actor system.
+    if (!provider.resolveActorRef(path).equals(provider.systemGuardian())) {
+      provider.registerTempActor(provider.systemGuardian(), path);
+    }
+  }
+
+  /** Returns the path that stands for {@code /system} on one node of one cluster. */
+  static String of(String cluster, NodeId node) {
+    return "/temp/" + name(cluster, node);
+  }
+
+  /** A node id contains no dot, so different pairs have different names. */
+  private static String name(String cluster, NodeId node) {
+    return "raft-" + URLEncoder.encode(cluster, StandardCharsets.UTF_8) + "." + node;
+  }
+}

@@ -1,0 +1,250 @@
+package org.raftactors.cluster.state;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.bootstrap.RestoredAt;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * Raises the cluster to {@link ClusterMap#HOSTED_LEVEL} when a request or this node's data needs
+ * it, and to {@link ClusterMap#THIRD_RELEASE_LEVEL} for request ids and timers. The level is
+ * durable in the system partition and in each node's notes; nothing here is. Each step follows from
+ * the present map, so any node can go on after a crash. For any thread.
+ */
+public final class LevelGate implements HostedGate {
+  private static final int LEVEL = ClusterMap.HOSTED_LEVEL;
+
+  /** Time for one step, and for the first hello of a node whose level is not known. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private static final int OWNERS_LEVEL = ClusterMap.THIRD_RELEASE_LEVEL;
+
+  /** Time for which requests wait for a level that they can do without. */
+  private static final Duration BRIEF_PATIENCE = Duration.ofSeconds(3);
+
+  /** Makes one change of the map, as {@link MapChanges#change} does. */
+  public interface Changes {
+    CompletionStage<?> change(Function<ClusterMap, Optional<SystemCommand>> step, Duration within);
+  }
+
+  private record Node(Supplier<ClusterMap> map, Changes changes) {}
+
+  private final Releases releases;
+  private final Owners owners = new Owners();
+  private volatile @Nullable Node node;
+  private final LongSupplier nanos;
+  private final AtomicInteger neededByData = new AtomicInteger();
+  private volatile Map<Long, RestoredAt> restored = Map.of();
+  private CompletableFuture<?> step = CompletableFuture.completedFuture(Done.getInstance());
+  private OptionalLong firstAsked = OptionalLong.empty();
+
+  LevelGate(Releases releases) {
+    this(releases, System::nanoTime);
+  }
+
+  LevelGate(Releases releases, LongSupplier nanos) {
+    this.releases = releases;
+    this.nanos = nanos;
+  }
+
+  /** Called when the node starts. Requests wait until then. */
+  public void connect(Supplier<ClusterMap> map, Changes changes) {
+    node = new Node(map, changes);
+  }
+
+  /** Notes that a replica holds hosted state, as after a restore into a new cluster. */
+  void dataNeedsIt() {
+    dataNeeds(LEVEL);
+  }
+
+  /** Notes that a replica holds data of a level. */
+  void dataNeeds(int level) {
+    neededByData.accumulateAndGet(level, Math::max);
+  }
+
+  /** Notes the states that a backup has brought. Called at each start, before any replica runs. */
+  public void restored(Map<Long, RestoredAt> positions) {
+    restored = Map.copyOf(positions);
+    if (positions.values().stream().anyMatch(RestoredAt::hosted)) {
+      dataNeedsIt();
+    }
+  }
+
+  boolean wasRestoredHosted(PartitionId partition) {
+    RestoredAt at = restored.get(partition.value());
+    return at != null && at.hosted();
+  }
+
+  /** Tells why a node cannot join that could not read the data, whatever the map says so far. */
+  public Optional<String> keepsOut(String joiner, int level) {
+    int needed = neededByData.get();
+    return level < needed
+        ? Optional.of(
+            "the cluster's data needs level %d, and node %s reads up to %d: upgrade it first"
+                .formatted(needed, joiner, level))
+        : Optional.empty();
+  }
+
+  /** Takes the next step if the data is ahead of the cluster's level. */
+  public void followData() {
+    Node started = node;
+    int needed = neededByData.get();
+    if (started != null && started.map().get().level() < needed) {
+      stepTowards(started, needed);
+    }
+  }
+
+  @Override
+  public boolean isOpen() {
+    Node started = node;
+    return started != null && started.map().get().level() >= LEVEL;
+  }
+
+  @Override
+  public synchronized Optional<String> ask() {
+    Node started = node;
+    if (started == null || isOpen()) {
+      return Optional.empty();
+    }
+    ClusterMap map = started.map().get();
+    if (firstAsked.isEmpty() && map.version() > 0) {
+      firstAsked = OptionalLong.of(nanos.getAsLong());
+    }
+    stepTowards(started, LEVEL);
+    return refusal(
+        map,
+        firstAsked.isPresent() && nanos.getAsLong() - firstAsked.getAsLong() > PATIENCE.toNanos());
+  }
+
+  private synchronized void stepTowards(Node started, int level) {
+    if (step.isDone() && next(started.map().get(), level).isPresent()) {
+      step = started.changes().change(map -> next(map, level), PATIENCE).toCompletableFuture();
+    }
+  }
+
+  /** Returns the gate for request ids and timers. */
+  public HostedGate forOwners() {
+    return owners;
+  }
+
+  /**
+   * Request ids and timers name their key from {@link ClusterMap#THIRD_RELEASE_LEVEL} on. If all
+   * nodes read that level, the requests wait until it is raised. If a node does not, or the system
+   * partition does not answer soon, they go on in the format of release 0.2.0.
+   */
+  private final class Owners implements HostedGate {
+    private OptionalLong raisingSince = OptionalLong.empty();
+
+    @Override
+    public boolean admitsOwners() {
+      Node started = node;
+      return started != null && started.map().get().level() >= OWNERS_LEVEL;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return admitsOwners() || (LevelGate.this.isOpen() && !isWorthWaiting());
+    }
+
+    private synchronized boolean isWorthWaiting() {
+      if (!raise()) {
+        raisingSince = OptionalLong.empty();
+        return false;
+      } else if (raisingSince.isEmpty()) {
+        raisingSince = OptionalLong.of(nanos.getAsLong());
+      }
+      return nanos.getAsLong() - raisingSince.getAsLong() < BRIEF_PATIENCE.toNanos();
+    }
+
+    /** Takes the next step, and returns false if a node stands in the way. */
+    private boolean raise() {
+      Node started = node;
+      if (started == null || older(started.map().get(), OWNERS_LEVEL).findAny().isPresent()) {
+        return false;
+      }
+      stepTowards(started, OWNERS_LEVEL);
+      return true;
+    }
+
+    @Override
+    public Optional<String> ask() {
+      return raise() ? Optional.empty() : LevelGate.this.ask();
+    }
+  }
+
+  /**
+   * The next command towards the level; empty if it is reached, or a node stands in the way. The
+   * level of a node that said hello and went down before it wrote to the map is written for it.
+   */
+  Optional<SystemCommand> next(ClusterMap map) {
+    return next(map, LEVEL);
+  }
+
+  /** The same for any level. */
+  public Optional<SystemCommand> next(ClusterMap map, int level) {
+    if (map.level() >= level || older(map, level).findAny().isPresent()) {
+      return Optional.empty();
+    }
+    return members(map)
+        .filter(each -> each.level() < level)
+        .findFirst()
+        .map(each -> each.at(each.host(), each.port(), releases.level(each)))
+        .<SystemCommand>map(each -> new SystemCommand.PutNode(map.version(), each))
+        .or(() -> Optional.of(new SystemCommand.RaiseLevel(map.version(), level)));
+  }
+
+  /**
+   * Names the nodes that stand in the way.
+   *
+   * @param waited true if those that have not said hello count too
+   */
+  Optional<String> refusal(ClusterMap map, boolean waited) {
+    return refusal(map, waited, LEVEL, "sessions, request ids, tickets, timers and typed entries");
+  }
+
+  /** The same for any level, and the features that need it. */
+  public Optional<String> refusal(ClusterMap map, boolean waited, int level, String features) {
+    List<String> reasons =
+        older(map, level)
+            .filter(each -> waited || releases.wasHeard(each.id()))
+            .map(this::reason)
+            .toList();
+    return reasons.isEmpty() || map.level() >= level
+        ? Optional.empty()
+        : Optional.of(
+            "%s need level %d on all nodes, and %s"
+                .formatted(features, level, String.join("; ", reasons)));
+  }
+
+  private String reason(MappedNode older) {
+    return releases.wasHeard(older.id())
+        ? "node %s reads up to %d: upgrade it first".formatted(older.id(), releases.level(older))
+        : "node %s is silent and not known to have it: start it with this release, or replace it"
+            .formatted(older.id());
+  }
+
+  private Stream<MappedNode> older(ClusterMap map, int level) {
+    return members(map).filter(each -> releases.level(each) < level);
+  }
+
+  private static Stream<MappedNode> members(ClusterMap map) {
+    return map.nodes().stream().filter(each -> each.standing() != NodeStanding.GONE);
+  }
+}

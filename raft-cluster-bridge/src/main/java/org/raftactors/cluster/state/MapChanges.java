@@ -1,0 +1,204 @@
+package org.raftactors.cluster.state;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectReason;
+import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.cluster.system.SystemQuery;
+
+/**
+ * Changes of the cluster's map, from any node. Each is a function of the present map, and asked
+ * again for every attempt: so one whose outcome was lost is found to be done, or is made again.
+ */
+public final class MapChanges {
+
+  /** Between two attempts, and between two looks at the map of this node. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Least time for a retry after a rejection for lack of room: one that is cut off is in doubt. */
+  private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
+
+  /** Time for leaders with full disks to hand over, after which no further leader is awaited. */
+  private static final Duration HAND_OVERS = Duration.ofSeconds(10);
+
+  private final NodeState state;
+  private final ClientEngine client;
+  private final Executor later;
+
+  /**
+   * Changes made by one node.
+   *
+   * @param state knows the map
+   * @param client of that node
+   */
+  public MapChanges(NodeState state, ClientEngine client, Executor executor) {
+    this.state = state;
+    this.client = client;
+    this.later =
+        CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor);
+  }
+
+  /**
+   * Changes the map.
+   *
+   * @param change gives the command for a map; empty if that is as it should be
+   * @param within time for all attempts
+   * @return the decision, which this node's map has taken in by then, as a rule; fails with a
+   *     {@link TimeoutException} if it is not known, and then the change may still happen, unless
+   *     that is a {@link NotChangedException}
+   */
+  public CompletionStage<SystemAnswer> change(
+      Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
+    return new Request(change, within, true).attempt();
+  }
+
+  /**
+   * The same for a command that must not take effect twice, as it would behind somebody else's: it
+   * is not proposed again once its outcome is unknown.
+   */
+  public CompletionStage<SystemAnswer> changeOnce(
+      Function<ClusterMap, SystemCommand> change, Duration within) {
+    return new Request(change.andThen(Optional::of), within, false).attempt();
+  }
+
+  /** A map with all changes that were decided before this call. Fails as {@link #change} does. */
+  public CompletionStage<ClusterMap> latest(Duration within) {
+    return change(map -> Optional.empty(), within).thenApply(confirmed -> state.map());
+  }
+
+  /**
+   * Raises the level of the cluster, unless it is that high. Fails as {@link #change} does.
+   *
+   * @param features those that need it, for the refusal that names older nodes
+   */
+  public CompletionStage<SystemAnswer> raise(int level, String features, Duration within) {
+    ClusterMap map = state.map();
+    LevelGate gate = state.releases().gate();
+    Optional<String> refusal = gate.refusal(map, map.version() > 0, level, features);
+    if (map.level() >= level) {
+      return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
+    } else if (refusal.isPresent()) {
+      return CompletableFuture.completedStage(
+          new SystemAnswer.Refused(SystemAnswer.Reason.LEVEL_TOO_LOW, refusal.get()));
+    }
+    long began = System.nanoTime();
+    return change(present -> gate.next(present, level), within)
+        .thenCompose(
+            step ->
+                step instanceof SystemAnswer.Done
+                    ? raise(level, features, within.minusNanos(System.nanoTime() - began))
+                    : CompletableFuture.completedStage(step));
+  }
+
+  /** One change, with one attempt at a time. */
+  private final class Request {
+    private final Function<ClusterMap, Optional<SystemCommand>> change;
+    private final long began = System.nanoTime();
+    private final long end;
+    private final boolean repeatable;
+    private boolean mayBeDone;
+
+    /** True if the last attempt met a full disk. Retries make its leader hand over. */
+    private boolean lacksRoom;
+
+    Request(
+        Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
+      this.change = change;
+      this.end = began + within.toNanos();
+      this.repeatable = repeatable;
+    }
+
+    CompletionStage<SystemAnswer> attempt() {
+      ClusterMap map = state.map();
+      Duration left = Duration.ofNanos(end - System.nanoTime());
+      if (left.compareTo(lacksRoom ? LAST_ATTEMPT : Duration.ZERO) <= 0
+          || (lacksRoom && System.nanoTime() - began > HAND_OVERS.toNanos())
+          || (mayBeDone && !repeatable)) {
+        return CompletableFuture.failedStage(
+            mayBeDone ? inDoubt() : new NotChangedException(lacksRoom));
+      } else if (map.version() < 1) {
+        return again();
+      }
+      return change
+          .apply(map)
+          .map(command -> propose(command, left))
+          .orElseGet(() -> confirm(map, left));
+    }
+
+    private CompletionStage<SystemAnswer> propose(SystemCommand command, Duration left) {
+      return client
+          .propose(ClusterMap.SYSTEM, SystemMachine.CODECS.command().encode(command), left)
+          .thenCompose(
+              outcome -> {
+                if (outcome instanceof ProposalResult.Committed<byte[]> committed) {
+                  return decided(committed.result());
+                } else if (outcome instanceof ProposalResult.Rejected<byte[]> rejected
+                    && rejected.reason() == RejectReason.TOO_LARGE) {
+                  return CompletableFuture.completedStage(
+                      new SystemAnswer.Refused(
+                          SystemAnswer.Reason.INVALID,
+                          "the system partition cannot take the change. " + rejected.detail()));
+                }
+                mayBeDone |= outcome instanceof ProposalResult.Unknown;
+                lacksRoom =
+                    outcome instanceof ProposalResult.Rejected<byte[]> refusal
+                        && refusal.reason() == RejectReason.NO_SPACE;
+                return again();
+              });
+    }
+
+    /** A map that needs no change may be an old one: this node may be cut off. */
+    private CompletionStage<SystemAnswer> confirm(ClusterMap map, Duration left) {
+      byte[] query = SystemMachine.CODECS.query().encode(new SystemQuery(map.version()));
+      return client
+          .read(map.system(), query, ReadLevel.LINEARIZABLE, left)
+          .thenCompose(
+              outcome ->
+                  outcome instanceof ReadResult.Answered<byte[]> answered
+                      ? decided(answered.result())
+                      : again());
+    }
+
+    private CompletionStage<SystemAnswer> decided(byte[] bytes) {
+      SystemAnswer answer = SystemMachine.CODECS.result().decode(bytes, 0, bytes.length);
+      if (answer instanceof SystemAnswer.Done done) {
+        return known(done.version(), end).thenApply(known -> answer);
+      } else if (answer instanceof SystemAnswer.Stale stale) {
+        return known(stale.version(), end).thenCompose(known -> attempt());
+      }
+      return CompletableFuture.completedStage(answer);
+    }
+
+    private CompletionStage<SystemAnswer> again() {
+      return CompletableFuture.completedFuture(this).thenComposeAsync(Request::attempt, later);
+    }
+  }
+
+  /** Completes when this node goes by a map of that version, or the time is over. */
+  private CompletionStage<Long> known(long version, long end) {
+    long known = state.map().version();
+    return known >= version || System.nanoTime() - end >= 0
+        ? CompletableFuture.completedStage(known)
+        : CompletableFuture.completedFuture(version)
+            .thenComposeAsync(wanted -> known(wanted, end), later);
+  }
+
+  private static TimeoutException inDoubt() {
+    return new TimeoutException(
+        "the leader of the system partition has not answered in time: the change may have been"
+            + " made, or may still be. Look at the nodes, and ask again if it was not");
+  }
+}

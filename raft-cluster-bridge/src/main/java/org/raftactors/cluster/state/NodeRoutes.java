@@ -1,0 +1,132 @@
+package org.raftactors.cluster.state;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.RejectCause;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/** Replicas by the map that a node goes by. */
+public final class NodeRoutes implements Routes {
+
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(NodeRoutes.class));
+
+  private final NodeId self;
+  private final NodeState state;
+  private final ReplicaRefs others;
+  private final Supplier<ClusterMap> maps;
+
+  /** Routes from one node. */
+  public NodeRoutes(NodeId self, NodeState state, ReplicaRefs others) {
+    this(self, state, others, state::map);
+  }
+
+  private NodeRoutes(NodeId self, NodeState state, ReplicaRefs others, Supplier<ClusterMap> maps) {
+    this.self = self;
+    this.state = state;
+    this.others = others;
+    this.maps = maps;
+  }
+
+  /** The routes for the application's requests, which also go by a map from another node. */
+  public NodeRoutes forClients() {
+    return new NodeRoutes(self, state, others.goingBy(state::routingMap), state::routingMap);
+  }
+
+  /**
+   * Runs an action after each change of the partitions in a node's map, and for each fetched one.
+   */
+  @SuppressWarnings("ReferenceEquality") // each such change makes a new table
+  public static void watch(NodeState state, Executor executor, Runnable action) {
+    state.borrowings().add(executor, (old, map) -> action.run());
+    state.listen(
+        executor,
+        (old, map) -> {
+          if (old.partitions() != map.partitions()) {
+            action.run();
+          }
+        });
+  }
+
+  @Override
+  public ClusterMap map() {
+    return maps.get();
+  }
+
+  @Override
+  public boolean isStarted() {
+    return state.isMapped();
+  }
+
+  @Override
+  public ReplicaId nearest(MappedPartition partition) {
+    MappedReplica mine = partition.replicaOn(self);
+    if (mine != null && isHere(partition)) {
+      return mine.id();
+    }
+    Presence presence = state.presence();
+    return partition.replicas().stream()
+        .filter(each -> !each.node().equals(self))
+        .filter(each -> each.role() != ReplicaRole.LEAVING && presence.isPresent(each.node()))
+        .min(Comparator.comparing(each -> presence.isSuspected(each.node())))
+        .orElse(partition.replicas().get(0))
+        .id();
+  }
+
+  @Override
+  public Optional<RejectCause> refusalOfParts() {
+    ClusterMap map = map();
+    if (!state.isMapped() || map.level() > 0) {
+      return Optional.empty();
+    }
+    Releases releases = state.releases();
+    for (MappedNode node : map.nodes()) {
+      if (node.standing() != NodeStanding.GONE && releases.level(node) == 0) {
+        boolean known = releases.isFirstRelease(node.id());
+        LOG.warn(
+            "a request that exceeds a frame of remoting is rejected: node {} {} an older release",
+            node.id(),
+            known ? "runs" : "is silent, and may run");
+        return Optional.of(
+            known ? RejectCause.TOO_LARGE_FOR_OLDER_RELEASE : RejectCause.LEVEL_NOT_RAISED);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A replica that only the map of another node names has not been started. */
+  @Override
+  public boolean isHere(MappedPartition partition) {
+    MappedReplica mine = partition.replicaOn(self);
+    MappedPartition hosted = state.map().partition(partition.id());
+    return mine != null && hosted != null && hosted.replica(mine.id()) != null;
+  }
+
+  @Override
+  public Optional<ActorRef<RaftPartition.Command>> replica(
+      PartitionId partition, ReplicaId replica) {
+    if (!state.isMapped()) {
+      return Optional.empty(); // nobody knows yet to which partition a key belongs
+    }
+    MappedPartition found = map().partition(partition);
+    MappedReplica mine = found == null ? null : found.replicaOn(self);
+    return mine != null && mine.id().equals(replica)
+        ? state.replica(partition)
+        : others.find(partition, replica);
+  }
+}

@@ -1,0 +1,215 @@
+package org.raftactors.cluster.state;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * Silence of the other nodes, as this one hears them: advice, which decides about no quorum. Time
+ * is counted by this node's own intervals, so a process that stood still does not take the others
+ * for silent. Nothing of it is durable: after a start, all count as just heard. For any thread.
+ */
+public final class Presence {
+
+  /** Intervals without a hello after which a node counts as absent; some are lost, or rare. */
+  public static final int MISSED_HELLOS = 6;
+
+  /** The same for a node that Pekko suspects: a single hello at rest is overdue. */
+  private static final int MISSED_IF_SUSPECTED = 4;
+
+  /**
+   * Intervals before a replica of the system partition can be lost. A node whose own is damaged
+   * hears late of the successor, which must not be given up meanwhile.
+   */
+  private static final int SYSTEM_GRACE = 20;
+
+  /**
+   * State of a node: interval of its last hello, their number, and since when its replicas are
+   * damaged.
+   */
+  private record Heard(long at, long hellos, Map<PartitionId, Long> damagedSince) {}
+
+  private record Objection(long at, String text) {}
+
+  /** Time for which an objection is told: the node may have ended because of it. */
+  private static final Duration OBJECTIONS = Duration.ofMinutes(10);
+
+  private final NodeId self;
+  private final Duration interval;
+  private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<NodeId, Objection> objections = new ConcurrentHashMap<>();
+  private final AtomicLong intervals = new AtomicLong();
+  private final AtomicLong runs = new AtomicLong();
+  private final IgnoredNodes ignored = new IgnoredNodes(intervals::get);
+  private volatile Set<NodeId> suspected = Set.of();
+
+  Presence(NodeId self, Duration interval) {
+    this.self = self;
+    this.interval = interval;
+  }
+
+  /** The node that hears the others. */
+  public NodeId self() {
+    return self;
+  }
+
+  /** An interval is over. Called by one thread. */
+  public void tick() {
+    intervals.incrementAndGet();
+  }
+
+  /** These nodes belong to the cluster. Those that are new count as just heard. */
+  void expect(Stream<NodeId> nodes) {
+    Heard now = new Heard(intervals.get(), 0, Map.of());
+    nodes.forEach(node -> heard.putIfAbsent(node, now));
+  }
+
+  /**
+   * A node said hello, or this one looked after itself.
+   *
+   * @param damaged partitions whose replicas there are damaged
+   */
+  public synchronized void heard(NodeId node, List<Long> damaged) {
+    Heard before = heard.get(node);
+    Map<PartitionId, Long> since = new HashMap<>();
+    for (long id : damaged) {
+      PartitionId partition = new PartitionId(id);
+      Long known = before == null ? null : before.damagedSince().get(partition);
+      since.put(partition, known == null ? intervals.get() : known);
+    }
+    heard.put(node, new Heard(intervals.get(), hellos(node) + 1, Map.copyOf(since)));
+    objections.remove(node);
+  }
+
+  /**
+   * The map has changed. Reports of damage name no replica, so those about one that was replaced
+   * must not count against its successor on the same node.
+   */
+  synchronized void mapChanged(ClusterMap old, ClusterMap map) {
+    heard.replaceAll(
+        (node, last) -> {
+          Map<PartitionId, Long> since = new HashMap<>(last.damagedSince());
+          since.keySet().removeIf(id -> !replica(old, id, node).equals(replica(map, id, node)));
+          return new Heard(last.at(), last.hellos(), Map.copyOf(since));
+        });
+  }
+
+  private static Optional<ReplicaId> replica(ClusterMap map, PartitionId id, NodeId node) {
+    return Optional.ofNullable(map.partition(id))
+        .map(partition -> partition.replicaOn(node))
+        .map(MappedReplica::id);
+  }
+
+  /** A process of another node is heard for the first time. */
+  public void newRun() {
+    runs.incrementAndGet();
+  }
+
+  /** Number of processes of other nodes that were heard. */
+  long runs() {
+    return runs.get();
+  }
+
+  /** Pekko's cluster finds these nodes unreachable, or on their way out. */
+  public void suspect(Set<NodeId> nodes) {
+    suspected = Set.copyOf(nodes);
+  }
+
+  /** Tells whether Pekko's cluster suspects a node, which may still be heard here. */
+  boolean isSuspected(NodeId node) {
+    return suspected.contains(node);
+  }
+
+  /** Number of hellos that have come from a node. */
+  public long hellos(NodeId node) {
+    Heard last = heard.get(node);
+    return last == null ? 0 : last.hellos();
+  }
+
+  /** Notes what is wrong with the last hello of a node, unless that is a stranger. */
+  public void objected(String name, String text) {
+    heard.keySet().stream()
+        .filter(node -> node.value().equals(name))
+        .forEach(node -> objections.put(node, new Objection(intervals.get(), text)));
+  }
+
+  /** The nodes that are heard, but not listened to. */
+  public IgnoredNodes ignored() {
+    return ignored;
+  }
+
+  /** The recent objection to the last hello of a node; empty if there is none. */
+  public String objection(NodeId node) {
+    Objection last = objections.get(node);
+    return last == null
+            || interval.multipliedBy(intervals.get() - last.at()).compareTo(OBJECTIONS) > 0
+        ? ""
+        : last.text();
+  }
+
+  /** Tells whether a node was heard not long ago. */
+  public boolean isPresent(NodeId node) {
+    return node.equals(self)
+        || silentIntervals(node) <= (isSuspected(node) ? MISSED_IF_SUSPECTED : MISSED_HELLOS);
+  }
+
+  /** Time since the last hello of a node; since this one knows it, if it was never heard. */
+  public Duration silence(NodeId node) {
+    return node.equals(self) ? Duration.ZERO : interval.multipliedBy(silentIntervals(node));
+  }
+
+  /** Time for which a replica has been damaged, or its node silent. */
+  public Duration outage(PartitionId partition, NodeId node) {
+    Heard last = heard.get(node);
+    Long since = last == null ? null : last.damagedSince().get(partition);
+    Duration damage =
+        since == null ? Duration.ZERO : interval.multipliedBy(Math.max(0, intervals.get() - since));
+    Duration silence = silence(node);
+    return damage.compareTo(silence) > 0 ? damage : silence;
+  }
+
+  /** The partitions whose replicas on a node are damaged. */
+  public Set<PartitionId> damaged(NodeId node) {
+    Heard last = heard.get(node);
+    return last == null ? Set.of() : last.damagedSince().keySet();
+  }
+
+  /** The part of it that a planner goes by. */
+  public Planner.Sight sight(Duration repairAfter) {
+    return new Planner.Sight() {
+      @Override
+      public boolean isPresent(NodeId node) {
+        return Presence.this.isPresent(node);
+      }
+
+      @Override
+      public boolean isSuspected(NodeId node) {
+        return Presence.this.isSuspected(node);
+      }
+
+      @Override
+      public boolean isLost(PartitionId partition, MappedReplica replica) {
+        Duration outage = outage(partition, replica.node());
+        return outage.compareTo(repairAfter) >= 0
+            && (!partition.equals(ClusterMap.SYSTEM) || outage.dividedBy(interval) >= SYSTEM_GRACE);
+      }
+    };
+  }
+
+  private long silentIntervals(NodeId node) {
+    Heard last = heard.get(node);
+    return intervals.get() - (last == null ? 0 : last.at());
+  }
+}

@@ -1,0 +1,103 @@
+package org.raftactors.cluster.state;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.SystemCommand;
+
+/**
+ * The releases of the nodes, by their last hellos. The map alone cannot tell: a node of the first
+ * release never writes to it, and nobody does while most nodes run that release. Nothing of it is
+ * durable. Written by the node's actor, read by any thread.
+ */
+public final class Releases {
+
+  /** The level of each node by its last hello. */
+  private final Map<NodeId, Integer> heard = new ConcurrentHashMap<>();
+
+  private final LevelGate gate = new LevelGate(this);
+
+  Releases(NodeId self) {
+    heard.put(self, ClusterMap.NEWEST_LEVEL);
+  }
+
+  /** Notes a hello. Those of the first release have no news of stores. */
+  public void heard(NodeId node, NodeCommand.Hello hello) {
+    heard.put(
+        node, hello.stores().isEmpty() ? 0 : Math.max(hello.level(), ClusterMap.MEMBERS_LEVEL));
+  }
+
+  /** Tells whether a node ran the first release when it was heard last. */
+  public boolean isFirstRelease(NodeId node) {
+    return heard.getOrDefault(node, -1) == 0;
+  }
+
+  /** The newest formats that a node reads. */
+  public int level(MappedNode node) {
+    return heard.getOrDefault(node.id(), node.level());
+  }
+
+  /** Tells whether a node has said hello since this one started. */
+  public boolean wasHeard(NodeId node) {
+    return heard.containsKey(node);
+  }
+
+  /**
+   * Returns the command that writes the level of a silent node into the map. A node writes its own
+   * level, but it may have stopped before it could; no other node could join then.
+   */
+  public Optional<SystemCommand> introductionOfSilent(ClusterMap map, Predicate<NodeId> isPresent) {
+    return withoutLevel(map)
+        .filter(node -> level(node) > 0 && !isPresent.test(node.id()))
+        .findFirst()
+        .map(node -> node.at(node.host(), node.port(), level(node)))
+        .map(node -> new SystemCommand.PutNode(map.version(), node));
+  }
+
+  /**
+   * Names the nodes whose levels the map lacks, for a node that cannot join because of them.
+   *
+   * @return empty if there are none, or if one of them is known to run release 0.1.0
+   */
+  public Optional<String> missingLevels(ClusterMap map) {
+    List<NodeId> missing = withoutLevel(map).map(MappedNode::id).toList();
+    if (missing.isEmpty() || missing.stream().anyMatch(this::isFirstRelease)) {
+      return Optional.empty();
+    }
+    List<NodeId> unheard = missing.stream().filter(node -> !wasHeard(node)).toList();
+    return Optional.of(
+        unheard.isEmpty()
+            ? "the releases of nodes %s have yet to be written into the cluster's map"
+                .formatted(missing)
+            : "the releases of nodes %s are not known, because these nodes are not heard: start them, or replace them with raft-actors.node.replaces if they are gone for good"
+                .formatted(unheard));
+  }
+
+  private static Stream<MappedNode> withoutLevel(ClusterMap map) {
+    return map.nodes().stream()
+        .filter(node -> node.standing() != NodeStanding.GONE && node.level() == 0);
+  }
+
+  /** The gate that hosted entries pass once all releases know them. */
+  public LevelGate gate() {
+    return gate;
+  }
+
+  /** The nodes that keep the cluster at level 0; none once it has a higher one. */
+  public List<NodeId> toUpgrade(ClusterMap map) {
+    return map.level() > 0
+        ? List.of()
+        : map.nodes().stream()
+            .filter(node -> node.standing() != NodeStanding.GONE)
+            .map(MappedNode::id)
+            .filter(this::isFirstRelease)
+            .toList();
+  }
+}

@@ -1,0 +1,37 @@
+package org.raftactors.cluster.status;
+
+import org.raftactors.cluster.explain.NodeAnswer;
+import org.raftactors.cluster.explain.NodeFacts;
+
+/** The room on the disk of a node, by what it allows the replicas there to do. */
+enum DiskRoom {
+  /** They can lead and follow. A node of release 0.1.0 does not tell, and is assumed to. */
+  ENOUGH,
+  /** They store writes as followers, but take none as leaders, except in the system partition. */
+  LOW,
+  /** They store no writes. */
+  NONE,
+  /** The store is not open, for a reason other than a full disk. */
+  UNUSABLE,
+  /** The node has not answered in time. */
+  UNTOLD;
+
+  static DiskRoom of(NodeAnswer answer) {
+    NodeAnswer.Kind kind = answer.kind();
+    if (kind == NodeAnswer.Kind.BUSY
+        || kind == NodeAnswer.Kind.SILENT
+        || kind == NodeAnswer.Kind.ONLY_HEARD) {
+      return UNTOLD;
+    }
+    return answer.facts().disk().map(DiskRoom::of).orElse(ENOUGH);
+  }
+
+  private static DiskRoom of(NodeFacts.Disk disk) {
+    if (disk.full()) {
+      return NONE;
+    } else if (!disk.failure().isEmpty()) {
+      return UNUSABLE;
+    }
+    return disk.low() ? LOW : ENOUGH;
+  }
+}

@@ -1,0 +1,209 @@
+package org.raftactors.cluster.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.StartProgress;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.storage.MissedEnd;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+
+/** Tells whether a replica keeps its node from being ready, and why. */
+public final class Health {
+
+  private Health() {}
+
+  /**
+   * Lists what keeps the node from being ready; first, how far it is, while it starts.
+   *
+   * @param snapshotDirectory directory of the replicas' snapshots
+   * @param expected reasons that concern replicas which do not run yet
+   * @param store of the node
+   */
+  public static List<String> problems(
+      List<PartitionStatus> replicas,
+      StartProgress starts,
+      String snapshotDirectory,
+      List<String> expected,
+      @Nullable RocksDbStore store) {
+    List<String> problems = new ArrayList<>(expected);
+    if (store != null) { // a replica that sleeps does not notice
+      store
+          .whyUnavailable()
+          .ifPresent(why -> problems.add("the node cannot use its store: " + why.getMessage()));
+    }
+    for (PartitionStatus each : replicas) {
+      missingState(each, snapshotDirectory).or(() -> problem(each)).ifPresent(problems::add);
+    }
+    if (replicas.stream().anyMatch(each -> each.partition().equals(ClusterMap.SYSTEM))) {
+      problems.add("the node has not replayed the cluster's map from p0 since its start");
+    }
+    if (!problems.isEmpty() && !starts.isOver()) {
+      problems.add(0, starts.text());
+    }
+    if (!problems.isEmpty() && store != null && store.mayLackItsEnd()) {
+      problems.add(MissedEnd.text(store));
+    }
+    return List.copyOf(problems);
+  }
+
+  /** The reason why the replicas have not started; empty if it is just a matter of time. */
+  public static String beforeTheStart(ActorSystem<?> system, NodeState state) {
+    return state.waitsFor().isEmpty() && !state.started().isDone()
+        ? Monitor.get(system)
+            .setbacks(ClusterMap.SYSTEM)
+            .receiveFailure()
+            .map(why -> "it has failed to receive the map of the cluster: " + why)
+            .orElse("")
+        : state.waitsFor();
+  }
+
+  /**
+   * Lists what the map and the absence of nodes tell against readiness.
+   *
+   * @param nextChange gives the change that the planner would make to a map next
+   */
+  public static List<String> byTheMap(
+      NodeState state, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
+    List<String> problems = new ArrayList<>(expected(state, nextChange));
+    problems.addAll(state.arrivals().problems());
+    aheadOfTheMap(state).ifPresent(problems::add);
+    withoutMajority(state).ifPresent(problems::add);
+    return problems;
+  }
+
+  /** After a start, a partition that came late cannot run before the map has caught up. */
+  private static Optional<String> aheadOfTheMap(NodeState state) {
+    return Optional.ofNullable(
+            state.stored().higher(new StoredReplica(state.map().lastPartition(), Long.MAX_VALUE)))
+        .map(
+            replica ->
+                "p%d has data here, and waits for a newer map from the system partition"
+                    .formatted(replica.partition()));
+  }
+
+  /** A replica at rest does not notice that the other voters are gone. */
+  private static Optional<String> withoutMajority(NodeState state) {
+    Presence presence = state.presence();
+    List<NodeId> absent =
+        state.holders().stream().filter(node -> !presence.isPresent(node)).toList();
+    if (absent.isEmpty()) {
+      return Optional.empty();
+    }
+    return state.map().partitions().all().stream()
+        .filter(each -> each.move().isEmpty() && each.replicaOn(presence.self()) != null)
+        .filter(each -> !each.isRetired() && lacksMajority(each, absent))
+        .findFirst()
+        .map(each -> "%s has no majority: %s cannot be heard".formatted(each.id(), absent));
+  }
+
+  private static boolean lacksMajority(MappedPartition partition, List<NodeId> absent) {
+    int margin = 0;
+    for (MappedReplica replica : partition.replicas()) {
+      if (replica.role() == ReplicaRole.VOTER) {
+        margin += absent.contains(replica.node()) ? -1 : 1;
+      }
+    }
+    return margin <= 0;
+  }
+
+  /** Lists replicas that this node is still to get, as one that has joined does. */
+  private static List<String> expected(
+      NodeState state, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
+    ClusterMap map = state.map();
+    NodeId self = state.presence().self();
+    MappedNode own = map.node(self);
+    if (own == null || map.version() < 1 || own.standing() == NodeStanding.GONE) {
+      return List.of();
+    } else if (own.standing() == NodeStanding.JOINING) {
+      return List.of("the node has joined, and is about to take over replicas");
+    }
+    Optional<MappedNode> replaced =
+        own.replaces().map(map::node).filter(node -> node.standing() != NodeStanding.GONE);
+    if (replaced.isPresent()) {
+      return List.of(
+          "the node takes the place of %s, which still counts in some partitions"
+              .formatted(replaced.get().id()));
+    }
+    List<String> missing =
+        state.arrivals().hadItsShare() ? List.of() : missingShare(map, self, nextChange);
+    if (missing.isEmpty()) {
+      state.arrivals().markShareComplete();
+    }
+    return missing;
+  }
+
+  private static List<String> missingShare(
+      ClusterMap map, NodeId self, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
+    List<PartitionId> coming = new ArrayList<>();
+    for (MappedPartition partition : map.partitions().moving()) {
+      MappedReplica mine = partition.replicaOn(self);
+      boolean isFirst = mine != null && partition.genesis().isFounder(mine.id());
+      if (mine != null && !isFirst) {
+        coming.add(partition.id());
+      }
+    }
+    if (!coming.isEmpty()) {
+      return List.of(
+          "the node takes over replicas of %d partitions, %s among them"
+              .formatted(coming.size(), coming.get(0)));
+    }
+    boolean more =
+        nextChange
+            .apply(map)
+            .filter(SystemCommand.Assign.class::isInstance)
+            .flatMap(command -> ((SystemCommand.Assign) command).add())
+            .filter(added -> added.node().equals(self))
+            .isPresent();
+    return more ? List.of("the node is about to take over more replicas") : List.of();
+  }
+
+  /** A replica whose log begins after what its state machine has, and that has no snapshot. */
+  private static Optional<String> missingState(PartitionStatus status, String directory) {
+    PartitionStatus.Snapshots snapshots = status.snapshots();
+    return snapshots.installing() && snapshots.newestIndex() < snapshots.baseIndex()
+        ? Optional.of(
+            "%s lacks its state up to index %d, and waits for a snapshot of its leader (%s). There is none in %s: if no other node has one, stop the node and put back what was there"
+                .formatted(
+                    status.partition(),
+                    snapshots.baseIndex(),
+                    status.leader().isEmpty()
+                        ? "none is known"
+                        : "replica " + status.leader().get(),
+                    directory))
+        : Optional.empty();
+  }
+
+  public static Optional<String> problem(PartitionStatus status) {
+    if (status.state() != PartitionStatus.State.RUNNING) {
+      return Optional.of(status.partition() + " is " + status.state() + ": " + status.detail());
+    }
+    if (!status.detail().isEmpty()) {
+      return Optional.of(status.partition() + " does not serve here: " + status.detail());
+    }
+    if (status.leader().isEmpty()) {
+      return Optional.of(status.partition() + " knows no leader");
+    }
+    if (!status.caughtUp()) {
+      return Optional.of(
+          status.partition() + " has applied up to " + status.appliedIndex() + " and catches up");
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,215 @@
+package org.raftactors.cluster.status;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.Describe;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.ClusterReadiness;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.explain.NodeAnswer;
+import org.raftactors.cluster.explain.ReplicaFacts;
+import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+
+/**
+ * One survey of the majorities of all partitions. It asks the replicas themselves, by a message
+ * that every release answers, and a bounded number at a time. In a large cluster, each node first
+ * tells of all its replicas at rest together. Each node also tells how much room its disk has. The
+ * survey changes nothing.
+ */
+final class MajoritySurvey {
+
+  /** Partitions that are asked at once: far fewer than remoting queues for one node. */
+  private static final int BATCH = 256;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** Further looks at a partition with a replica that is behind: it gets a second in all. */
+  private static final int LOOKS = 5;
+
+  private static final long PAUSE_MILLIS = 200;
+
+  private final ActorSystem<?> system;
+  private final NodeState state;
+  private final Addresses addresses;
+  private final Set<NodeId> without;
+  private final ClusterMap map;
+  private final Executor later;
+  private final Map<NodeId, Map<PartitionId, PartitionStatus>> atRest = new ConcurrentHashMap<>();
+  private final Set<NodeId> doubtful = ConcurrentHashMap.newKeySet();
+  private final Map<NodeId, DiskRoom> disks = new ConcurrentHashMap<>();
+
+  /** Prepares a survey in which the replicas on some nodes do not count. */
+  MajoritySurvey(ActorSystem<?> system, NodeState state, Addresses addresses, Set<NodeId> without) {
+    this.system = system;
+    this.state = state;
+    this.addresses = addresses;
+    this.without = Set.copyOf(without);
+    this.map = state.map();
+    this.later =
+        CompletableFuture.delayedExecutor(
+            PAUSE_MILLIS, TimeUnit.MILLISECONDS, system.executionContext());
+  }
+
+  /** Runs it; {@link org.raftactors.cluster.RaftCluster#readiness} describes the result. */
+  CompletionStage<ClusterReadiness> run() {
+    if (!state.started().isDone() || state.stopped().isDone() || !state.isMapped()) {
+      return CompletableFuture.failedStage(
+          new IllegalStateException("the node that was asked does not run its replicas"));
+    }
+    for (NodeId node : without) {
+      if (map.node(node) == null) {
+        List<NodeId> known = addresses.nodes(map).stream().map(RosterNode::id).toList();
+        return CompletableFuture.failedStage(
+            new IllegalArgumentException(
+                "there is no node %s: there are %s".formatted(node, known)));
+      }
+    }
+    List<MappedPartition> partitions = new ArrayList<>(map.partitions().all());
+    if (state.releases().toUpgrade(map).isEmpty()) { // the first release has no system partition
+      partitions.add(0, map.system());
+    }
+    List<String> problems = new ArrayList<>();
+    Map<PartitionId, NodeId> leaders = new HashMap<>();
+    Consumer<Majority> note =
+        majority -> {
+          majority.doubting(doubtful).withDisks(disks).problem(without).ifPresent(problems::add);
+          majority.leaderNode().ifPresent(node -> leaders.put(majority.partition().id(), node));
+        };
+    List<MappedNode> telling = map.nodes().stream().filter(this::tellsFacts).toList();
+    CompletionStage<?> told =
+        all(telling.stream().map(state.isLarge() ? this::fetchAtRest : this::fetchDisk));
+    CompletionStage<?> done = state.isLarge() ? told : CompletableFuture.completedStage(telling);
+    for (int from = 0; from < partitions.size(); from += BATCH) {
+      List<MappedPartition> batch =
+          partitions.subList(from, Math.min(from + BATCH, partitions.size()));
+      done =
+          done.thenComposeAsync(
+                  before -> all(batch.stream().map(this::judge)), system.executionContext())
+              .thenAcceptBoth(told, (judged, facts) -> judged.forEach(note));
+    }
+    return done.thenApplyAsync(last -> new ClusterReadiness(problems, leaders));
+  }
+
+  private boolean tellsFacts(MappedNode node) {
+    return state.presence().isPresent(node.id()) && !state.releases().isFirstRelease(node.id());
+  }
+
+  private CompletionStage<Done> fetchDisk(MappedNode node) {
+    return new FactsInquiry(system, state, addresses, node, Optional.of(ClusterMap.SYSTEM))
+        .ask()
+        .thenApply(
+            answer -> {
+              disks.put(node.id(), DiskRoom.of(answer));
+              return Done.getInstance();
+            });
+  }
+
+  private CompletionStage<Done> fetchAtRest(MappedNode node) {
+    return new FactsInquiry(system, state, addresses, node, Optional.empty())
+        .ask()
+        .thenApply(
+            answer -> {
+              Map<PartitionId, PartitionStatus> statuses = new HashMap<>();
+              answer.facts().replicas().stream()
+                  .map(ReplicaFacts::status)
+                  .filter(status -> status.deferred() || status.asleep())
+                  .forEach(status -> statuses.put(status.partition(), status));
+              atRest.put(node.id(), statuses);
+              disks.put(node.id(), DiskRoom.of(answer));
+              // Without its facts, nothing shows that the store of a node is whole.
+              if (answer.kind() != NodeAnswer.Kind.TOLD
+                  || answer
+                      .facts()
+                      .disk()
+                      .filter(disk -> !disk.doubtfulEnd().isEmpty())
+                      .isPresent()) {
+                doubtful.add(node.id());
+              }
+              return Done.getInstance();
+            });
+  }
+
+  /** Empty unless all replicas that can answer rest alike: their nodes told at different times. */
+  private Optional<Majority> judgeAtRest(MappedPartition partition) {
+    List<PartitionStatus> told = new ArrayList<>();
+    for (MappedReplica replica : partition.replicas()) {
+      PartitionStatus status = atRest.getOrDefault(replica.node(), Map.of()).get(partition.id());
+      if (status != null) {
+        told.add(status);
+      } else if (state.presence().isPresent(replica.node())) {
+        return Optional.empty();
+      }
+    }
+    boolean alike =
+        told.stream().map(each -> List.of(each.term(), each.commitIndex())).distinct().count() == 1;
+    return alike ? Optional.of(Majority.of(partition, told)) : Optional.empty();
+  }
+
+  private CompletionStage<Majority> judge(MappedPartition partition) {
+    Optional<Majority> resting = judgeAtRest(partition);
+    if (resting.isPresent()) {
+      return CompletableFuture.completedStage(resting.get());
+    }
+    return ask(partition, replica -> state.presence().isPresent(replica.node()))
+        .thenCompose(answers -> lookAgain(Majority.of(partition, answers), LOOKS));
+  }
+
+  private CompletionStage<Majority> lookAgain(Majority seen, int looks) {
+    CompletionStage<Majority> known = CompletableFuture.completedStage(seen);
+    if (looks == 0 || !seen.isCatchingUp() || seen.problem(without).isEmpty()) {
+      return known;
+    }
+    return known
+        .thenComposeAsync(
+            last -> ask(last.partition(), replica -> last.statuses().containsKey(replica.id())),
+            later)
+        .thenCompose(answers -> lookAgain(seen.with(answers), looks - 1));
+  }
+
+  private CompletionStage<List<PartitionStatus>> ask(
+      MappedPartition partition, Predicate<MappedReplica> mayAnswer) {
+    return all(partition.replicas().stream()
+            .filter(mayAnswer)
+            .map(each -> describe(partition, each)))
+        .thenApply(answers -> answers.stream().flatMap(Optional::stream).toList());
+  }
+
+  private CompletionStage<Optional<PartitionStatus>> describe(
+      MappedPartition partition, MappedReplica replica) {
+    MappedNode node = Objects.requireNonNull(map.node(replica.node()));
+    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
+            addresses.replica(node, partition, replica.id()), Describe::new, PATIENCE, system)
+        .handle((status, silence) -> Optional.ofNullable(status));
+  }
+
+  private static <T> CompletionStage<List<T>> all(Stream<CompletionStage<T>> stages) {
+    List<CompletableFuture<T>> begun = stages.map(CompletionStage::toCompletableFuture).toList();
+    return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new))
+        .thenApply(done -> begun.stream().map(CompletableFuture::join).toList());
+  }
+}

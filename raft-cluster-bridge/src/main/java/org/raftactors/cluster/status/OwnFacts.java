@@ -1,0 +1,248 @@
+package org.raftactors.cluster.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Alarms;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.RejectReason;
+import org.raftactors.cluster.client.ClientCounters;
+import org.raftactors.cluster.explain.Diagnosis;
+import org.raftactors.cluster.explain.NodeFacts;
+import org.raftactors.cluster.explain.PlacementFacts;
+import org.raftactors.cluster.explain.ReplicaFacts;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.core.Vitals;
+import org.raftactors.core.hosted.TableUsage;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.NodeEvent;
+import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.monitoring.TableBudget;
+import org.raftactors.persistence.rocksdb.JournalDamage;
+import org.raftactors.persistence.rocksdb.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.security.Security;
+import org.raftactors.security.SecurityStatus;
+
+/** Collects the facts of this node, without I/O and without its actor. For any thread. */
+record OwnFacts(
+    ActorSystem<?> system,
+    NodeState state,
+    Supplier<@Nullable RocksDbStore> store,
+    Supplier<PlacementFacts> placement) {
+
+  /** Age up to which a refused connection is told: nodes try again more often than this. */
+  private static final Duration REFUSALS = Duration.ofMinutes(1);
+
+  private static final int MOST_REFUSALS = 4;
+
+  /** Age up to which a sample counts: a replica that runs takes one about every second. */
+  private static final Duration SAMPLES = Duration.ofSeconds(5);
+
+  /** Number of times that replicas and clients here have rejected a request as overloaded. */
+  long overloaded() {
+    ClientCounters clients = ClientCounters.get(system);
+    return Monitor.get(system).rejections(RejectReason.OVERLOADED)
+        + clients.rejectedWrites(RejectReason.OVERLOADED)
+        + clients.rejectedReads(RejectReason.OVERLOADED);
+  }
+
+  /**
+   * Looks at the node.
+   *
+   * @param only the partition to look at, beside the system partition; empty for all
+   * @param overloadedBefore an earlier reading of {@link #overloaded}
+   */
+  CompletionStage<NodeFacts> look(Optional<PartitionId> only, long overloadedBefore) {
+    return replicas(only)
+        .thenApply(
+            replicas ->
+                new NodeFacts(
+                    state.presence().self(),
+                    life(overloadedBefore),
+                    peers(),
+                    Optional.ofNullable(store.get()).map(OwnFacts::disk),
+                    tls(),
+                    replicas.stream().map(this::withInner).toList(),
+                    events(only),
+                    Optional.of(tables()),
+                    Monitor.get(system).leads(ClusterMap.SYSTEM)
+                        ? Optional.of(placement.get())
+                        : Optional.empty(),
+                    Optional.of(
+                        new NodeFacts.Belonging(
+                            state.clusterId(), state.presence().ignored().recent()))));
+  }
+
+  /**
+   * Asks only the replicas whose samples do not suffice, so that many idle ones cost no messages. A
+   * recent sample also stands in for an answer that is late.
+   */
+  private CompletionStage<List<ReplicaFacts>> replicas(Optional<PartitionId> only) {
+    Map<PartitionId, ActorRef<RaftPartition.Command>> asked = new HashMap<>(state.actors());
+    only.ifPresent(id -> asked.keySet().retainAll(List.of(id, ClusterMap.SYSTEM)));
+    Map<PartitionId, ReplicaFacts> facts = new TreeMap<>();
+    for (PartitionId id : asked.keySet()) {
+      Monitor.get(system)
+          .replica(id)
+          .filter(sample -> sample.ageNanos() < SAMPLES.toNanos())
+          .ifPresent(sample -> facts.put(id, ReplicaFacts.of(sample.status())));
+    }
+    facts.forEach(
+        (id, sampled) -> {
+          if (only.isEmpty() && !sampled.hasBacklog()) {
+            asked.remove(id);
+          }
+        });
+    return new ReplicaLooks(system, asked)
+        .look()
+        .thenApply(
+            answers -> {
+              answers.forEach(each -> facts.put(each.status().partition(), each));
+              return List.copyOf(facts.values());
+            });
+  }
+
+  private NodeFacts.Life life(long overloadedBefore) {
+    boolean stopped = state.stopped().isDone();
+    return new NodeFacts.Life(
+        state.started().isDone(),
+        stopped,
+        stopped ? state.refused().getNow("") : Health.beforeTheStart(system, state),
+        !state.standstill().isRuledOut(),
+        state.map().version(),
+        overloaded() - overloadedBefore,
+        Alarms.of(system).stateDifferences());
+  }
+
+  private List<NodeFacts.Peer> peers() {
+    Presence presence = state.presence();
+    if (state.stopped().isDone()) {
+      return List.of(); // it listens no more
+    }
+    return state.map().nodes().stream()
+        .map(MappedNode::id)
+        .filter(id -> !id.equals(presence.self()))
+        .map(
+            id ->
+                new NodeFacts.Peer(
+                    id,
+                    presence.hellos(id) > 0,
+                    !presence.isPresent(id),
+                    presence.silence(id).toMillis(),
+                    presence.objection(id)))
+        .toList();
+  }
+
+  private static NodeFacts.Disk disk(RocksDbStore store) {
+    RocksDbCounters counters = store.counters();
+    StorePressure pressure = store.pressure();
+    StoreVerdict verdict = store.verdict();
+    String damage =
+        store.damages().values().stream()
+            .min(Comparator.comparing(JournalDamage::found))
+            .map(first -> first.persistenceId() + ": " + first.detail())
+            .orElse("");
+    return new NodeFacts.Disk(
+        store.directory().toString(),
+        counters.diskTotalBytes() > 0 ? Optional.of(counters.diskFreeBytes()) : Optional.empty(),
+        pressure != StorePressure.NONE,
+        pressure == StorePressure.RESERVED_ONLY || pressure == StorePressure.FULL,
+        counters.writeTimes().recentMeanNanos() / 1_000,
+        counters.writeTimes().recentMaxNanos() / 1_000,
+        counters.currentWriteNanos() / 1_000,
+        store.whyUnavailable().map(Throwable::getMessage).orElse(""),
+        verdict.damaged() ? verdict.detail() : damage,
+        store.mayLackItsEnd() ? verdict.detail() : "");
+  }
+
+  private NodeFacts.Tls tls() {
+    SecurityStatus status = Security.get(system).status();
+    Instant now = Instant.now();
+    return new NodeFacts.Tls(
+        status.certificateExpiry().map(expiry -> Duration.between(now, expiry).toMillis()),
+        status.problems(),
+        status.undeclaredPlainText(),
+        status.refusals().stream()
+            .filter(
+                each ->
+                    !each.channel().equals("http") && each.lastAt().isAfter(now.minus(REFUSALS)))
+            .map(each -> "(%s): %s".formatted(each.reason(), each.detail()))
+            .distinct()
+            .limit(MOST_REFUSALS)
+            .toList());
+  }
+
+  private ReplicaFacts withInner(ReplicaFacts facts) {
+    return new ReplicaFacts(
+        facts.status(),
+        facts.earlier(),
+        Monitor.get(system).replica(facts.status().partition()).map(this::inner));
+  }
+
+  private ReplicaFacts.Inner inner(ReplicaSample sample) {
+    Vitals vitals = sample.vitals();
+    long since = System.currentTimeMillis() - ReplicaFacts.RECENTLY.toMillis();
+    long terms =
+        Monitor.get(system).events(sample.status().partition()).stream()
+            .filter(event -> event.timeMillis() >= since && event.term() > 0)
+            .map(NodeEvent::term)
+            .distinct()
+            .count();
+    return new ReplicaFacts.Inner(
+        vitals.machine().name(),
+        vitals.cautious(),
+        vitals.leaderSilenceNanos() >= 0
+            && vitals.leaderSilenceNanos() < vitals.electionTimeoutNanos(),
+        sample.leaderlessNanos() / 1_000_000,
+        vitals.commitWaitNanos() / 1_000_000,
+        terms,
+        Optional.of(Monitor.get(system).setbacks(sample.status().partition())));
+  }
+
+  private List<NodeFacts.Event> events(Optional<PartitionId> only) {
+    Monitor monitor = Monitor.get(system);
+    List<NodeEvent> events = only.map(monitor::events).orElseGet(monitor::events);
+    return events.stream()
+        .skip(Math.max(0, events.size() - Diagnosis.MOST_EVENTS))
+        .map(
+            event ->
+                new NodeFacts.Event(
+                    event.timeMillis(),
+                    event.partition(),
+                    event.kind().name().toLowerCase(Locale.ROOT),
+                    event.text()))
+        .toList();
+  }
+
+  private NodeFacts.Tables tables() {
+    TableBudget budget = TableBudget.get(system);
+    TableUsage usage = budget.usage();
+    return new NodeFacts.Tables(
+        usage.ids(),
+        usage.tickets(),
+        usage.timers(),
+        usage.sessions(),
+        usage.bytes(),
+        budget.bytes(),
+        budget.isFull(),
+        usage.fullness());
+  }
+}

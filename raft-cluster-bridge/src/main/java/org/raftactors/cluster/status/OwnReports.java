@@ -1,0 +1,127 @@
+package org.raftactors.cluster.status;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.raftactors.PartitionId;
+import org.raftactors.StartProgress;
+import org.raftactors.cluster.placement.NodeReport;
+import org.raftactors.cluster.placement.Traffic;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.StateSize;
+import org.raftactors.persistence.rocksdb.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.snapshot.SnapshotDisk;
+import org.raftactors.snapshot.SnapshotLimits;
+
+/** Makes the reports of this node from samples, so that no replica wakes. Part of one actor. */
+final class OwnReports {
+  private final OwnFacts own;
+  private final Monitor monitor;
+  private final SnapshotDisk snapshots;
+  private KeyTraffic.Sample sample = new KeyTraffic.Sample(0, List.of());
+  private boolean measured;
+
+  /** Stays true: replicas that arrive later start, too. */
+  private boolean started;
+
+  OwnReports(OwnFacts own) {
+    this.own = own;
+    this.monitor = Monitor.get(own.system());
+    this.snapshots =
+        new SnapshotDisk(
+            ProcessEnvironment.of(own.system()),
+            StorageSettings.partitionSettings(own.system().settings().config()).snapshots());
+  }
+
+  /** Ends an interval: reports tell its requests until the next one has ended. */
+  void measure() {
+    sample = KeyTraffic.get(own.system()).endWindow(System.nanoTime());
+    measured = true;
+  }
+
+  /** Makes a report, and measures the disk of the snapshots on a thread that may block. */
+  CompletionStage<NodeReport> report(FactsMessage.Poll poll) {
+    NodeReport report = byTheStore(poll);
+    return CompletableFuture.supplyAsync(
+        () -> report.withRoomUpTo(roomForSnapshots()), SnapshotLimits.get(own.system()).blocking());
+  }
+
+  /** The snapshots may be on another disk than the store, and have a reserve of their own. */
+  private long roomForSnapshots() {
+    try {
+      return snapshots.room();
+    } catch (IOException e) {
+      return 0; // no snapshot can be written there either
+    }
+  }
+
+  private NodeReport byTheStore(FactsMessage.Poll poll) {
+    NodeState state = own.state();
+    started = started || (state.started().isDone() && StartProgress.of(own.system()).isOver());
+    Traffic traffic = new Traffic(sample, state.map());
+    List<PartitionId> busiest = poll.outstanding() ? traffic.busiest() : List.of();
+    List<Map.Entry<PartitionId, Long>> largest = poll.outstanding() ? bySize() : List.of();
+    Set<PartitionId> listed = new TreeSet<>(busiest);
+    poll.partitions().stream().limit(NodeReport.MOST_ASKED).forEach(listed::add);
+    largest.stream().limit(NodeReport.LARGEST).forEach(each -> listed.add(each.getKey()));
+    return new NodeReport(
+        state.presence().self(),
+        started && !state.stopped().isDone(),
+        room(),
+        measured,
+        listed.stream()
+            .map(
+                id ->
+                    new NodeReport.Figures(
+                        id,
+                        traffic.requests(id),
+                        busiest.contains(id) ? traffic.quantiles(id) : List.of(),
+                        size(id)))
+            .toList(),
+        largest.size() > NodeReport.LARGEST ? largest.get(NodeReport.LARGEST).getValue() : 0);
+  }
+
+  private List<Map.Entry<PartitionId, Long>> bySize() {
+    return own.state().partitions().keySet().stream()
+        .flatMap(id -> size(id).map(size -> Map.entry(id, size.totalBytes())).stream())
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .toList();
+  }
+
+  /** Only leaders tell: a follower that lags may still hold keys that were split off. */
+  private Optional<StateSize> size(PartitionId id) {
+    return monitor.leads(id) ? monitor.size(id) : Optional.empty();
+  }
+
+  private long room() {
+    RocksDbStore store = own.store().get();
+    if (store == null
+        || store.pressure() != StorePressure.NONE
+        || store.whyUnavailable().isPresent()) {
+      return 0;
+    }
+    RocksDbCounters counters = store.counters();
+    Config config = own.system().settings().config();
+    long reserve =
+        config
+            .getConfig(StorageSettings.storePath(config))
+            .withFallback(config.getConfig("raft-actors.persistence.rocksdb.store"))
+            .getBytes("min-free-disk");
+    return counters.diskTotalBytes() == 0
+        ? Long.MAX_VALUE
+        : Math.max(0, counters.diskFreeBytes() - reserve);
+  }
+}

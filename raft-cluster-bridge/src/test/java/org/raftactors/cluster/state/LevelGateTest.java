@@ -1,0 +1,173 @@
+package org.raftactors.cluster.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.Greeting;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.bootstrap.RestoredAt;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.Whereabouts;
+
+class LevelGateTest {
+  private final Releases releases = new Releases(new NodeId("n1"));
+  private final AtomicLong nanos = new AtomicLong();
+  private final LevelGate gate = new LevelGate(releases, nanos::get);
+  private final HostedGate owners = gate.forOwners();
+  private boolean systemAnswers = true;
+  private ClusterMap map =
+      ClusterMap.initial(
+          new NodeRecord("c", 2, Map.of("n1", "s1", "n2", "s2"), ""),
+          Roster.parse("k", List.of("n1@h1:1", "n2@h2:2")));
+
+  private void helloOfTheFirstRelease() {
+    Greeting greeting = new Greeting("n2", "s2", List.of(), 2, Optional.empty(), true, true, "");
+    ClusterView view = new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0);
+    releases.heard(new NodeId("n2"), new NodeCommand.Hello(1, "n1", 1, 1, false, greeting, view));
+  }
+
+  @BeforeEach
+  void connect() {
+    gate.connect(
+        () -> map,
+        (step, within) -> {
+          if (systemAnswers) {
+            step.apply(map).ifPresent(command -> map = Planner.after(map, command));
+          }
+          return CompletableFuture.completedStage(map);
+        });
+  }
+
+  /** Does what a waiting request does, and tells whether the gate has opened. */
+  private static boolean passes(HostedGate gate) {
+    for (int look = 0; look < 5 && !gate.isOpen(); look++) {
+      assertThat(gate.ask()).isEmpty();
+    }
+    return gate.isOpen();
+  }
+
+  private void introduce() {
+    introduce(ClusterMap.HOSTED_LEVEL);
+  }
+
+  private void introduce(int level) {
+    MappedNode node = Objects.requireNonNull(map.named("n2")).at("h2", 2, level);
+    map = Planner.after(map, new SystemCommand.PutNode(map.version(), node));
+  }
+
+  private int raise() {
+    for (int step = 0; step < 5; step++) {
+      gate.next(map).ifPresent(command -> map = Planner.after(map, command));
+    }
+    return map.level();
+  }
+
+  @Test
+  void silentNode_holdsUpNothing_ifItsLevelIsKnown() {
+    introduce();
+    assertThat(gate.refusal(map, true)).isEmpty();
+    assertThat(raise()).isEqualTo(ClusterMap.HOSTED_LEVEL);
+  }
+
+  @Test
+  void silentNode_isAwaitedAndThenNamed_ifItsLevelIsUnknown() {
+    assertThat(raise()).isZero();
+    assertThat(gate.refusal(map, false)).isEmpty();
+    assertThat(gate.refusal(map, true).orElseThrow()).contains("node n2 is silent");
+  }
+
+  @Test
+  void downgradedNode_isNamed_despiteItsLevelInTheMap() {
+    introduce();
+    helloOfTheFirstRelease();
+    assertThat(raise()).isZero();
+    assertThat(gate.refusal(map, false).orElseThrow()).contains("node n2 reads up to 0");
+  }
+
+  @Test
+  void level_isKeptInTheNotesOfANode() {
+    ClusterMap initial = map;
+    introduce();
+    raise();
+    Whereabouts kept = Whereabouts.of(map);
+    assertThat(initial.with(kept).level()).isEqualTo(ClusterMap.HOSTED_LEVEL);
+    assertThat(kept.saysAsMuchAs(new Whereabouts(1, kept.nodes(), kept.system(), kept.holders())))
+        .isFalse();
+  }
+
+  @Test
+  void restoredHostedState_keepsOlderNodesOut_beforeTheLevelIsRaised() {
+    gate.restored(Map.of(1L, new RestoredAt(7, 2)));
+    assertThat(gate.keepsOut("n3", ClusterMap.MEMBERS_LEVEL)).isEmpty();
+
+    gate.restored(Map.of(1L, new RestoredAt(7, 2), 2L, new RestoredAt(7, 2, true)));
+
+    assertThat(gate.keepsOut("n3", ClusterMap.MEMBERS_LEVEL).orElseThrow())
+        .contains("node n3 reads up to 1");
+    assertThat(gate.keepsOut("n3", ClusterMap.HOSTED_LEVEL)).isEmpty();
+  }
+
+  @Test
+  void firstRequestId_namesItsKey_inANewCluster() {
+    introduce(ClusterMap.NEWEST_LEVEL);
+    assertThat(passes(gate)).isTrue();
+    assertThat(map.level()).as("after a session").isEqualTo(ClusterMap.HOSTED_LEVEL);
+
+    assertThat(passes(owners)).isTrue();
+    assertThat(owners.admitsOwners()).isTrue();
+  }
+
+  @Test
+  void requestIds_keepTheOlderFormat_untilTheLastNodeIsUpgraded() {
+    introduce(ClusterMap.RESHAPE_LEVEL);
+    assertThat(passes(owners)).isTrue();
+    assertThat(owners.admitsOwners()).isFalse();
+    assertThat(map.level()).isEqualTo(ClusterMap.HOSTED_LEVEL);
+
+    nanos.addAndGet(Duration.ofHours(1).toNanos());
+    introduce(ClusterMap.NEWEST_LEVEL);
+    assertThat(passes(owners)).isTrue();
+    assertThat(owners.admitsOwners()).isTrue();
+  }
+
+  @Test
+  void requestIds_waitOnlyBriefly_whileTheSystemPartitionIsSilent() {
+    introduce(ClusterMap.NEWEST_LEVEL);
+    raise();
+    systemAnswers = false;
+    assertThat(passes(owners)).isFalse();
+    nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+    assertThat(passes(owners)).isTrue();
+    assertThat(owners.admitsOwners()).isFalse();
+
+    systemAnswers = true;
+    assertThat(owners.isOpen()).isTrue();
+    assertThat(owners.admitsOwners()).isTrue();
+  }
+
+  @Test
+  void restoredOwners_raiseTheLevelAndKeepOlderNodesOut() {
+    introduce(ClusterMap.NEWEST_LEVEL);
+    gate.dataNeeds(ClusterMap.THIRD_RELEASE_LEVEL);
+    gate.dataNeedsIt();
+    assertThat(gate.keepsOut("n3", ClusterMap.RESHAPE_LEVEL).orElseThrow()).contains("level 4");
+    gate.followData();
+    gate.followData();
+    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_LEVEL);
+  }
+}

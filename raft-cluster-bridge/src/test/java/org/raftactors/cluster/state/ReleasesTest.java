@@ -1,0 +1,72 @@
+package org.raftactors.cluster.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.Greeting;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.rollback.StoreNews;
+import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.SystemCommand;
+
+/** In a new cluster, n2 has not written its level into the map. */
+class ReleasesTest {
+
+  private static final NodeId N1 = new NodeId("n1");
+  private static final NodeId N2 = new NodeId("n2");
+
+  private final Releases releases = new Releases(N1);
+  private final ClusterMap map =
+      ClusterMap.initial(
+          new NodeRecord("c", 1, Map.of("n1", "s1", "n2", "s2"), ""),
+          Roster.parse("nodes", List.of("n1@a:1", "n2@b:1")));
+
+  private void hearN2(boolean firstRelease) {
+    StoreNews news =
+        new StoreNews("", List.of(), 0, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
+    releases.heard(
+        N2,
+        new NodeCommand.Hello(
+            NodeCommand.VERSION,
+            "n1",
+            1,
+            1,
+            false,
+            new Greeting("n2", "s2", List.of(), 1, Optional.empty(), true, true, ""),
+            new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0),
+            Optional.of(news).filter(any -> !firstRelease)));
+  }
+
+  @Test
+  void heardLevel_isWritten_whenTheNodeIsSilent() {
+    hearN2(false);
+    MappedNode n2 = Objects.requireNonNull(map.node(N2));
+
+    assertThat(releases.introductionOfSilent(map, any -> true)).isEmpty();
+    assertThat(releases.introductionOfSilent(map, N1::equals))
+        .contains(
+            new SystemCommand.PutNode(map.version(), n2.at("b", 1, ClusterMap.MEMBERS_LEVEL)));
+  }
+
+  @Test
+  void nodeThatWasNeverHeard_isNamedWithTheRemedy() {
+    assertThat(releases.introductionOfSilent(map, N1::equals)).isEmpty();
+    assertThat(releases.missingLevels(map).orElseThrow()).contains("[n2]", "start them");
+  }
+
+  @Test
+  void firstRelease_keepsLevelZero() {
+    hearN2(true);
+
+    assertThat(releases.introductionOfSilent(map, N1::equals)).isEmpty();
+    assertThat(releases.missingLevels(map)).isEmpty();
+  }
+}
