@@ -24,6 +24,8 @@ import org.raftactors.cluster.balance.LeaderBalancing;
 import org.raftactors.cluster.client.BatchReplies;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.environment.NodeStores;
 import org.raftactors.cluster.hosting.EndedReplicas;
 import org.raftactors.cluster.hosting.HandOver;
 import org.raftactors.cluster.hosting.PartitionSpawner;
@@ -52,7 +54,6 @@ import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.slf4j.Logger;
@@ -166,7 +167,7 @@ final class NodeLifecycle {
 
   private RocksDbStore openStore() {
     Preconditions.check(system, settings);
-    RocksDbStores stores = RocksDbStores.get(system);
+    NodeStores stores = NodeEnvironment.of(system).stores();
     String path = StorageSettings.storePath(system.settings().config());
     Path directory = process.path(StorageSettings.storeDirectory(system.settings().config()));
     EmptyStart.check(settings, directory);
@@ -174,11 +175,11 @@ final class NodeLifecycle {
     restoration =
         NodeRestoration.find(
             system, settings, this::partitionSettings, directory, this::isStopping);
-    store = stores.store(path); // also one that does not open has something to say
+    store = stores.store(system, path); // also one that does not open has something to say
     RocksDbStore opened =
         new StoreOpening<>(
                 process,
-                () -> stores.open(path),
+                () -> stores.open(system, path),
                 this::isStopping,
                 OPENING_PAUSE.toMillis(),
                 StorageSettings.closeTimeout(system.settings().config()))

@@ -18,6 +18,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.environment.StoreCleanup;
 import org.raftactors.cluster.rollback.Holdings;
 import org.raftactors.cluster.rollback.MemoryOutput;
 import org.raftactors.cluster.rollback.NodeNotes;
@@ -33,7 +35,6 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Whereabouts;
-import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -63,7 +64,7 @@ final class RollbackGuard {
   private final ActorContext<NodeCommand> context;
   private final NodeSetup setup;
   private final StoreMemory memory;
-  private final RocksDbCleanup cleanup;
+  private final StoreCleanup cleanup;
   private ActorRef<NotesActor.Save> notes;
   private Duration pause = FIRST_PAUSE;
   private long ticks;
@@ -92,7 +93,8 @@ final class RollbackGuard {
             new ReachedBatch(setup.store()::syncedBatch, setup.store()::mayLackItsEnd));
     String store =
         context.getSystem().settings().config().getString(NodePlugins.JOURNAL + ".store");
-    this.cleanup = new RocksDbCleanup(context.getSystem(), store);
+    this.cleanup =
+        NodeEnvironment.of(context.getSystem()).stores().cleanup(context.getSystem(), store);
     this.notes = startNotes(context, setup, cleanup);
     Duration three = setup.settings().helloInterval().multipliedBy(3);
     setup.state().standstill().watch(three.compareTo(STANDSTILL) > 0 ? three : STANDSTILL);
@@ -109,7 +111,7 @@ final class RollbackGuard {
   }
 
   private static ActorRef<NotesActor.Save> startNotes(
-      ActorContext<NodeCommand> context, NodeSetup setup, RocksDbCleanup cleanup) {
+      ActorContext<NodeCommand> context, NodeSetup setup, StoreCleanup cleanup) {
     ActorRef<NodeCommand> self = context.getSelf();
     ActorRef<NotesActor.Save> actor =
         context.spawn(
