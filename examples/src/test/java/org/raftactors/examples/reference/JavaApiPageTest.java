@@ -93,7 +93,7 @@ class JavaApiPageTest {
               """),
           new Task(
               "Manage the cluster, its nodes and its partitions",
-              "See [nodes](operating.md), [elastic partitions](elastic.md) and"
+              "See [nodes](nodes.md), [elastic partitions](elastic.md) and"
                   + " [placement](placement.md).",
               "cluster.RaftCluster cluster.ClusterPartitions cluster.*"),
           new Task(

@@ -17,6 +17,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.util.BackOff;
 
 /**
  * Deletes the data of replicas that have left this node, one at a time, beside all other work. One
@@ -29,7 +30,7 @@ final class Deletions {
   private static final long LONGEST_PAUSE = 1_000;
 
   /** A replica that could not be deleted, and the interval in which it is tried again. */
-  private record Failure(String reason, long pause, long next) {}
+  private record Failure(String reason, BackOff backOff, long next) {}
 
   private final ActorContext<NodeCommand> context;
   private final NodeId self;
@@ -102,8 +103,8 @@ final class Deletions {
     }
     String reason = String.valueOf(ended.failure());
     Failure last = failures.get(replica);
-    long pause = last == null ? 1 : Math.min(LONGEST_PAUSE, 2 * last.pause());
-    failures.put(replica, new Failure(reason, pause, now + pause));
+    BackOff backOff = last == null ? BackOff.of(1, LONGEST_PAUSE) : last.backOff().doubled();
+    failures.put(replica, new Failure(reason, backOff, now + backOff.pause()));
     if (last == null || !last.reason().equals(reason)) {
       context
           .getLog()

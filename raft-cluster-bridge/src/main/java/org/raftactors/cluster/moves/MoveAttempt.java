@@ -7,6 +7,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.util.BackOff;
 
 /**
  * Pace of one move: replicas are asked one after the other until the leader is found, and less and
@@ -24,7 +25,7 @@ final class MoveAttempt {
   private @Nullable MoveStep last;
   private String refusal = "";
   private int turn;
-  private int pause = 1;
+  private BackOff backOff = BackOff.of(1, LONGEST_PAUSE);
   private long next;
   private long nextIfLed;
 
@@ -34,9 +35,9 @@ final class MoveAttempt {
 
   /** The replica to ask now. Unless it answers that it leads, or who does, another one is next. */
   MappedReplica choose(MappedPartition partition, long now) {
-    next = now + Math.min(pause, SEARCH_PAUSE);
-    nextIfLed = now + pause;
-    pause = Math.min(LONGEST_PAUSE, 2 * pause);
+    next = now + Math.min(backOff.pause(), SEARCH_PAUSE);
+    nextIfLed = now + backOff.pause();
+    backOff = backOff.doubled();
     MappedReplica known = leader == null ? null : partition.replica(leader);
     leader = null;
     return known == null ? partition.replicas().get(turn++ % partition.replicas().size()) : known;
@@ -60,7 +61,7 @@ final class MoveAttempt {
       return false;
     }
     last = step;
-    pause = 1;
+    backOff = backOff.reset();
     next = now + 1;
     return true;
   }

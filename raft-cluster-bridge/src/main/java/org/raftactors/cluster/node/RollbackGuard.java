@@ -36,6 +36,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.util.BackOff;
 
 /**
  * The memory of stores within the node's actor: reads and writes its notes, and looks for the
@@ -50,10 +51,6 @@ final class RollbackGuard {
   private static final int LOOK_EVERY = 20;
 
   /** Between two attempts while the store fails. */
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
-
   /** Remoting's first pause before it connects again. */
   private static final String RECONNECTING =
       "pekko.remote.artery.advanced.outbound-restart-backoff";
@@ -66,7 +63,7 @@ final class RollbackGuard {
   private final StoreMemory memory;
   private final StoreCleanup cleanup;
   private ActorRef<NotesActor.Save> notes;
-  private Duration pause = FIRST_PAUSE;
+  private BackOff backOff = BackOff.of(Duration.ofMillis(200), Duration.ofSeconds(10));
   private long ticks;
 
   /** The replicas that were here when all were last known to have begun. */
@@ -143,9 +140,8 @@ final class RollbackGuard {
 
   /** Has the node's actor do something again after a pause, which grows until the store works. */
   void repeat(NodeCommand command) {
-    context.scheduleOnce(pause, context.getSelf(), command);
-    Duration next = pause.multipliedBy(2);
-    pause = next.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : next;
+    context.scheduleOnce(backOff.duration(), context.getSelf(), command);
+    backOff = backOff.doubled();
   }
 
   List<MemoryOutput> loaded(NodeNotes found, long now) {
@@ -162,7 +158,7 @@ final class RollbackGuard {
   }
 
   List<MemoryOutput> written(long now) {
-    pause = FIRST_PAUSE;
+    backOff = backOff.reset();
     return memory.written(now);
   }
 
