@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * Writes the first snapshot of a child, and tells the node of its birth. Belongs to the parent's
  * host, and works on threads that may block. A crash leaves the seed whole or absent, and the
  * parent's replay comes here again.
+ *
+ * <p>The child serves only after its seed is durable. Serving earlier would at best halve the wait
+ * of its keys, and would not reduce the delays of other partitions during a split.
  */
 final class Seeding {
 

@@ -14,6 +14,9 @@ import org.raftactors.core.log.Payload;
  * length (int), check (int), kind (byte), term (long), timestamp (long), payload. Indexes are
  * implied by the position. The check is the payload's CRC32C mixed with a hash of index, term,
  * timestamp, kind and length: a frame with a damaged header, or in the wrong place, does not pass.
+ *
+ * <p>A leader encodes an entry separately for its journal and for its followers. Sharing one
+ * encoding between them brings no measurable gain.
  */
 final class EntryFrames {
 

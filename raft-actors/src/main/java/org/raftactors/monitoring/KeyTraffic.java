@@ -42,7 +42,9 @@ public final class KeyTraffic implements Extension {
     }
   }
 
+  /** The most requests that a node samples in one window, from which it estimates the load. */
   static final int KEPT = 8_192;
+
   private static final int WIDEST_STRIDE = 64;
   private static final Id ID = new Id();
 

@@ -105,6 +105,7 @@ final class SnapshotOutput extends OutputStream {
     }
   }
 
+  // Yielding the processor between chunks does not shorten the waits of other partitions.
   private void writeChunk() throws IOException {
     int length = frame.position() - SnapshotFormat.FRAME_HEADER_BYTES;
     if (length == 0) {

@@ -13,6 +13,7 @@ import org.raftactors.core.sleep.Asleep;
  */
 final class SleepNumber {
 
+  /** The number of groups of partitions. If a difference persists, the group that differs wakes. */
   static final int PARTS = 256;
 
   /** Hellos in a row that must differ: one does whenever a partition is just falling asleep. */

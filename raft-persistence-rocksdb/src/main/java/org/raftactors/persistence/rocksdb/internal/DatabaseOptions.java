@@ -64,9 +64,12 @@ final class DatabaseOptions {
         // written to
         // synced files of its own before anything builds on it.
         .setAvoidFlushDuringRecovery(false)
-        // Old bytes of a recycled file must not pass for records; the recovery mode forbids it,
-        // too.
+        // Recycled log files would make syncs cheaper, but their old bytes must not pass for
+        // records. RocksDB allows recycling only in a recovery mode that takes damage for the end
+        // of the log.
         .setRecycleLogFileNum(0)
+        // Smaller logs, smaller write buffers and background threads of low priority were measured.
+        // They bring no gain, or make the slowest writes slower.
         .setMaxTotalWalSize(settings.memory().maxWalSize())
         .setMaxBackgroundJobs(settings.memory().maxBackgroundJobs())
         .setBytesPerSync(BYTES_PER_BACKGROUND_SYNC)
@@ -75,6 +78,11 @@ final class DatabaseOptions {
         .setMaxLogFileSize(INFO_LOG_FILE_SIZE);
   }
 
+  /**
+   * Never add RocksDB's insert hints ({@code memtable_insert_with_hint_prefix_extractor}), although
+   * they look right for our interleaved keys. RocksDB keeps one hint for both records and range
+   * deletions, and this store uses both, so the option corrupts memory.
+   */
   static ColumnFamilyOptions columnFamily(StoreSettings settings, StoreMemory memory) {
     return new ColumnFamilyOptions()
         .setWriteBufferSize(settings.memory().writeBufferSize())
