@@ -237,7 +237,7 @@ final class NodeLifecycle {
         new ClientEngine(
             system, settings.client(), routes, partitionSettings.core().maxEntryBytes());
     closeWithNode(engine);
-    return new MapChanges(state, engine, system.executionContext());
+    return new MapChanges(state, engine, system);
   }
 
   private <C, Q, R> PartitionSpawner spawner(RaftApplication<C, Q, R> application) {

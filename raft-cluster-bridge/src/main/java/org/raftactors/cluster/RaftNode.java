@@ -166,8 +166,8 @@ public final class RaftNode implements Extension {
     this.partitionSettings = StorageSettings.partitionSettings(config);
     SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());
-    this.state = new NodeState(settings);
-    this.placement = new NodePlacement(settings, state);
+    this.state = new NodeState(settings, ProcessEnvironment.of(system));
+    this.placement = new NodePlacement(settings, state, ProcessEnvironment.of(system));
     ReportPolls polls = new ReportPolls(system, state, addresses, placement);
     this.routes =
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));

@@ -42,11 +42,6 @@ class DeterminismTest {
           "backup.PeriodicBackups", // the simulated operator takes the backups itself
           "cluster.RefusedStart"); // its thread starts only with exit-jvm = on
 
-  /** Packages that still use the JVM directly, and cannot be simulated until they stop. */
-  private static final List<String> NOT_CONVERTED =
-      List.of(
-          "cluster.node", "cluster.state", "cluster.hosting", "cluster.status", "cluster.moves");
-
   private static final String FUTURE = "java.util.concurrent.(CompletableFuture|CompletionStage)";
 
   @ArchTest
@@ -150,7 +145,7 @@ class DeterminismTest {
   private static ArchRule forbid(
       String what, Predicate<JavaCodeUnitAccess<?>> forbidden, String... exceptions) {
     String excepted =
-        Stream.of(NOT_SIMULATED, NOT_CONVERTED, List.of(exceptions))
+        Stream.of(NOT_SIMULATED, List.of(exceptions))
             .flatMap(List::stream)
             .map(Pattern::quote)
             .collect(Collectors.joining("|", "org\\.raftactors\\.(", ")([.$].*)?"));

@@ -30,6 +30,7 @@ import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,7 @@ public final class HandOver {
   private record Task(
       PartitionId id, ActorRef<RaftPartition.Command> replica, Optional<ReplicaId> successor) {}
 
+  private final ProcessEnvironment process;
   private final ActorSystem<?> system;
   private final long end;
   private final boolean retries;
@@ -58,8 +60,9 @@ public final class HandOver {
   private final AtomicInteger handedOver = new AtomicInteger();
 
   private HandOver(ActorSystem<?> system, Duration within, boolean retries) {
+    this.process = ProcessEnvironment.of(system);
     this.system = system;
-    this.end = System.nanoTime() + within.toNanos();
+    this.end = process.nanoTime() + within.toNanos();
     this.retries = retries;
   }
 
@@ -150,7 +153,7 @@ public final class HandOver {
 
   /** Asks the next replica, or completes the lane. */
   private void next(CompletableFuture<Done> lane) {
-    long left = end - System.nanoTime();
+    long left = end - process.nanoTime();
     Task task = left > 0 ? waiting.poll() : null;
     if (task == null) {
       lane.complete(Done.getInstance());

@@ -14,6 +14,7 @@ import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Wakes the replicas that {@link Sleepers} has queued, a few at a time, as part of the node's
@@ -31,6 +32,7 @@ public final class Waker {
   /** Never a stop: some partitions may campaign for ever. */
   private static final int SLOWDOWN = 10;
 
+  private final ProcessEnvironment process;
   private final ActorContext<NodeCommand> context;
   private final NodeState state;
   private final Addresses addresses;
@@ -38,7 +40,7 @@ public final class Waker {
   private final Sleepers sleepers;
   private boolean pausing;
   private long ticks;
-  private long wokeAt = System.nanoTime();
+  private long wokeAt;
 
   public Waker(
       ActorContext<NodeCommand> context,
@@ -46,11 +48,13 @@ public final class Waker {
       Addresses addresses,
       RocksDbStore store,
       Sleepers sleepers) {
+    this.process = ProcessEnvironment.of(context.getSystem());
     this.context = context;
     this.state = state;
     this.addresses = addresses;
     this.store = store;
     this.sleepers = sleepers;
+    this.wokeAt = process.nanoTime();
   }
 
   /** Takes a hello that was accepted. A node that has lost its data is as good as silent. */
@@ -104,7 +108,7 @@ public final class Waker {
       return;
     }
     List<PartitionStatus> awake = Monitor.get(context.getSystem()).active();
-    long now = System.nanoTime();
+    long now = process.nanoTime();
     // Timers are late by up to two ticks of the scheduler: the pace counts the time that passed.
     Duration slice = Duration.ofNanos(Math.min(now - wokeAt, 2 * SLICE.toNanos()));
     wokeAt = now;

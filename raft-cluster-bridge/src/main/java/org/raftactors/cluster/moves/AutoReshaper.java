@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.ReshapeAdvisor;
@@ -25,6 +25,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
 
 /**
@@ -43,6 +44,7 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
 
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+  private final ProcessEnvironment process;
   private final TimerScheduler<Event> timers;
   private final AutoReshapeSettings settings;
   private final ReportPolls polls;
@@ -56,6 +58,7 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
       AutoReshapeSettings settings,
       ReportPolls polls) {
     super(context);
+    this.process = ProcessEnvironment.of(context.getSystem());
     this.timers = timers;
     this.settings = settings;
     this.polls = polls;
@@ -87,7 +90,7 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
       return this;
     }
     ReshapeAdvisor present =
-        advisor == null ? new ReshapeAdvisor(settings, System.nanoTime()) : advisor;
+        advisor == null ? new ReshapeAdvisor(settings, process.nanoTime()) : advisor;
     advisor = present;
     getContext()
         .pipeToSelf(
@@ -101,7 +104,7 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
     List<Intent> intents =
         polled
             .advisor()
-            .advise(map, polled.reports(), polls.placement().sight(), System.nanoTime());
+            .advise(map, polled.reports(), polls.placement().sight(), process.nanoTime());
     only(Intent.Step.class, intents).findFirst().ifPresent(step -> propose(step, map));
     pause(only(Intent.Wait.class, intents).toList());
     return this;
@@ -123,11 +126,11 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
       return;
     }
     var unused =
-        AskPattern.<RaftPartition.Command, ProposalResult<SystemAnswer>>ask(
+        DirectAsk.<RaftPartition.Command, ProposalResult<SystemAnswer>>detached(
                 system,
                 replyTo -> Propose.of(SystemMachine.CODECS.command(), step.command(), replyTo),
                 PATIENCE,
-                getContext().getSystem().scheduler())
+                getContext().getSystem())
             .thenAccept(
                 result -> {
                   if (result instanceof ProposalResult.Committed<SystemAnswer> committed

@@ -1,7 +1,6 @@
 package org.raftactors.cluster.moves;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +14,7 @@ import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Asks the {@link Planner}, which looks at every partition, only if the map or the sight of the
@@ -26,11 +26,13 @@ final class NextChange {
 
   private record Seen(boolean present, boolean suspected, boolean lost) {}
 
+  private final ProcessEnvironment process;
   private final Presence presence;
   private final Duration repairAfter;
   private volatile @Nullable Known known;
 
-  NextChange(Presence presence, Duration repairAfter) {
+  NextChange(Presence presence, Duration repairAfter, ProcessEnvironment process) {
+    this.process = process;
     this.presence = presence;
     this.repairAfter = repairAfter;
   }
@@ -47,7 +49,12 @@ final class NextChange {
         Planner.next(
             map,
             new ReportedSight(
-                presence, presence.sight(repairAfter), reports, Shortages.NONE, node -> true));
+                presence,
+                presence.sight(repairAfter),
+                reports,
+                Shortages.NONE,
+                node -> true,
+                process.now()));
     known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
     return next;
   }
@@ -55,7 +62,7 @@ final class NextChange {
   /** All that the answers of a {@link Planner.Sight} depend on. */
   private List<?> fingerprint(ClusterMap map, Reports reports) {
     Planner.Sight sight = presence.sight(repairAfter);
-    List<Object> all = new ArrayList<>(List.of(reports, Holds.of(map, Instant.now())));
+    List<Object> all = new ArrayList<>(List.of(reports, Holds.of(map, process.now())));
     for (MappedNode node : map.nodes()) {
       NodeId id = node.id();
       all.add(new Seen(sight.isPresent(id), sight.isSuspected(id), isLong(presence.silence(id))));

@@ -1,13 +1,12 @@
 package org.raftactors.cluster.moves;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +32,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * This node's view of placement: the {@link Planner} with the last reports, and the reasons that
@@ -51,6 +51,7 @@ public final class NodePlacement {
   /** Time between polls while a node has not reported its start. */
   private static final Duration SOON = Duration.ofMillis(500);
 
+  private final ProcessEnvironment process;
   private final NodeSettings settings;
   private final Presence presence;
   private final Releases releases;
@@ -62,12 +63,13 @@ public final class NodePlacement {
   private volatile Shortages shortages = Shortages.NONE;
 
   /** Makes the view of a node that has not polled any reports yet. */
-  public NodePlacement(NodeSettings settings, NodeState state) {
+  public NodePlacement(NodeSettings settings, NodeState state, ProcessEnvironment process) {
+    this.process = process;
     this.settings = settings;
     this.presence = state.presence();
     this.releases = state.releases();
     this.maps = state::map;
-    this.withoutRepairs = new NextChange(presence, NEVER);
+    this.withoutRepairs = new NextChange(presence, NEVER, process);
   }
 
   /** The coming moves and the present waits. {@link ReportPolls#refresh} comes first. */
@@ -87,7 +89,7 @@ public final class NodePlacement {
 
   /** The command that keeps balancing from a partition which an operator is about to move. */
   public Optional<SystemCommand> hold(ClusterMap map, PartitionId partition) {
-    return Holds.add(map, partition, Instant.now(), settings.placement().manualMoveHold());
+    return Holds.add(map, partition, process.now(), settings.placement().manualMoveHold());
   }
 
   /** The command that gives all held partitions back to balancing. */
@@ -124,7 +126,7 @@ public final class NodePlacement {
 
   /** The youngest replica of a moving partition is the one that needs room. */
   private Map<Long, String> openWaits() {
-    Map<Long, String> waits = new HashMap<>(planWaits);
+    Map<Long, String> waits = new TreeMap<>(planWaits);
     for (MappedPartition partition : maps.get().partitions().moving()) {
       Move move = partition.move().orElseThrow();
       NodeId target = partition.replicas().get(partition.replicas().size() - 1).node();
@@ -132,7 +134,7 @@ public final class NodePlacement {
         waits.put(move.id(), target + " has too little disk space for the partition");
       }
     }
-    return Map.copyOf(waits);
+    return waits;
   }
 
   /** The next change of a map, unless it is a repair. */
@@ -155,7 +157,8 @@ public final class NodePlacement {
         presence.sight(settings.repairAfter()),
         reports().orElse(Reports.NONE),
         shortages,
-        trusted);
+        trusted,
+        process.now());
   }
 
   private boolean cannotReport(NodeId id) {
@@ -168,7 +171,7 @@ public final class NodePlacement {
   }
 
   synchronized void reported(Reports reports) {
-    long now = System.nanoTime();
+    long now = process.nanoTime();
     received = new Received(reports, now);
     shortages =
         shortages.after(MoveController.moving(maps.get()), reports, settings.repairAfter(), now);
@@ -189,7 +192,7 @@ public final class NodePlacement {
 
   private Optional<Reports> youngerThan(Duration age) {
     return Optional.ofNullable(received)
-        .filter(last -> System.nanoTime() - last.at() < age.toNanos())
+        .filter(last -> process.nanoTime() - last.at() < age.toNanos())
         .map(Received::reports);
   }
 }

@@ -8,6 +8,7 @@ import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Move;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Plans with reports, and polls for them only while the planner has work or a move is open. Part of
@@ -22,7 +23,11 @@ final class PolledPlanning implements MoveController.Planning {
   PolledPlanning(NodeSettings settings, ReportPolls polls) {
     this.placement = polls.placement();
     this.polls = polls;
-    this.wanted = new NextChange(polls.state().presence(), settings.repairAfter());
+    this.wanted =
+        new NextChange(
+            polls.state().presence(),
+            settings.repairAfter(),
+            ProcessEnvironment.of(polls.system()));
   }
 
   /** Every node polls: one that joins is ready when no more replicas can come. */

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.Usage;
@@ -94,11 +94,11 @@ public record ReportPolls(
 
   private CompletableFuture<Optional<NodeReport>> ask(
       MappedNode node, List<PartitionId> partitions, boolean outstanding) {
-    return AskPattern.<FactsMessage.Poll, FactsMessage.Polled>ask(
+    return DirectAsk.<FactsMessage.Poll, FactsMessage.Polled>detached(
             addresses.service(node, FactsActor.NAME),
             replyTo -> new FactsMessage.Poll(partitions, outstanding, replyTo),
             PATIENCE,
-            system.scheduler())
+            system)
         .handle(
             (polled, silence) ->
                 Optional.ofNullable(polled)

@@ -18,13 +18,15 @@ import org.raftactors.cluster.system.Move;
  *
  * @param heard the sight of {@code presence}
  * @param trusted true of nodes that count as started whatever they report
+ * @param now the wall clock when this sight was taken
  */
 record ReportedSight(
     Presence presence,
     Planner.Sight heard,
     Reports reports,
     Shortages shortages,
-    Predicate<NodeId> trusted)
+    Predicate<NodeId> trusted,
+    Instant now)
     implements Planner.Sight {
 
   @Override
@@ -66,10 +68,5 @@ record ReportedSight(
   @Override
   public long bytes(MappedPartition partition) {
     return reports.mostBytes(partition);
-  }
-
-  @Override
-  public Instant now() {
-    return Instant.now();
   }
 }

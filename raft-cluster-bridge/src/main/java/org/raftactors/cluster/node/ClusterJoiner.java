@@ -15,11 +15,11 @@ import org.apache.pekko.cluster.typed.Subscribe;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
-import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.NodeStatus;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.formation.FormationPolicy;
 import org.raftactors.cluster.formation.Incarnations;
@@ -103,11 +103,8 @@ final class ClusterJoiner {
   }
 
   void askFirstPartition(ActorRef<RaftPartition.Command> first) {
-    context.ask(
-        PartitionStatus.class,
-        first,
-        settings.describeTimeout(),
-        Describe::new,
+    context.pipeToSelf(
+        StatusQuestion.ask(first, settings.describeTimeout(), context.getSystem()),
         (status, failure) ->
             status != null
                 ? new NodeCommand.FirstPartition(status)

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -34,6 +33,7 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -85,7 +85,11 @@ final class Entering {
     this.foundingDelay = NodeSettings.foundingDelay(context.getSystem().settings().config());
     this.presence = presence;
     this.fence = new RecoveryFence(identity);
-    this.entry = new BootstrapProtocol(identity, presence, () -> UUID.randomUUID().toString());
+    this.entry =
+        new BootstrapProtocol(
+            identity,
+            presence,
+            () -> ProcessEnvironment.of(context.getSystem()).randomUuid().toString());
     ActorRef<NodeCommand> self = context.getSelf();
     this.record =
         context.spawn(

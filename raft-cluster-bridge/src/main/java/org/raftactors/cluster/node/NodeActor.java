@@ -3,7 +3,6 @@ package org.raftactors.cluster.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -37,6 +36,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -64,6 +64,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   /** Time that a stop waits for the last notes. */
   private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
+  private final ProcessEnvironment process;
   private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(NodeActor.class));
   private final NodeSetup setup;
   private final NodeSettings settings;
@@ -86,6 +87,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private NodeActor(
       ActorContext<NodeCommand> context, TimerScheduler<NodeCommand> timers, NodeSetup setup) {
     super(context);
+    this.process = ProcessEnvironment.of(context.getSystem());
     this.setup = setup;
     this.settings = setup.settings();
     Sleepers sleepers = new Sleepers(settings.self(), settings.sleep(), setup.state()::map);
@@ -105,7 +107,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     this.admissions = new Admissions(context, setup);
     this.upkeep = new Upkeep(context, setup, sleepers);
     this.reports = new ClusterReports(context.getSystem(), setup.state(), setup.addresses());
-    long run = ThreadLocalRandom.current().nextLong();
+    long run = process.random().nextLong();
     this.rollbackGuard = new RollbackGuard(context, setup, entering.identity(), run, presence);
     this.launch = new Launch(setup, rollbackGuard, hosting);
     this.hellos =
@@ -241,12 +243,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return Behaviors.stopped();
     }
     hosting.stop();
-    stopWithin(LAST_WORDS);
+    getContext().scheduleOnce(LAST_WORDS, getContext().getSelf(), new NodeCommand.StopNow());
     return next;
-  }
-
-  private void stopWithin(Duration time) {
-    getContext().scheduleOnce(time, getContext().getSelf(), new NodeCommand.StopNow());
   }
 
   /** The disk hangs. */
@@ -494,6 +492,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private long now() {
-    return System.nanoTime() - setup.epoch();
+    return process.nanoTime() - setup.epoch();
   }
 }

@@ -24,6 +24,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.node.RemotingConnections.Connection;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 
@@ -55,16 +56,14 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
   private final RemotingConnections connections;
   private volatile @Nullable Future<?> installed;
 
-  private RemotingGate(Config config) {
+  private RemotingGate(Config config, long heapBytes) {
     timeout = config.getDuration(ADVANCED + "handshake-timeout");
     long configured =
         Math.max(
             config.getBytes(ADVANCED + "maximum-frame-size"),
             config.getBytes(ADVANCED + "maximum-large-frame-size"));
     longestFrame = Math.toIntExact(Math.max(configured, LEAST_FRAME_LIMIT));
-    connections =
-        new RemotingConnections(
-            Runtime.getRuntime().maxMemory(), Math.max(4 * configured, longestFrame));
+    connections = new RemotingConnections(heapBytes, Math.max(4 * configured, longestFrame));
   }
 
   /** Guards the connections that a system accepts from now on, if its remoting uses TCP. */
@@ -73,7 +72,8 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
     if (!(system.provider() instanceof RemoteActorRefProvider provider)) {
       return;
     }
-    RemotingGate gate = new RemotingGate(system.settings().config());
+    RemotingGate gate =
+        new RemotingGate(system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes());
     try {
       if (provider.transport() instanceof ArteryTcpTransport transport) {
         VarHandle field =

@@ -11,15 +11,15 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.formation.NameWatch;
 import org.raftactors.cluster.hosting.HandOver;
 import org.raftactors.cluster.hosting.Sleepers;
@@ -195,11 +195,9 @@ final class Upkeep {
     List<NodeState.Replica> replicas = new ArrayList<>(setup.state().replicas().values());
     for (int i = 0; i < Math.min(ASKED, replicas.size()); i++) {
       next = (next + 1) % replicas.size();
-      context.ask(
-          PartitionStatus.class,
-          replicas.get(next).actor(),
-          setup.settings().describeTimeout(),
-          Describe::new,
+      context.pipeToSelf(
+          StatusQuestion.ask(
+              replicas.get(next).actor(), setup.settings().describeTimeout(), context.getSystem()),
           (status, failure) ->
               status == null ? new NodeCommand.Silent() : new NodeCommand.Described(status));
     }
@@ -251,8 +249,8 @@ final class Upkeep {
     long version = map.version();
     if (version == steady && version > kept && system != null) {
       var unused =
-          AskPattern.<RaftPartition.Command, SnapshotResult>ask(
-                  system, TakeSnapshot::asItIs, PATIENCE, context.getSystem().scheduler())
+          DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
+                  system, TakeSnapshot::asItIs, PATIENCE, context.getSystem())
               .thenAccept(
                   result -> kept = result instanceof SnapshotResult.NotTaken ? kept : version);
     }

@@ -55,10 +55,6 @@ public final class LevelGate implements HostedGate {
   private CompletableFuture<?> step = CompletableFuture.completedFuture(Done.getInstance());
   private OptionalLong firstAsked = OptionalLong.empty();
 
-  LevelGate(Releases releases) {
-    this(releases, System::nanoTime);
-  }
-
   LevelGate(Releases releases, LongSupplier nanos) {
     this.releases = releases;
     this.nanos = nanos;

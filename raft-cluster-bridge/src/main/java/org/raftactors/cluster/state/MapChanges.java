@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -18,6 +18,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Changes of the cluster's map, from any node. Each is a function of the present map, and asked
@@ -34,6 +35,7 @@ public final class MapChanges {
   /** Time for leaders with full disks to hand over, after which no further leader is awaited. */
   private static final Duration HAND_OVERS = Duration.ofSeconds(10);
 
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final ClientEngine client;
   private final Executor later;
@@ -44,11 +46,11 @@ public final class MapChanges {
    * @param state knows the map
    * @param client of that node
    */
-  public MapChanges(NodeState state, ClientEngine client, Executor executor) {
+  public MapChanges(NodeState state, ClientEngine client, ActorSystem<?> system) {
+    this.process = ProcessEnvironment.of(system);
     this.state = state;
     this.client = client;
-    this.later =
-        CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor);
+    this.later = process.delayed(PAUSE, system.executionContext());
   }
 
   /**
@@ -94,19 +96,19 @@ public final class MapChanges {
       return CompletableFuture.completedStage(
           new SystemAnswer.Refused(SystemAnswer.Reason.LEVEL_TOO_LOW, refusal.get()));
     }
-    long began = System.nanoTime();
+    long began = process.nanoTime();
     return change(present -> gate.next(present, level), within)
         .thenCompose(
             step ->
                 step instanceof SystemAnswer.Done
-                    ? raise(level, features, within.minusNanos(System.nanoTime() - began))
+                    ? raise(level, features, within.minusNanos(process.nanoTime() - began))
                     : CompletableFuture.completedStage(step));
   }
 
   /** One change, with one attempt at a time. */
   private final class Request {
     private final Function<ClusterMap, Optional<SystemCommand>> change;
-    private final long began = System.nanoTime();
+    private final long began = process.nanoTime();
     private final long end;
     private final boolean repeatable;
     private boolean mayBeDone;
@@ -123,9 +125,9 @@ public final class MapChanges {
 
     CompletionStage<SystemAnswer> attempt() {
       ClusterMap map = state.map();
-      Duration left = Duration.ofNanos(end - System.nanoTime());
+      Duration left = Duration.ofNanos(end - process.nanoTime());
       if (left.compareTo(lacksRoom ? LAST_ATTEMPT : Duration.ZERO) <= 0
-          || (lacksRoom && System.nanoTime() - began > HAND_OVERS.toNanos())
+          || (lacksRoom && process.nanoTime() - began > HAND_OVERS.toNanos())
           || (mayBeDone && !repeatable)) {
         return CompletableFuture.failedStage(
             mayBeDone ? inDoubt() : new NotChangedException(lacksRoom));
@@ -190,7 +192,7 @@ public final class MapChanges {
   /** Completes when this node goes by a map of that version, or the time is over. */
   private CompletionStage<Long> known(long version, long end) {
     long known = state.map().version();
-    return known >= version || System.nanoTime() - end >= 0
+    return known >= version || process.nanoTime() - end >= 0
         ? CompletableFuture.completedStage(known)
         : CompletableFuture.completedFuture(version)
             .thenComposeAsync(wanted -> known(wanted, end), later);

@@ -29,6 +29,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** State of the node, as its actor shows it to other threads. */
 public final class NodeState {
@@ -84,7 +85,7 @@ public final class NodeState {
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
-  private final Standstill standstill = new Standstill(System::nanoTime, System::currentTimeMillis);
+  private final Standstill standstill;
   private volatile String clusterId = "";
   private volatile boolean passing;
   private volatile boolean removed;
@@ -98,8 +99,9 @@ public final class NodeState {
    * Of a node that has not started.
    *
    * @param settings name the cluster's initial nodes and partitions
+   * @param process supplies the clocks
    */
-  public NodeState(NodeSettings settings) {
+  public NodeState(NodeSettings settings, ProcessEnvironment process) {
     Map<String, String> stores = new HashMap<>();
     settings.roster().ids().forEach(id -> stores.put(id, ""));
     NodeRecord configured = new NodeRecord("", settings.partitions(), stores, "");
@@ -109,7 +111,8 @@ public final class NodeState {
     this.borrowings = new MapListeners(known.map());
     this.listeners = new MapListeners(known.map());
     this.eagerPartitions = settings.eagerPartitions();
-    this.releases = new Releases(settings.self());
+    this.releases = new Releases(settings.self(), process::nanoTime);
+    this.standstill = new Standstill(process::nanoTime, process::currentTimeMillis);
     this.presence = new Presence(settings.self(), settings.helloInterval());
   }
 

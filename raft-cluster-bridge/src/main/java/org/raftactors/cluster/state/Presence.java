@@ -1,11 +1,12 @@
 package org.raftactors.cluster.state;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -83,13 +84,14 @@ public final class Presence {
    */
   public synchronized void heard(NodeId node, List<Long> damaged) {
     Heard before = heard.get(node);
-    Map<PartitionId, Long> since = new HashMap<>();
+    Map<PartitionId, Long> since = new TreeMap<>();
     for (long id : damaged) {
       PartitionId partition = new PartitionId(id);
       Long known = before == null ? null : before.damagedSince().get(partition);
       since.put(partition, known == null ? intervals.get() : known);
     }
-    heard.put(node, new Heard(intervals.get(), hellos(node) + 1, Map.copyOf(since)));
+    heard.put(
+        node, new Heard(intervals.get(), hellos(node) + 1, Collections.unmodifiableMap(since)));
     objections.remove(node);
   }
 
@@ -100,9 +102,9 @@ public final class Presence {
   synchronized void mapChanged(ClusterMap old, ClusterMap map) {
     heard.replaceAll(
         (node, last) -> {
-          Map<PartitionId, Long> since = new HashMap<>(last.damagedSince());
+          Map<PartitionId, Long> since = new TreeMap<>(last.damagedSince());
           since.keySet().removeIf(id -> !replica(old, id, node).equals(replica(map, id, node)));
-          return new Heard(last.at(), last.hellos(), Map.copyOf(since));
+          return new Heard(last.at(), last.hellos(), Collections.unmodifiableMap(since));
         });
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.cluster.NodeId;
@@ -22,9 +23,10 @@ public final class Releases {
   /** The level of each node by its last hello. */
   private final Map<NodeId, Integer> heard = new ConcurrentHashMap<>();
 
-  private final LevelGate gate = new LevelGate(this);
+  private final LevelGate gate;
 
-  Releases(NodeId self) {
+  Releases(NodeId self, LongSupplier nanos) {
+    this.gate = new LevelGate(this, nanos);
     heard.put(self, ClusterMap.NEWEST_LEVEL);
   }
 

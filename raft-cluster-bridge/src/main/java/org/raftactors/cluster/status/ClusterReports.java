@@ -1,7 +1,6 @@
 package org.raftactors.cluster.status;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
@@ -22,6 +20,7 @@ import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.Survey;
@@ -37,6 +36,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.Role;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Asks all nodes how their replicas are, and answers that for this one. Keeps nothing. */
 public final class ClusterReports {
@@ -111,7 +111,9 @@ public final class ClusterReports {
               Map<NodeId, NodeAnswer> answers = new HashMap<>();
               asked.forEach((node, answer) -> answers.put(node, answer.join()));
               return Diagnosis.of(
-                  new Survey(self, Instant.now(), state.map(), nodes, answers), only);
+                  new Survey(
+                      self, ProcessEnvironment.of(system).now(), state.map(), nodes, answers),
+                  only);
             },
             system.executionContext());
   }
@@ -156,11 +158,8 @@ public final class ClusterReports {
       return CompletableFuture.completedStage(Optional.empty());
     }
     ActorRef<NodeCommand> actor = addresses.service(node, Addresses.NODE);
-    return AskPattern.<NodeCommand, Report>ask(
-            actor,
-            replyTo -> new ReportRequest(NodeCommand.VERSION, replyTo),
-            PATIENCE,
-            system.scheduler())
+    return DirectAsk.<NodeCommand, Report>detached(
+            actor, replyTo -> new ReportRequest(NodeCommand.VERSION, replyTo), PATIENCE, system)
         .handle((report, failure) -> Optional.ofNullable(report));
   }
 

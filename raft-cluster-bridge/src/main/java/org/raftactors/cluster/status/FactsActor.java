@@ -28,6 +28,7 @@ import org.raftactors.cluster.status.FactsMessage.Part;
 import org.raftactors.cluster.status.FactsMessage.Request;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -152,12 +153,16 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
     return this;
   }
 
-  private static void answer(Request request, long look, List<byte[]> parts) {
+  private void answer(Request request, long look, List<byte[]> parts) {
     if (request.part() >= 0 && request.part() < parts.size()) {
       request
           .replyTo()
           .tell(
-              new Part(look, parts.size(), System.currentTimeMillis(), parts.get(request.part())));
+              new Part(
+                  look,
+                  parts.size(),
+                  ProcessEnvironment.of(getContext().getSystem()).currentTimeMillis(),
+                  parts.get(request.part())));
     }
   }
 

@@ -7,16 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.explain.FactsFormat;
 import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.NodeAnswer.Kind;
@@ -30,6 +29,8 @@ import org.raftactors.cluster.status.FactsMessage.Request;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 
 /**
  * Asks one node for its facts. It first asks Pekko there whether a {@link FactsActor} exists: so a
@@ -60,9 +61,7 @@ record FactsInquiry(
         .thenApply(Optional::orElseThrow)
         .thenCompose(
             alive ->
-                facts()
-                    .orTimeout(patience().toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(late -> without(Kind.BUSY)))
+                process().orTimeout(facts(), patience()).exceptionally(late -> without(Kind.BUSY)))
         .exceptionally(
             silent ->
                 without(
@@ -71,6 +70,10 @@ record FactsInquiry(
                         : hellos > 0 && presence.hellos(node.id()) > hellos
                             ? Kind.ONLY_HEARD
                             : Kind.SILENT));
+  }
+
+  private ProcessEnvironment process() {
+    return ProcessEnvironment.of(system);
   }
 
   /** Grows by a second for each 2,000 partitions. */
@@ -83,11 +86,12 @@ record FactsInquiry(
         node.id().equals(state.presence().self())
             ? ""
             : addresses.of(addresses.locate(node)).toString();
-    return Patterns.ask(
-            system.classicSystem().actorSelection(root + "/system/" + name),
-            new Identify(name),
-            REACH)
-        .toCompletableFuture()
+    return Stages.plain(
+            Patterns.ask(
+                system.classicSystem().actorSelection(root + "/system/" + name),
+                new Identify(name),
+                REACH),
+            process().executor())
         .thenApply(answer -> ((ActorIdentity) answer).getActorRef().map(Adapter::toTyped));
   }
 
@@ -97,14 +101,15 @@ record FactsInquiry(
   }
 
   private CompletableFuture<NodeAnswer> fetch(ActorRef<Request> actor) {
-    long sent = System.currentTimeMillis();
+    long sent = process().currentTimeMillis();
     return part(actor, 0, 0)
         .thenCompose(
             first -> {
               // A clock that agrees with this one was read between the question and the answer.
               long ahead =
                   first.clockMillis()
-                      - Math.max(sent, Math.min(first.clockMillis(), System.currentTimeMillis()));
+                      - Math.max(
+                          sent, Math.min(first.clockMillis(), process().currentTimeMillis()));
               return rest(actor, first, new ArrayList<>(List.of(first.bytes())))
                   .thenApplyAsync(FactsFormat::read, system.executionContext())
                   .thenApply(facts -> answer(facts, ahead));
@@ -148,11 +153,8 @@ record FactsInquiry(
   }
 
   private CompletableFuture<Part> part(ActorRef<Request> actor, long look, int part) {
-    return AskPattern.<Request, Part>ask(
-            actor,
-            replyTo -> new Request(only, look, part, replyTo, cluster()),
-            patience(),
-            system.scheduler())
+    return DirectAsk.<Request, Part>detached(
+            actor, replyTo -> new Request(only, look, part, replyTo, cluster()), patience(), system)
         .toCompletableFuture();
   }
 

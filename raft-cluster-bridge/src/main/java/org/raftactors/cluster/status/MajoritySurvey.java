@@ -8,23 +8,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.settings.RosterNode;
@@ -34,6 +32,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One survey of the majorities of all partitions. It asks the replicas themselves, by a message
@@ -51,7 +50,7 @@ final class MajoritySurvey {
   /** Further looks at a partition with a replica that is behind: it gets a second in all. */
   private static final int LOOKS = 5;
 
-  private static final long PAUSE_MILLIS = 200;
+  private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final ActorSystem<?> system;
   private final NodeState state;
@@ -68,11 +67,9 @@ final class MajoritySurvey {
     this.system = system;
     this.state = state;
     this.addresses = addresses;
-    this.without = Set.copyOf(without);
+    this.without = new TreeSet<>(without);
     this.map = state.map();
-    this.later =
-        CompletableFuture.delayedExecutor(
-            PAUSE_MILLIS, TimeUnit.MILLISECONDS, system.executionContext());
+    this.later = ProcessEnvironment.of(system).delayed(PAUSE, system.executionContext());
   }
 
   /** Runs it; {@link org.raftactors.cluster.RaftCluster#readiness} describes the result. */
@@ -112,7 +109,8 @@ final class MajoritySurvey {
                   before -> all(batch.stream().map(this::judge)), system.executionContext())
               .thenAcceptBoth(told, (judged, facts) -> judged.forEach(note));
     }
-    return done.thenApplyAsync(last -> new ClusterReadiness(problems, leaders));
+    return done.thenApplyAsync(
+        last -> new ClusterReadiness(problems, leaders), ProcessEnvironment.of(system).executor());
   }
 
   private boolean tellsFacts(MappedNode node) {
@@ -202,9 +200,8 @@ final class MajoritySurvey {
   private CompletionStage<Optional<PartitionStatus>> describe(
       MappedPartition partition, MappedReplica replica) {
     MappedNode node = Objects.requireNonNull(map.node(replica.node()));
-    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-            addresses.replica(node, partition, replica.id()), Describe::new, PATIENCE, system)
-        .handle((status, silence) -> Optional.ofNullable(status));
+    return StatusQuestion.tryAsk(
+        addresses.replica(node, partition, replica.id()), PATIENCE, system);
   }
 
   private static <T> CompletionStage<List<T>> all(Stream<CompletionStage<T>> stages) {

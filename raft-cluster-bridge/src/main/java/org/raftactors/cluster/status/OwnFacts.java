@@ -38,6 +38,7 @@ import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.security.Security;
 import org.raftactors.security.SecurityStatus;
 
@@ -175,7 +176,7 @@ record OwnFacts(
 
   private NodeFacts.Tls tls() {
     SecurityStatus status = Security.get(system).status();
-    Instant now = Instant.now();
+    Instant now = ProcessEnvironment.of(system).now();
     return new NodeFacts.Tls(
         status.certificateExpiry().map(expiry -> Duration.between(now, expiry).toMillis()),
         status.problems(),
@@ -199,7 +200,8 @@ record OwnFacts(
 
   private ReplicaFacts.Inner inner(ReplicaSample sample) {
     Vitals vitals = sample.vitals();
-    long since = System.currentTimeMillis() - ReplicaFacts.RECENTLY.toMillis();
+    long since =
+        ProcessEnvironment.of(system).currentTimeMillis() - ReplicaFacts.RECENTLY.toMillis();
     long terms =
         Monitor.get(system).events(sample.status().partition()).stream()
             .filter(event -> event.timeMillis() >= since && event.term() > 0)

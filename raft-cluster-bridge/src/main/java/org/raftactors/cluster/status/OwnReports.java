@@ -48,7 +48,7 @@ final class OwnReports {
 
   /** Ends an interval: reports tell its requests until the next one has ended. */
   void measure() {
-    sample = KeyTraffic.get(own.system()).endWindow(System.nanoTime());
+    sample = KeyTraffic.get(own.system()).endWindow(ProcessEnvironment.of(own.system()).nanoTime());
     measured = true;
   }
 

@@ -12,11 +12,10 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.Patterns;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.explain.ReplicaFacts;
 
 /** Asks replicas how they are, and asks again those that have a backlog. Keeps nothing. */
@@ -71,9 +70,6 @@ record ReplicaLooks(
   }
 
   private CompletableFuture<Optional<PartitionStatus>> describe(PartitionId id) {
-    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-            Objects.requireNonNull(replicas.get(id)), Describe::new, PATIENCE, system)
-        .toCompletableFuture()
-        .handle((status, failure) -> Optional.ofNullable(status));
+    return StatusQuestion.tryAsk(Objects.requireNonNull(replicas.get(id)), PATIENCE, system);
   }
 }

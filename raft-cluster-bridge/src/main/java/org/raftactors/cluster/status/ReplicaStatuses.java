@@ -14,11 +14,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
@@ -149,7 +148,7 @@ public final class ReplicaStatuses {
         state.isLarge() ? Monitor.get(system).atRest(id) : Optional.empty();
     return known.isPresent()
         ? CompletableFuture.completedStage(known.get())
-        : DirectAsk.stage(replica, Describe::new, timeout, system);
+        : StatusQuestion.ask(replica, timeout, system);
   }
 
   private static Optional<PartitionStatus> result(

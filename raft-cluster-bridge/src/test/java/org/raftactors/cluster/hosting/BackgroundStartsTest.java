@@ -32,6 +32,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Node n1 of three, with 300 partitions and two starts in each interval. */
 class BackgroundStartsTest {
@@ -46,7 +47,7 @@ class BackgroundStartsTest {
               Path.of("unused"),
               "raft-actors.node { partitions = 300, hello-interval = 1s,"
                   + " background-starts-per-second = 2 }"));
-  private final NodeState state = new NodeState(settings);
+  private final NodeState state = new NodeState(settings, ProcessEnvironment.real());
   private final BackgroundStarts starts =
       new BackgroundStarts(settings, state, (delay, replica) -> replica.tell(StartReplica.now()));
   private final Map<Long, DeferredStart> deferred = new HashMap<>();
@@ -131,11 +132,16 @@ class BackgroundStartsTest {
     for (int i = 0; i <= Presence.MISSED_HELLOS; i++) {
       state.presence().tick();
     }
-    assertThat(Health.byTheMap(state, new NodePlacement(settings, state)::nextChange))
+    assertThat(
+            Health.byTheMap(
+                state, new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange))
         .containsExactly("p1 has no majority: [n2, n3] cannot be heard");
     state.presence().heard(new NodeId("n3"), List.of());
 
     assertThat(start.candidates()).extracting(ReplicaId::value).containsExactly(1L, 3L);
-    assertThat(Health.byTheMap(state, new NodePlacement(settings, state)::nextChange)).isEmpty();
+    assertThat(
+            Health.byTheMap(
+                state, new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange))
+        .isEmpty();
   }
 }

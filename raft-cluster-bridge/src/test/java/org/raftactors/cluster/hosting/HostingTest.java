@@ -53,6 +53,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.ReshapeWatch;
 import org.raftactors.snapshot.SnapshotHeader;
@@ -88,7 +89,7 @@ class HostingTest {
 
   private final NodeSettings settings =
       NodeSettings.read(NodeConfigs.of("n1", ROSTER, Path.of("unused")));
-  private final NodeState state = new NodeState(settings);
+  private final NodeState state = new NodeState(settings, ProcessEnvironment.real());
 
   @AfterEach
   void stop() {
@@ -426,7 +427,9 @@ class HostingTest {
   void childWithAJournal_getsNoSeedAndDoesNotWait() throws Exception {
     ActorRef<NodeCommand> node = start(map(0, 2, 1, 2), new StoredReplica(10, 1));
     awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
-    assertThat(Health.byTheMap(state, new NodePlacement(settings, state)::nextChange))
+    assertThat(
+            Health.byTheMap(
+                state, new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange))
         .anyMatch(text -> text.startsWith("p10 has data here"));
     assertThat(watch(1).wantsSeed(CHILD)).isCompletedWithValue(false);
     change(node, afterSplits(5, 1, 2));

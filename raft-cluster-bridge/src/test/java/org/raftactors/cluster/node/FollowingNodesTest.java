@@ -32,6 +32,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /** The addresses and paths that a node uses after the hellos that it has heard. */
@@ -64,7 +65,7 @@ class FollowingNodesTest {
 
   @BeforeEach
   void belong() {
-    state = new NodeState(settings);
+    state = new NodeState(settings, ProcessEnvironment.real());
     state.follow(ClusterMap.initial(CLUSTER, settings.roster()));
     addresses = new Addresses(kit.system(), settings.roster());
     addresses.belongsTo(CLUSTER, settings.self());

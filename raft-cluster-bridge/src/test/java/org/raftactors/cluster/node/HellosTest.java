@@ -28,6 +28,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ class HellosTest {
   void start() {
     kit = ActorTestKit.create();
     NodeSettings settings = NodeSettings.read(NodeConfigs.of("n1", ROSTER, Path.of("unused")));
-    state = new NodeState(settings);
+    state = new NodeState(settings, ProcessEnvironment.real());
     hellos = hellos(settings, LoggerFactory.getLogger(HellosTest.class));
   }
 

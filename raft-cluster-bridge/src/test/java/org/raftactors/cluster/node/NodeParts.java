@@ -16,6 +16,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.process.ProcessEnvironment;
 
 /** The parts of one run of a node that need no actor, opened to the simulation of a cluster. */
 public final class NodeParts {
@@ -28,7 +29,9 @@ public final class NodeParts {
   private final NodeState state;
 
   public NodeParts(NodeId self) {
-    state = new NodeState(SETTINGS.computeIfAbsent(self, NodeParts::settings));
+    state =
+        new NodeState(
+            SETTINGS.computeIfAbsent(self, NodeParts::settings), ProcessEnvironment.real());
   }
 
   private static NodeSettings settings(NodeId id) {

@@ -46,6 +46,7 @@ import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.Role;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The actor of a node in an actor system of its own, with a store and remoting, but with replicas
@@ -80,7 +81,7 @@ public final class TestNode {
     system = ActorSystem.create(Behaviors.empty(), "router-test", config);
     RocksDbStore store = RocksDbStores.get(system).open();
     NodeSettings settings = NodeSettings.read(config);
-    state = new NodeState(settings);
+    state = new NodeState(settings, ProcessEnvironment.real());
     NodeSetup setup =
         new NodeSetup(
             settings,
@@ -111,7 +112,7 @@ public final class TestNode {
                         new ReplicaRefs(
                             settings.self(), new Addresses(system, settings.roster()), state)),
                     1_000_000),
-                system.executionContext()),
+                system),
             new Restoration() {
               @Override
               public String origin() {

@@ -27,6 +27,7 @@ import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.SnapshotHeader;
 
@@ -69,7 +70,14 @@ class TroubledPlansTest {
         Planner.after(planned, new SystemCommand.DecideMerge(planned.version(), plan.id(), sealed));
     Staging staging =
         new Staging(
-            new StagingParts(new NodeState(settings), null, null, null, null, id -> 0), plan);
+            new StagingParts(
+                new NodeState(settings, ProcessEnvironment.real()),
+                null,
+                null,
+                null,
+                null,
+                id -> 0),
+            plan);
     SnapshotHeader header =
         new SnapshotHeader(
             "c", P2, Birth.base(Configuration.ofVoters(List.of(R1))), 0, OptionalLong.empty());

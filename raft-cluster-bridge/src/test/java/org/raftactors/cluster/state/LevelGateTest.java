@@ -25,7 +25,7 @@ import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
 
 class LevelGateTest {
-  private final Releases releases = new Releases(new NodeId("n1"));
+  private final Releases releases = new Releases(new NodeId("n1"), () -> 0);
   private final AtomicLong nanos = new AtomicLong();
   private final LevelGate gate = new LevelGate(releases, nanos::get);
   private final HostedGate owners = gate.forOwners();

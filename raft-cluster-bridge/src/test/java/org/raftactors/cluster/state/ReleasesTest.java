@@ -23,7 +23,7 @@ class ReleasesTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
 
-  private final Releases releases = new Releases(N1);
+  private final Releases releases = new Releases(N1, () -> 0);
   private final ClusterMap map =
       ClusterMap.initial(
           new NodeRecord("c", 1, Map.of("n1", "s1", "n2", "s2"), ""),

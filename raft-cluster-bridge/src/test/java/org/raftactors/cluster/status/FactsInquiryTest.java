@@ -15,6 +15,7 @@ import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.process.ProcessEnvironment;
 
 class FactsInquiryTest {
 
@@ -28,7 +29,7 @@ class FactsInquiryTest {
     NodeSettings settings =
         NodeSettings.read(
             NodeConfigs.of("n1", List.of("n1@127.0.0.1:1", "n2@127.0.0.1:2"), directory));
-    NodeState state = new NodeState(settings);
+    NodeState state = new NodeState(settings, ProcessEnvironment.real());
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "local");
     try {
       Addresses addresses = new Addresses(system, settings.roster());

@@ -25,6 +25,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Readiness of a node that has restarted, and holds nothing but the system partition. */
 class ReplayedMapTest {
@@ -32,7 +33,9 @@ class ReplayedMapTest {
   private static final ActorTestKit kit = ActorTestKit.create();
 
   private final NodeState state =
-      new NodeState(NodeSettings.read(NodeConfigs.of("n1", List.of("n1@h1:1"), Path.of("unused"))));
+      new NodeState(
+          NodeSettings.read(NodeConfigs.of("n1", List.of("n1@h1:1"), Path.of("unused"))),
+          ProcessEnvironment.real());
   private volatile PartitionStatus status = status(State.RESTORING, false, 0, false);
 
   @AfterAll
