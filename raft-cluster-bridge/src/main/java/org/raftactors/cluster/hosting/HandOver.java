@@ -43,6 +43,8 @@ public final class HandOver {
 
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
   private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** The number of leadership transfers that are in progress at the same time. */
   private static final int AT_ONCE = 128;
 
   /** Partitions that get a line of their own in the log. */

@@ -27,6 +27,7 @@ public final class Waker {
   /** Hello intervals after which replicas without a leader try again: a minute by default. */
   private static final int RETRY_EVERY = 120;
 
+  /** While more replicas than this campaign, the rate of waking is divided by the slowdown. */
   private static final int MOST_CAMPAIGNS = 100;
 
   /** Never a stop: some partitions may campaign for ever. */
