@@ -20,6 +20,7 @@
     <module>raft-actors</module>
     <module>raft-persistence-rocksdb</module>
     <module>raft-cluster-bridge</module>
+    <module>raft-cluster-bridge/testkit</module>
     <module>raft-cluster-bridge/admin</module>
     <module>raft-cluster-bridge/metrics</module>
     <module>examples</module>
@@ -107,6 +108,11 @@
       <dependency>
         <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -433,6 +439,7 @@
               <sourceFileInclude>org/raftactors/backup/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/inspect/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/metrics/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/*.java</sourceFileInclude>

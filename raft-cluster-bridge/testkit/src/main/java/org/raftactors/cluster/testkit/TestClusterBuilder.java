@@ -1,0 +1,127 @@
+package org.raftactors.cluster.testkit;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.RaftApplication;
+
+/**
+ * Collects the options of a {@link TestCluster}. Each call of {@link #start} starts a separate
+ * cluster.
+ */
+public final class TestClusterBuilder {
+  private final Function<NodeId, RaftApplication<?, ?, ?>> applications;
+  private final Map<NodeId, Config> nodeSettings = new LinkedHashMap<>();
+  private Config settings = ConfigFactory.empty();
+  private int nodes = 3;
+  private Duration timeout = Duration.ofMinutes(1);
+  private @Nullable Path directory;
+
+  TestClusterBuilder(Function<NodeId, RaftApplication<?, ?, ?>> applications) {
+    this.applications = applications;
+  }
+
+  /**
+   * Sets the number of nodes. The default is 3.
+   *
+   * @param count at least 1
+   * @return this builder
+   */
+  public TestClusterBuilder nodes(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("nodes is " + count + ", but must be at least 1");
+    }
+    nodes = count;
+    return this;
+  }
+
+  /**
+   * Adds settings for all nodes. Later calls override earlier calls.
+   *
+   * @param hocon settings such as {@code raft-actors.node.partitions = 4}
+   * @return this builder
+   */
+  public TestClusterBuilder settings(String hocon) {
+    return settings(ConfigFactory.parseString(hocon));
+  }
+
+  /**
+   * Adds settings for all nodes. Later calls override earlier calls. The cluster does not read
+   * {@code application.conf}, and it always chooses node ids, addresses and store directories.
+   *
+   * @param config settings without the defaults, as {@link ConfigFactory#parseResources(String)}
+   *     returns them
+   * @return this builder
+   */
+  public TestClusterBuilder settings(Config config) {
+    settings = config.withFallback(settings);
+    return this;
+  }
+
+  /**
+   * Adds settings for one node. They override the settings for all nodes.
+   *
+   * @param node the node, such as {@code new NodeId("n1")}
+   * @param hocon the settings
+   * @return this builder
+   */
+  public TestClusterBuilder settings(NodeId node, String hocon) {
+    nodeSettings.merge(
+        node, ConfigFactory.parseString(hocon), (earlier, later) -> later.withFallback(earlier));
+    return this;
+  }
+
+  /**
+   * Keeps the nodes' data in a new subdirectory of a directory, also after {@link
+   * TestCluster#close}. By default, the cluster uses a temporary directory and deletes it.
+   *
+   * @param parent the directory, which is created if it is missing
+   * @return this builder
+   */
+  public TestClusterBuilder directory(Path parent) {
+    directory = parent.toAbsolutePath();
+    return this;
+  }
+
+  /**
+   * Sets the longest time that one method of the cluster waits. The default is one minute.
+   *
+   * @param longest a positive duration
+   * @return this builder
+   */
+  public TestClusterBuilder timeout(Duration longest) {
+    if (longest.isNegative() || longest.isZero()) {
+      throw new IllegalArgumentException("timeout is " + longest + ", but must be positive");
+    }
+    timeout = longest;
+    return this;
+  }
+
+  /**
+   * Starts the nodes and waits until all are ready. A failed start leaves nothing running.
+   *
+   * @return the cluster, which the caller must close
+   */
+  public TestCluster start() {
+    TestCluster cluster = new TestCluster(applications, timeout, directory);
+    try {
+      cluster.createNodes(nodes, settings, nodeSettings);
+      cluster.nodes().forEach(cluster::start);
+      cluster.awaitReady();
+      return cluster;
+    } catch (RuntimeException | Error e) {
+      try {
+        cluster.close();
+      } catch (RuntimeException | AssertionError also) {
+        e.addSuppressed(also);
+      }
+      throw e;
+    }
+  }
+}
