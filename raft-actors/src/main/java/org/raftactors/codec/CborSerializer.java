@@ -37,7 +37,7 @@ public final class CborSerializer extends SerializerWithStringManifest {
   public CborSerializer(ExtendedActorSystem system) {
     this.system = system;
     this.identifier = system.settings().config().getInt(IDENTIFIER_PATH);
-    this.names = new MessageNames(system.settings().config());
+    this.names = new MessageNames(system.settings().config(), system.dynamicAccess().classLoader());
   }
 
   @Override

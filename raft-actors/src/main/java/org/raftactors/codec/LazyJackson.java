@@ -63,7 +63,8 @@ public abstract class LazyJackson extends JacksonSerializer {
      */
     public NamedCbor(ExtendedActorSystem system, String bindingName) {
       super(system, bindingName);
-      this.names = new MessageNames(system.settings().config());
+      this.names =
+          new MessageNames(system.settings().config(), system.dynamicAccess().classLoader());
     }
 
     @Override

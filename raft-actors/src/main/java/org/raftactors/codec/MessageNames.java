@@ -1,6 +1,8 @@
 package org.raftactors.codec;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,13 +17,26 @@ final class MessageNames {
   private final Map<String, String> classesByName = new HashMap<>();
   private final Map<String, String> namesByClass = new HashMap<>();
 
-  MessageNames(Config config) {
+  MessageNames(Config config, ClassLoader loader) {
     Map<String, Object> names = config.getObject(PATH).unwrapped();
     names.forEach(
-        (name, type) -> {
-          classesByName.put(name, type.toString());
-          namesByClass.put(type.toString(), name);
+        (name, configured) -> {
+          String type = presentClass(name, configured.toString(), loader);
+          classesByName.put(name, type);
+          namesByClass.put(type, name);
         });
+  }
+
+  /**
+   * An application may have copied the defaults of an earlier release into its configuration. If
+   * such an entry names a class that has moved since, the default of this release takes its place.
+   */
+  private static String presentClass(String name, String configured, ClassLoader loader) {
+    if (loader.getResource(configured.replace('.', '/') + ".class") != null) {
+      return configured;
+    }
+    ConfigValue present = ConfigFactory.defaultReference(loader).getObject(PATH).get(name);
+    return present == null ? configured : present.unwrapped().toString();
   }
 
   String nameOf(String className) {

@@ -2,6 +2,7 @@ package org.raftactors.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,6 +93,30 @@ class ReleasedNodeMessagesTest {
   void releasedMessages_keepTheirNames() throws Exception {
     assertThat(write().stream().map(ReleasedNodeMessagesTest::name))
         .containsAll(lines("0.2.0").stream().map(ReleasedNodeMessagesTest::name).toList());
+  }
+
+  /** The defaults of release 0.2.0 name the class of hellos in a package that it has left. */
+  @Test
+  void hello_keepsItsName_withTheReleasedDefaultWrittenOut() {
+    String name = "org.raftactors.cluster.router.NodeCommand$Hello";
+    ActorTestKit kit =
+        ActorTestKit.create(
+            ConfigFactory.parseString(
+                "raft-actors.cbor-names.\"%s\" = \"%s\""
+                    .formatted(name, "org.raftactors.cluster.node.NodeCommand$Hello")));
+    try {
+      Object hello = SAMPLES.get(0);
+      Serialization serialization = SerializationExtension.get(Adapter.toClassic(kit.system()));
+      Serializer serializer = serialization.findSerializerFor(hello);
+      assertThat(Serializers.manifestFor(serializer, hello)).isEqualTo(name);
+      assertThat(
+              serialization
+                  .deserialize(serializer.toBinary(hello), serializer.identifier(), name)
+                  .get())
+          .isEqualTo(hello);
+    } finally {
+      kit.shutdownTestKit();
+    }
   }
 
   private static String name(String line) {
