@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.stream.Stream;
 
 @AnalyzeClasses(
     packages = "org.raftactors.cluster",
@@ -71,4 +72,40 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule thePackagesHaveNoCycles =
       slices().matching("org.raftactors.cluster.(*)..").should().beFreeOfCycles();
+
+  @ArchTest static final ArchRule theMapKnowsNothingOfPlacement = usesNoneOf("system", "placement");
+
+  @ArchTest
+  static final ArchRule theStateHandsOutNoServices =
+      usesNoneOf("state", "hosting", "status", "moves", "node");
+
+  @ArchTest
+  static final ArchRule hostingOnlyFollowsTheMap =
+      usesNoneOf("hosting", "status", "moves", "node", "placement");
+
+  @ArchTest
+  static final ArchRule statusOnlyReads = usesNoneOf("status", "hosting", "moves", "node");
+
+  @ArchTest
+  static final ArchRule movesReachReplicasOnlyThroughMessages =
+      usesNoneOf("moves", "hosting", "node");
+
+  @ArchTest
+  static final ArchRule onlyTheEntryPointsUseTheActorOfTheNode =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("org.raftactors.cluster", "org.raftactors.cluster.node")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.raftactors.cluster.node");
+
+  private static ArchRule usesNoneOf(String user, String... others) {
+    return noClasses()
+        .that()
+        .resideInAPackage("org.raftactors.cluster." + user)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            Stream.of(others).map(each -> "org.raftactors.cluster." + each).toArray(String[]::new));
+  }
 }
