@@ -7,13 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.Describe;
 import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.util.BackOff;
 
@@ -87,8 +86,7 @@ final class LeaderWait {
 
   private void ask(ActorRef<RaftPartition.Command> replica, long now) {
     var unused =
-        DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-                replica, Describe::new, ANSWER_TIMEOUT, system)
+        StatusQuestion.ask(replica, ANSWER_TIMEOUT, system)
             .thenAcceptAsync(
                 status -> {
                   if (status.deferred()) {

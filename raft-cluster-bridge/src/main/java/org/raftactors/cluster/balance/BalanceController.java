@@ -34,8 +34,7 @@ import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.core.Role;
+import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
@@ -133,11 +132,7 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   }
 
   private boolean isInCharge() {
-    return !balancing.isStopping()
-        && monitor
-            .replica(ClusterMap.SYSTEM)
-            .filter(own -> own.status().role() == Role.LEADER)
-            .isPresent();
+    return !balancing.isStopping() && SystemLeadership.bySample(getContext().getSystem());
   }
 
   private Behavior<Command> poll(boolean detailed) {

@@ -21,6 +21,7 @@ import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.ReshapeAdvisor;
 import org.raftactors.cluster.settings.AutoReshapeSettings;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemMachine;
@@ -84,7 +85,7 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
   }
 
   private Behavior<Event> onTick() {
-    if (!monitor.leads(ClusterMap.SYSTEM) || state.map().version() < 1) {
+    if (!SystemLeadership.bySample(getContext().getSystem()) || state.map().version() < 1) {
       advisor = null;
       pause(List.of());
       return this;

@@ -38,6 +38,7 @@ import org.raftactors.cluster.settings.AutoReshapeSettings;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -47,7 +48,6 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
-import org.raftactors.core.Role;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -250,7 +250,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
           map,
           Describe::new,
           (PartitionStatus status) ->
-              status.role() == Role.LEADER ? new Leads(map, plans) : Signal.NOTHING);
+              SystemLeadership.byStatus(status) ? new Leads(map, plans) : Signal.NOTHING);
     }
     return this;
   }

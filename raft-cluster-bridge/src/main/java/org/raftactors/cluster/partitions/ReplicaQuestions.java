@@ -9,16 +9,16 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ChangeMembers;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /** Asks replicas on any node for their status, and leaders for other members. Keeps nothing. */
 public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {
@@ -55,14 +55,14 @@ public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {
     if (replica == null) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return DirectAsk.<RaftPartition.Command, PartitionStatus>detached(
-            replica, Describe::new, PATIENCE, system)
-        .handle(
-            (status, silence) -> {
-              if (status != null && status.deferred()) {
+    return StatusQuestion.tryAsk(replica, PATIENCE, system)
+        .thenApplyAsync(
+            status -> {
+              if (status.filter(PartitionStatus::deferred).isPresent()) {
                 replica.tell(StartReplica.now());
               }
-              return Optional.ofNullable(status);
-            });
+              return status;
+            },
+            ProcessEnvironment.of(system).executor());
   }
 }

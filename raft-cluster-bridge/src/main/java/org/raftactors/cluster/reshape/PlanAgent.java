@@ -18,11 +18,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.backup.Restoration;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.hosting.HostingRules;
 import org.raftactors.cluster.hosting.MergeWatch;
 import org.raftactors.cluster.storage.NodeDirectory;
@@ -228,10 +227,7 @@ final class PlanAgent extends AbstractBehavior<PlanAgent.Event> {
 
   private CompletableFuture<Optional<PartitionStatus>> describe(
       ActorRef<RaftPartition.Command> replica) {
-    return DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-            replica, Describe::new, PATIENCE, getContext().getSystem())
-        .toCompletableFuture()
-        .handle((status, silence) -> Optional.ofNullable(status));
+    return StatusQuestion.tryAsk(replica, PATIENCE, getContext().getSystem());
   }
 
   private Behavior<Event> onDescribed(Described event) {

@@ -15,16 +15,16 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Describe;
-import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -32,7 +32,6 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PlanStep;
 import org.raftactors.cluster.system.SystemAnswer;
-import org.raftactors.core.Role;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
@@ -153,15 +152,12 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private void askRole(ActorRef<RaftPartition.Command> system) {
     getContext()
         .pipeToSelf(
-            DirectAsk.<RaftPartition.Command, PartitionStatus>stage(
-                system, Describe::new, PATIENCE, getContext().getSystem()),
+            StatusQuestion.ask(system, PATIENCE, getContext().getSystem()),
             (status, silence) -> {
               if (status == null) {
                 return Signal.SILENT;
               }
-              return status.role() == Role.LEADER && status.leaderPublished()
-                  ? Signal.LEADS
-                  : Signal.FOLLOWS;
+              return SystemLeadership.byStatus(status) ? Signal.LEADS : Signal.FOLLOWS;
             });
   }
 

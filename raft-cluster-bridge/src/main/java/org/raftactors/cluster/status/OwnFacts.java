@@ -25,6 +25,7 @@ import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.Vitals;
@@ -84,7 +85,7 @@ record OwnFacts(
                     replicas.stream().map(this::withInner).toList(),
                     events(only),
                     Optional.of(tables()),
-                    Monitor.get(system).leads(ClusterMap.SYSTEM)
+                    SystemLeadership.bySample(system)
                         ? Optional.of(placement.get())
                         : Optional.empty(),
                     Optional.of(
