@@ -8,6 +8,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
+import java.nio.file.Path;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.RocksDbCleanup;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 @AnalyzeClasses(
     packages = "org.raftactors.cluster",
@@ -31,6 +36,19 @@ class ArchitectureTest {
               "org.raftactors.link..",
               "org.raftactors.persistence.rocksdb.internal..",
               "org.rocksdb..");
+
+  @ArchTest
+  static final ArchRule theStoreIsObtainedThroughTheEnvironment =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("org.raftactors.cluster.environment")
+          .should()
+          .callMethod(RocksDbStores.class, "get", ClassicActorSystemProvider.class)
+          .orShould()
+          .callMethod(ReadOnlyStore.class, "open", Path.class, Path.class)
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(RocksDbCleanup.class);
 
   @ArchTest
   static final ArchRule ofTheCoreOnlyIdsAndOutcomesAreUsed =
