@@ -76,8 +76,8 @@ final class OpenLog implements AutoCloseable {
   void writeMark(boolean clean) throws IOException {
     HighMark next =
         new HighMark(mark.count() + 1, clean, last.storeId(), last.number(), last.history());
+    mark = next; // First, since a crash within the write may leave this mark on the disk.
     files.writeMark(next);
-    mark = next;
   }
 
   /**
