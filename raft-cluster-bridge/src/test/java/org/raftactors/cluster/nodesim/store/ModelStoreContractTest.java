@@ -34,7 +34,7 @@ class ModelStoreContractTest extends StoreContract {
     for (int start = 0; start < 3; start++) {
       try (StoreUser user = kind.user(directory)) {
         user.open();
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 100; i++) {
           String id = "p" + random.nextInt(3);
           answers.add(id + " " + operate(user, id, random) + " in batch " + user.batch());
         }

@@ -100,7 +100,7 @@ class ModelWriterTest {
     private void cutPower(ModelWriter writer, String place) {
       cut = true;
       trace.append(" cut at %s, lacks end %s".formatted(place, writer.lacksEnd()));
-      if (writer.crash(LastBatch.values()[random.nextInt(3)]).isPresent()) {
+      if (writer.crash(List.of(LastBatch.values()).get(random.nextInt(3))).isPresent()) {
         trace.append(" lost ").append(acknowledged);
         observed--;
         acknowledged = Math.min(acknowledged, observed);
@@ -187,8 +187,8 @@ class ModelWriterTest {
     @Override
     public CompletableFuture<Void> timer(long delayNanos) {
       CompletableFuture<Done> due = new CompletableFuture<>();
- after(delayNanos, () -> due.complete(Done.getInstance()));
- return due.thenRun(() -> {});
+      after(delayNanos, () -> due.complete(Done.getInstance()));
+      return due.thenRun(() -> {});
     }
 
     @Override
