@@ -21,8 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The documentation is true where a machine can tell. Code in it compiles: each block of Java or
  * HOCON follows a comment {@code <!-- snippet: FILE#NAME -->} and is what stands between the two
- * lines {@code // #NAME} of that file. Links lead to files and headings that exist, the classes
- * that the architecture names are there, and versions are those of the build.
+ * lines {@code // #NAME} of that file. The name {@code file} stands for the whole file after its
+ * package. Links lead to files and headings that exist, the classes that the architecture names are
+ * there, and versions are those of the build.
  */
 class ReadmeTest {
 
@@ -89,9 +90,8 @@ class ReadmeTest {
   }
 
   @Test
-  void manualPages_areInTheIndexAndInTheReadme() throws IOException {
+  void manualPages_areInTheIndex() throws IOException {
     String index = text(MANUAL.resolve("index.md"));
-    String readme = text(PROJECT.resolve("README.md"));
     assertThat(documents().filter(page -> page.startsWith("src-docs")))
         .hasSizeGreaterThan(1)
         .allSatisfy(
@@ -99,7 +99,6 @@ class ReadmeTest {
               String name = page.getFileName().toString();
               if (!name.equals("index.md")) {
                 assertThat(index).contains("(" + name + ")");
-                assertThat(readme).contains("(src-docs/" + name + ")");
               }
             });
   }
@@ -126,10 +125,10 @@ class ReadmeTest {
 
   @Test
   void serviceVersions_equalThoseOfTheBuild() throws IOException {
-    assertThat(Files.readString(MANUAL.resolve("start.md")))
+    assertThat(Files.readString(MANUAL.resolve("first-service.md")))
         .contains("built with Pekko " + versionOf("pekko") + ":")
         .contains(
-            "<artifactId>logback-classic</artifactId>\n  <version>%s</version>"
+            "<artifactId>logback-classic</artifactId>\n      <version>%s</version>"
                 .formatted(versionOf("logback")));
   }
 
@@ -158,6 +157,12 @@ class ReadmeTest {
   /** The lines between the two marks, without the indentation that they share. */
   private static String region(String file, String name) throws IOException {
     List<String> lines = Files.readAllLines(PROJECT.resolve(file));
+    if (name.equals("file")) {
+      return lines.stream()
+          .skip(2)
+          .filter(line -> !line.strip().matches("// #\\S+"))
+          .collect(Collectors.joining("\n", "", "\n"));
+    }
     List<Integer> marks = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       if (lines.get(i).strip().matches("(//|#) #" + Pattern.quote(name))) {

@@ -1,0 +1,211 @@
+package org.raftactors.examples.embedding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.Token;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftSession;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.Ticket;
+import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.examples.NodeConfig;
+import org.raftactors.examples.embedding.Accounts.Command;
+import org.raftactors.examples.embedding.Accounts.Deposit;
+import org.raftactors.examples.embedding.Accounts.Result;
+import org.raftactors.examples.embedding.Accounts.Withdraw;
+import org.raftactors.examples.process.FreePorts;
+
+/** The requests that the pages requests, sessions, reads and streams of src-docs show. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class AccountRequestsTest {
+
+  private final RaftApplication<Command, String, Result> application =
+      RaftApplication.of(Accounts.CODECS, partition -> new Accounts());
+
+  private ActorSystem<Void> system;
+  private RaftNode node;
+  private RaftClient<Command, String, Result> client;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    int port = FreePorts.find(1).get(0);
+    String host = "127.0.0.1";
+    NodeConfig config =
+        new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1);
+    system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "accounts",
+            config.load(Map.of("raft-actors.node.client.deadline", "60s")));
+    node = RaftNode.get(system);
+    get(node.start(application));
+    client = node.client(application);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    system.terminate();
+    get(system.getWhenTerminated());
+  }
+
+  @Test
+  void plainProposal_isCommitted() throws Exception {
+    // #propose
+    CompletionStage<String> message =
+        client
+            .propose("alice", new Deposit("alice", 100))
+            .thenApply(
+                outcome -> {
+                  if (outcome instanceof ProposalResult.Committed<Result> committed) {
+                    return "The balance is " + committed.result().balance();
+                  }
+                  if (outcome instanceof ProposalResult.Rejected<Result> rejected) {
+                    return "Nothing was deposited: " + rejected.detail();
+                  }
+                  return "The deposit may or may not have been made"; // ProposalResult.Unknown
+                });
+    // #propose
+    assertThat(get(message)).isEqualTo("The balance is 100");
+  }
+
+  @Test
+  void session_keepsTheOrder() throws Exception {
+    // #session
+    RaftSession<Command, Result> session = client.session();
+    CompletionStage<ProposalResult<Result>> first = session.propose("bob", new Deposit("bob", 100));
+    CompletionStage<ProposalResult<Result>> second =
+        session.propose("bob", new Withdraw("bob", 30));
+    // #session
+    assertThat(resultOf(first)).isEqualTo(new Result(true, 100));
+    assertThat(resultOf(second)).isEqualTo(new Result(true, 70));
+    session.close();
+  }
+
+  @Test
+  void requestId_isAppliedOnce() throws Exception {
+    // #request-id
+    RequestId id = RequestId.of("order-17");
+    CompletionStage<ProposalResult<Result>> outcome =
+        client.propose("carol", new Deposit("carol", 100), id);
+    // #request-id
+    assertThat(resultOf(outcome).balance()).isEqualTo(100);
+    assertThat(resultOf(client.propose("carol", new Deposit("carol", 100), id)).balance())
+        .isEqualTo(100);
+  }
+
+  @Test
+  void batch_goesOn_afterARefusedCommand() throws Exception {
+    // #batch
+    List<Command> commands = List.of(new Withdraw("dave", 5), new Deposit("dave", 100));
+    CompletionStage<ProposalResult<List<Result>>> outcome =
+        client.proposeAll("dave", commands, RequestId.of("order-18"));
+    // #batch
+    assertThat(resultOf(outcome)).containsExactly(new Result(false, 0), new Result(true, 100));
+  }
+
+  @Test
+  void ticket_isAppliedByItsCommit() throws Exception {
+    // #prepare
+    CompletionStage<ProposalResult<Ticket>> prepared =
+        client.prepare("erin", new Deposit("erin", 100), Duration.ofMinutes(15));
+    // #prepare
+    Ticket ticket = resultOf(prepared);
+    assertThat(balanceOf("erin")).isZero();
+    // #commit
+    CompletionStage<ProposalResult<TicketOutcome<Result>>> decided = client.commit(ticket);
+    // #commit
+    assertThat(resultOf(decided)).isEqualTo(new TicketOutcome.Applied<>(new Result(true, 100)));
+  }
+
+  @Test
+  void timer_appliesItsCommand() throws Exception {
+    Instant due = Instant.now();
+    // #timer
+    CompletionStage<ProposalResult<Done>> set =
+        client.setTimer("frank", "welcome-bonus", due, new Deposit("frank", 10));
+    // #timer
+    resultOf(set);
+    await().atMost(Duration.ofMinutes(1)).until(() -> balanceOf("frank") == 10);
+  }
+
+  @Test
+  void logToken_showsTheWriteAndStartsAStream() throws Exception {
+    ProposalResult.Committed<Result> committed =
+        (ProposalResult.Committed<Result>) get(client.propose("grace", new Deposit("grace", 1)));
+    // #token
+    Token token = committed.token();
+    CompletionStage<ReadResult<Result>> read =
+        client.read("grace", "grace", ReadLevel.atLeast(token));
+    // #token
+    assertThat(((ReadResult.Answered<Result>) get(read)).result().balance()).isEqualTo(1);
+
+    resultOf(client.propose("grace", new Deposit("grace", 2)));
+    // #stream
+    CompletionStage<Command> nextForGrace =
+        node.streams(application)
+            .after(token)
+            .mapConcat(entry -> entry.commands())
+            .filter(command -> command.account().equals("grace"))
+            .runWith(Sink.head(), system);
+    // #stream
+    assertThat(get(nextForGrace)).isEqualTo(new Deposit("grace", 2));
+  }
+
+  @Test
+  void reads_areAnswered() throws Exception {
+    // #read
+    CompletionStage<ReadResult<Result>> current =
+        client.read("heidi", "heidi", ReadLevel.LINEARIZABLE);
+    // #read
+    assertThat(get(current)).isInstanceOf(ReadResult.Answered.class);
+    // #stale
+    CompletionStage<ReadResult<Result>> recent =
+        client.read("heidi", "heidi", ReadLevel.stale(Duration.ofSeconds(5)));
+    // #stale
+    assertThat(get(recent)).isInstanceOf(ReadResult.Answered.class);
+  }
+
+  @Test
+  void renewingSession_proposes() throws Exception {
+    RenewingSession<Command, Result> session = new RenewingSession<>(client);
+    assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(1);
+    assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(2);
+  }
+
+  private long balanceOf(String account) throws Exception {
+    ReadResult<Result> read = get(client.read(account, account, ReadLevel.LINEARIZABLE));
+    return ((ReadResult.Answered<Result>) read).result().balance();
+  }
+
+  private static <T> T resultOf(CompletionStage<ProposalResult<T>> stage) throws Exception {
+    ProposalResult<T> outcome = get(stage);
+    assertThat(outcome).isInstanceOf(ProposalResult.Committed.class);
+    return ((ProposalResult.Committed<T>) outcome).result();
+  }
+
+  private static <T> T get(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
+  }
+}
