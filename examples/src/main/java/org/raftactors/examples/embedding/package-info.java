@@ -1,4 +1,4 @@
-/** State machines in an application; README.md and src-docs/start.md show parts of it. */
+/** State machines in an application; README.md and the manual show parts of it. */
 @NullMarked
 package org.raftactors.examples.embedding;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 
-/** A command over four releases of a service, as {@code src-docs/state-machine.md} tells it. */
+/** A command over four releases of a service, as {@code src-docs/changing-commands.md} tells it. */
 @SuppressWarnings("SameNameButDifferent") // one command in several releases
 class ChangingCommandsTest {
 

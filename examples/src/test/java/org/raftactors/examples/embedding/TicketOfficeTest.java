@@ -15,10 +15,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
 import org.raftactors.examples.process.FreePorts;
 
-/**
- * The embedding of src-docs/start.md, with its configuration, on a port and in a directory of its
- * own.
- */
+/** The ticket office, with its configuration, on a port and in a directory of its own. */
 class TicketOfficeTest {
 
   @TempDir private Path directory = Path.of("");
