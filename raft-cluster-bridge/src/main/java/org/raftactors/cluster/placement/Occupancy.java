@@ -21,7 +21,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 
 /** Voters, zones, disk room and open moves of the nodes: counted once for all rules of one plan. */
-public final class Occupancy {
+final class Occupancy {
 
   /** Each limit grows by one for so many partitions, else a node needs hours to join. */
   private static final int PARTITIONS_PER_MOVE = 256;
@@ -261,7 +261,7 @@ public final class Occupancy {
   }
 
   /** The nodes of all voters but one. */
-  public static List<NodeId> votersBeside(MappedPartition partition, @Nullable MappedReplica old) {
+  static List<NodeId> votersBeside(MappedPartition partition, @Nullable MappedReplica old) {
     List<NodeId> nodes = new ArrayList<>();
     for (MappedReplica replica : partition.replicas()) {
       if (replica.role() == ReplicaRole.VOTER && !replica.equals(old)) {

@@ -1,5 +1,6 @@
 /**
- * Reports of load, size and disk room, and the pure rules that split and merge by them. Internal.
+ * The pure rules that place, move, split and merge partitions, and the reports of load, size and
+ * disk room that they use. Not part of the API.
  */
 @InternalApi
 @NullMarked

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.Intent;
-import org.raftactors.cluster.placement.Occupancy;
 import org.raftactors.cluster.placement.Outlook;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
@@ -120,7 +119,13 @@ public final class Fleet implements Planner.Sight {
 
   public long voters(NodeId node) {
     return map.partitions().all().stream()
-        .filter(each -> Occupancy.votersBeside(each, null).contains(node))
+        .filter(
+            each ->
+                each.replicas().stream()
+                    .filter(replica -> replica.role() == ReplicaRole.VOTER)
+                    .map(MappedReplica::node)
+                    .toList()
+                    .contains(node))
         .count();
   }
 

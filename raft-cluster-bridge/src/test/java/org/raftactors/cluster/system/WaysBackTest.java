@@ -16,7 +16,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.placement.Objections;
-import org.raftactors.cluster.placement.Occupancy;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.core.membership.ReplicaId;
@@ -75,7 +74,10 @@ class WaysBackTest {
 
   private List<NodeId> voters(long id) {
     assertThat(fleet.partition(id).move()).isEmpty();
-    return Occupancy.votersBeside(fleet.partition(id), null);
+    return fleet.partition(id).replicas().stream()
+        .filter(replica -> replica.role() == ReplicaRole.VOTER)
+        .map(MappedReplica::node)
+        .toList();
   }
 
   @Test
