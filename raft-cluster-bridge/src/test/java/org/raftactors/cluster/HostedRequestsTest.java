@@ -53,11 +53,9 @@ class HostedRequestsTest {
 
   @Test
   void session_appliesEqualCommandsEach() {
-    // #session
     RaftSession<String, String> session = client.session();
     CompletionStage<ProposalResult<String>> first = session.propose("account-7", "deposit");
     CompletionStage<ProposalResult<String>> second = session.propose("account-7", "deposit");
-    // #session
     assertThat(List.of(committed(first), committed(second))).containsExactly("1", "2");
   }
 

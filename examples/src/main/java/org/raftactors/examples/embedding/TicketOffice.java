@@ -35,7 +35,6 @@ public final class TicketOffice {
    * @param config configuration with the id of the node and the directory of its log
    */
   public TicketOffice(Config config) {
-    // #node
     RaftApplication<Tickets.Take, Tickets.Last, Long> application =
         RaftApplication.of(Tickets.CODECS, partition -> new Tickets());
 
@@ -52,7 +51,6 @@ public final class TicketOffice {
 
     // Thread-safe; finds the leader of each key's partition, wherever it is.
     RaftClient<Tickets.Take, Tickets.Last, Long> client = node.client(application);
-    // #node
     this.system = system;
     this.node = node;
     this.client = client;
@@ -65,7 +63,6 @@ public final class TicketOffice {
    * @return the outcome in words
    */
   public CompletionStage<String> take(String desk) {
-    // #propose
     return client
         .propose(desk, new Tickets.Take(desk))
         .thenApply(
@@ -78,7 +75,6 @@ public final class TicketOffice {
               }
               return "a number may have been taken for you, or not";
             });
-    // #propose
   }
 
   /**
@@ -88,9 +84,7 @@ public final class TicketOffice {
    * @return the number, or the reason why there is none
    */
   public CompletionStage<ReadResult<Long>> last(String desk) {
-    // #read
     return client.read(desk, new Tickets.Last(desk), ReadLevel.LINEARIZABLE);
-    // #read
   }
 
   /**
@@ -100,9 +94,7 @@ public final class TicketOffice {
    * @return the number, or the reason why there is none
    */
   public CompletionStage<ReadResult<Long>> lastShown(String desk) {
-    // #stale
     return client.read(desk, new Tickets.Last(desk), ReadLevel.stale(Duration.ofSeconds(5)));
-    // #stale
   }
 
   /**

@@ -12,7 +12,6 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
-// #state-machine
 /** Hands out numbers at several desks: no number twice, and none left out. */
 public final class Tickets implements StateMachine<Tickets.Take, Tickets.Last, Long> {
 
@@ -65,4 +64,3 @@ public final class Tickets implements StateMachine<Tickets.Take, Tickets.Last, L
     }
   }
 }
-// #state-machine

@@ -41,6 +41,8 @@ import org.raftactors.examples.process.FreePorts;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccountRequestsTest {
 
+  private static final Duration SESSION_TIME_TO_LIVE = Duration.ofSeconds(6);
+
   private final RaftApplication<Command, String, Result> application =
       RaftApplication.of(Accounts.CODECS, partition -> new Accounts());
 
@@ -58,7 +60,12 @@ class AccountRequestsTest {
         ActorSystem.create(
             Behaviors.empty(),
             "accounts",
-            config.load(Map.of("raft-actors.node.client.deadline", "60s")));
+            config.load(
+                Map.of(
+                    "raft-actors.node.client.deadline",
+                    "60s",
+                    "raft-actors.node.client.exactly-once.session-time-to-live",
+                    SESSION_TIME_TO_LIVE.toMillis() + "ms")));
     node = RaftNode.get(system);
     get(node.start(application));
     client = node.client(application);
@@ -188,10 +195,16 @@ class AccountRequestsTest {
   }
 
   @Test
-  void renewingSession_proposes() throws Exception {
+  void renewingSession_proposesOnce_afterItsSessionHasExpired() throws Exception {
     RenewingSession<Command, Result> session = new RenewingSession<>(client);
     assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(1);
-    assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(2);
+
+    // The timer's entry moves the log time beyond the session's time to live.
+    Instant due = Instant.now().plus(SESSION_TIME_TO_LIVE).plusSeconds(1);
+    resultOf(client.setTimer("ivan", "later", due, new Deposit("ivan", 10)));
+    await().atMost(Duration.ofMinutes(1)).until(() -> balanceOf("ivan") == 11);
+
+    assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(12);
   }
 
   private long balanceOf(String account) throws Exception {

@@ -102,7 +102,6 @@ final class Tally implements StateMachine<Sample, Long, Long> {
     return count < 0 ? 0 : sum;
   }
 
-  // #small
   @Override
   public SnapshotView snapshot() {
     byte[] @Nullable [] commands = remembered.clone(); // references only: a command never changes
@@ -133,5 +132,4 @@ final class Tally implements StateMachine<Sample, Long, Long> {
       remembered[i] = length < 0 ? null : data.readNBytes(length);
     }
   }
-  // #small
 }
