@@ -69,6 +69,11 @@ final class Committed {
     return isBelow ? termAt(index) == term : replica.durable().holds(index, term);
   }
 
+  /** True if a leader may count the entry: it is durable, or was until it became unreadable. */
+  boolean wasDurable(ReplicaView replica, long index, long term) {
+    return isDurable(replica, index, term) || replica.durable().hasLost(index, term);
+  }
+
   /** A replica's commit index has moved. */
   void advance(ReplicaView replica, long from, long to, long leaderTerm) {
     if (to > highest) {
@@ -113,7 +118,7 @@ final class Committed {
               + replica.log().positionAt(index));
     }
     Configuration members = memberships.of(replica);
-    if (!Majority.passes(members, voter -> isDurable(viewOf(voter), index, term))) {
+    if (!Majority.passes(members, voter -> wasDurable(viewOf(voter), index, term))) {
       throw new Violation(
           Property.COMMITTED_ON_DURABLE_QUORUM,
           replica.id()

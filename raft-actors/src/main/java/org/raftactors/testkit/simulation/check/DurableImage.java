@@ -1,6 +1,8 @@
 package org.raftactors.testkit.simulation.check;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ public final class DurableImage {
 
   private @Nullable LogEntry[] entries = new @Nullable LogEntry[64];
   private final Map<Long, LogEntry> overwritten = new TreeMap<>();
+  private final List<LogPosition> lost = new ArrayList<>();
   private int size;
   private LogPosition base = LogPosition.ZERO;
   private HardState hardState = HardState.INITIAL;
@@ -76,6 +79,26 @@ public final class DurableImage {
     if (entry != null) {
       overwritten.put(at + 1L, entry);
     }
+  }
+
+  /**
+   * The last event has become unreadable. The replica may have acknowledged it with good reason.
+   *
+   * @param event an event that only appended entries
+   */
+  public void lose(Written event) {
+    event.entries().forEach(entry -> lost.add(entry.position()));
+    size = (int) event.previous().index();
+  }
+
+  /** True if this entry was durable until its event became unreadable. */
+  boolean hasLost(long index, long term) {
+    return lost.stream().anyMatch(each -> each.index() == index && each.term() == term);
+  }
+
+  /** True if any entry with this index was durable until its event became unreadable. */
+  boolean hasLost(long index) {
+    return lost.stream().anyMatch(each -> each.index() == index);
   }
 
   /** Nothing is durable any more. */

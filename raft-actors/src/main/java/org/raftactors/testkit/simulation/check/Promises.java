@@ -120,7 +120,8 @@ public final class Promises {
   void durable(ReplicaView replica) {
     LogPosition acked = acknowledged[replica.index()];
     if (replica.durable().hardState().term() == acked.term()
-        && replica.durable().lastIndex() < acked.index()) {
+        && replica.durable().lastIndex() < acked.index()
+        && !replica.durable().hasLost(acked.index())) {
       throw new Violation(
           Property.DURABLE_BEFORE_PROMISED,
           replica.id()

@@ -195,8 +195,8 @@ public final class Safety {
    * @param term of the entry
    * @return true if it is
    */
-  public boolean isDurable(ReplicaView replica, long index, long term) {
-    return committed.isDurable(replica, index, term);
+  public boolean wasDurable(ReplicaView replica, long index, long term) {
+    return committed.wasDurable(replica, index, term);
   }
 
   /**
@@ -426,7 +426,7 @@ public final class Safety {
     boolean follows = follower.durable().hardState().term() <= leader.core().hardState().term();
     if (match > 0
         && follows
-        && !committed.isDurable(follower, match, committed.termIn(leader, match))) {
+        && !committed.wasDurable(follower, match, committed.termIn(leader, match))) {
       throw new Violation(
           Property.MATCH_INDEX_TRUTH,
           leader.id() + " believes that " + follower.id() + " has all up to " + match);

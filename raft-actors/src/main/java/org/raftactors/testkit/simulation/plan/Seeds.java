@@ -44,6 +44,9 @@ public final class Seeds {
   /** Of which starts find the end of their journal unreadable. */
   public static final int DOUBTED_ENDS = 700;
 
+  /** Acknowledged writes that a crash leaves unreadable. */
+  public static final int LOST_ENDS = 701;
+
   private static final int CLIENTS = 10;
   private static final int CORES = 100;
   private static final int DISKS = 200;

@@ -196,6 +196,34 @@ final class Disk {
     }
   }
 
+  /**
+   * True if the last event can become unreadable. The store protects terms, votes, members and
+   * bases from that, so the event must have appended plain entries and nothing else.
+   *
+   * @param keptIndex the last index in the state machine's own storage, which the log must keep
+   *     because a start that finds the storage ahead of the log is not simulated
+   */
+  boolean canLoseLast(long keptIndex) {
+    if (!isHonest() || events.size() < 2 || events.size() <= savedEvents) {
+      return false;
+    }
+    Written last = events.get(events.size() - 1);
+    Written before = events.get(events.size() - 2);
+    return !last.entries().isEmpty()
+        && keptIndex <= last.previous().index()
+        && last.hardState().equals(before.hardState())
+        && last.base().equals(before.base())
+        && last.previous().index() == before.lastIndex()
+        && state.configurations().latestIndex() <= last.previous().index();
+  }
+
+  /** The last event is not found again, although it was durable. */
+  void loseLast() {
+    image.lose(events.remove(events.size() - 1));
+    sequenceNumber = events.size();
+    state = recover();
+  }
+
   /** Returns whether a replica that has ended may start again. */
   boolean forgetsEnd() {
     return misbehaviour == Misbehaviour.FORGET_END || misbehaviour == Misbehaviour.END_IS_UNDONE;

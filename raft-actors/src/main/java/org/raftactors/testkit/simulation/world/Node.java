@@ -208,6 +208,7 @@ final class Node implements ReplicaView {
     if (shell != null) {
       world.trace(this, landed ? "crashes, its write has landed" : "crashes");
       end(landed);
+      world.doubtedEnds().crashed(this);
     }
   }
 

@@ -151,6 +151,7 @@ public final class World {
     if (dispatch(event)) {
       queue.recycle(event);
     }
+    doubtedEnds.watch();
   }
 
   private boolean dispatch(Event event) {
