@@ -188,7 +188,7 @@ public final class Safety {
   }
 
   /**
-   * Tells whether an entry is on a replica's disk: in its log, or below the log's base.
+   * Tells whether an entry is on a replica's disk, or was until its write became unreadable.
    *
    * @param replica that may have it
    * @param index of the entry
