@@ -9,7 +9,7 @@ import org.raftactors.cluster.RaftApplication;
 /** The command {@code kv-admin}: the operators' command line, for the nodes of this service. */
 public final class KvAdmin {
 
-  private static final String DEFAULT_NODES =
+  static final String DEFAULT_NODES =
       "http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083";
 
   private KvAdmin() {}

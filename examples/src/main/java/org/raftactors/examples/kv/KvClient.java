@@ -34,32 +34,49 @@ final class KvClient {
 
   private static final String USAGE =
       """
-      Usage: kv put KEY [VALUE]             stores VALUE, or what stdin has
-             kv get [LEVEL] KEY             writes the value to stdout
-             kv add KEY NUMBER              adds to the number that the key holds, or to 0
-             kv del KEY                     removes the key
-             kv cas KEY EXPECT UPDATE       stores UPDATE if the key holds EXPECT
-             kv cas --absent KEY UPDATE     stores UPDATE if the key is absent
-             kv status                      shows the partitions of every node
+      Usage: kv put KEY [VALUE]
+             kv get [--lease | --at-least TOKEN | --stale] KEY
+             kv add KEY NUMBER
+             kv del KEY
+             kv cas KEY EXPECT UPDATE
+             kv cas --absent KEY UPDATE
+             kv status
 
-      LEVEL is --lease, --at-least TOKEN or --stale; without it, a read is linearizable.
+      Sends one request to the key-value service. Keys and values may begin with a hyphen.
 
-      Before the command:
-        --id ID         the Idempotency-Key of a write: retried with the same ID within five minutes,
-                        it is applied once. Without a definite answer, the next node is asked
-        --show-token    writes the Raft-Token of the answer to stderr, for --at-least
+      Requests:
+        put     Stores VALUE, or else what it reads from stdin.
+        get     Writes the value to stdout. By default, the read is linearizable.
+        add     Adds NUMBER to the number that the key holds. An absent key counts as 0.
+        del     Removes the key.
+        cas     Stores UPDATE if the key holds EXPECT or, with --absent, if the key is absent.
+        status  Shows the partitions of every node.
 
-      Asks the first node that can be reached of those in KV_NODES
-      (default: http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083).
-      RAFT_CA names a PEM file with the CAs of https:// nodes. RAFT_TOKEN is the token, or
-      RAFT_TOKEN_FILE names a file with it.
+      Options of get:
+        --lease           Lets the leader answer under its lease, without asking other nodes.
+        --at-least TOKEN  Reads a state that is at least as new as the answer with this token.
+        --stale           Accepts an answer that may be out of date.
 
-      A rejection goes to stderr as JSON: "cause" and "message" tell why, and "retryCanHelp" tells
-      whether the same request can succeed later.
+      Options before the request:
+        --id ID       Sets the Idempotency-Key of a write. A retry with the same ID within five minutes
+                      is applied only once. If a node gives no definite answer, the next node is asked.
+        --show-token  Writes the Raft-Token of the answer to stderr, for use with --at-least.
 
-      Exit status: 0 done, 1 absent or not swapped, 2 bad command line or refused input or token,
-      3 it did not happen and never will (status: not every node answered),
-      4 nobody knows whether it happened, 5 it was applied, but its result is lost: do not retry.
+      The request goes to the first reachable node in the environment variable KV_NODES. The default is
+      http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083. RAFT_CA names a PEM file with
+      the certificate authorities of HTTPS nodes. RAFT_TOKEN holds the access token, or RAFT_TOKEN_FILE
+      names a file that holds it.
+
+      A rejection goes to stderr as JSON. Its fields "cause" and "message" say why, and "retryCanHelp"
+      says whether the same request can succeed later.
+
+      Exit status:
+        0  The request was carried out.
+        1  The key is absent, or cas did not store its value.
+        2  The command line is wrong, or the service has refused the input or the token.
+        3  The request was not applied, and never will be. For status, not every node has answered.
+        4  It is unknown whether the request was applied.
+        5  The request was applied, but its result is lost. Do not retry it.
       """;
 
   private static final int DONE = 0;

@@ -67,7 +67,7 @@ public final class KvNode {
 
   static void run(String[] arguments, Backends backends) {
     if (List.of(arguments).contains("--help")) {
-      System.out.print(NodeArguments.USAGE);
+      System.out.print(NodeArguments.help());
       return;
     }
     NodeArguments parsed;

@@ -2,7 +2,6 @@ package org.raftactors.examples.kv;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.raftactors.admin.commandline.CommandLines;
 import org.raftactors.examples.NodeConfig;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The command line of a node.
@@ -44,78 +47,31 @@ record NodeArguments(
     String replaces,
     Map<String, Object> settings) {
 
-  static final String USAGE =
-      """
-      Usage: kv-node --node-id ID --host HOST --port PORT --http-port PORT --seeds LIST --data-dir DIR
-                     [--partitions N] [--bind ADDRESS] [--bootstrap on|off] [--zone NAME]
-             kv-node --node-id ID --host HOST --port PORT --http-port PORT --join LIST --data-dir DIR
-                     [--replaces ID] [--bind ADDRESS] [--zone NAME]
-
-      Runs one node of the replicated key-value service in the foreground, until SIGTERM or Ctrl-C.
-
-        --node-id ID      names this node for ever: letters, digits, '-' and '_', at most 64
-        --host HOST       host name or address at which the other nodes and clients reach this node
-        --port PORT       port for the other nodes, 1 to 65535
-        --http-port PORT  port for clients, 1 to 65535
-        --seeds LIST      all nodes of the initial cluster, this one among them, the same list
-                          everywhere: ID@HOST:PORT,ID@HOST:PORT,...
-        --join LIST       instead of --seeds: nodes of a running cluster, ID@HOST:PORT,... This node
-                          joins it, gets its share of the data, and is ready then. The same at
-                          each later start
-        --replaces ID     with --join: takes the place of a node whose machine or disk is gone for
-                          good. That one must have stopped
-        --data-dir DIR    where this node keeps its log; made if it is missing
-        --partitions N    number of partitions that the cluster begins with, 1 to 100000 (default 4).
-                          The same everywhere and for ever, also after splits and merges
-        --zone NAME       names what fails together with this node, such as a rack. The replicas of
-                          a partition are spread over zones
-        --bind ADDRESS    address to bind instead of HOST, for instance 0.0.0.0
-        --bootstrap MODE  'off' once the cluster exists: the node then refuses to start without its
-                          data, where 'on' (the default) lets nodes that all find empty directories
-                          create a new cluster
-        --link-port PORT  second port for the other nodes, for replication (default: any free one)
-        --help            prints this
-
-      Security. The files are read again when they change:
-
-        --tls-cert FILE   certificate chain (PEM) with the name URI:urn:raft-actors:node:ID. Nodes
-                          speak mutual TLS then, and clients HTTPS
-        --tls-key FILE    its key
-        --tls-ca FILE     certificates of the CAs that admit nodes
-        --tls-crl FILE    their revocation lists (optional)
-        --https-cert FILE, --https-key FILE
-                          another certificate for clients than the node's
-        --https on|off    'off' for plain HTTP although there is a certificate
-        --tokens FILE     bearer tokens of clients, a line each: monitor|read|write|admin TOKEN
-        --plain-text allowed|refused
-                          listening without TLS beyond loopback. By default refused with TLS or
-                          tokens, and otherwise allowed with a warning
-
-      Exit status, with a line on stderr for each but 0:
-         0  after a clean stop
-         1  the node could not start or stop, was refused at its start, or has lost its HTTP server
-         2  bad command line
-         3  out of memory, which the JVM says on stdout: start it again
-        75  the running node was downed or is in another Pekko cluster than the others: start it again
-        78  the running node was found not to belong to the others, or the node has left or was
-            fenced by a recovery: see to the cause first
-      """;
-
-  private static final Set<String> NAMES =
-      Set.of(
-          "--node-id",
-          "--host",
-          "--port",
-          "--http-port",
-          "--link-port",
-          "--seeds",
-          "--join",
-          "--replaces",
-          "--data-dir",
-          "--partitions",
-          "--zone",
-          "--bind",
-          "--bootstrap");
+  /** Each option with the label of its value. Annotations would slow the start of a node. */
+  private static final List<String> OPTIONS =
+      List.of(
+          "--node-id ID",
+          "--host HOST",
+          "--port PORT",
+          "--http-port PORT",
+          "--seeds LIST",
+          "--join LIST",
+          "--replaces ID",
+          "--data-dir DIR",
+          "--partitions N",
+          "--zone NAME",
+          "--bind ADDRESS",
+          "--bootstrap on|off",
+          "--link-port PORT",
+          "--tls-cert FILE",
+          "--tls-key FILE",
+          "--tls-ca FILE",
+          "--tls-crl FILE",
+          "--https-cert FILE",
+          "--https-key FILE",
+          "--https on|off",
+          "--tokens FILE",
+          "--plain-text allowed|refused");
 
   /**
    * One node of the initial cluster.
@@ -138,17 +94,12 @@ record NodeArguments(
 
   static NodeArguments parse(String... arguments) throws BadArgumentException {
     Map<String, String> given = new LinkedHashMap<>();
-    for (int i = 0; i < arguments.length; i += 2) {
-      String name = arguments[i];
-      if (!NAMES.contains(name) && !SecurityArguments.SETTINGS.containsKey(name)) {
-        throw new BadArgumentException("'" + name + "' is not an argument of kv-node");
-      }
-      if (i + 1 == arguments.length) {
-        throw new BadArgumentException(name + " needs a value");
-      }
-      if (given.put(name, withoutLineEnd(arguments[i + 1])) != null) {
-        throw new BadArgumentException(name + " is given twice");
-      }
+    try {
+      CommandLines.parse(command(), List.of(arguments))
+          .matchedOptions()
+          .forEach(option -> given.put(option.longestName(), option.getValue()));
+    } catch (IllegalArgumentException e) {
+      throw new BadArgumentException(String.valueOf(e.getMessage()));
     }
     String nodeId = nodeId("--node-id", required(given, "--node-id"));
     boolean joins = given.containsKey("--join");
@@ -189,14 +140,17 @@ record NodeArguments(
     return parsed;
   }
 
-  /**
-   * Removes the carriage return that a script with Windows line ends leaves in an argument. A node
-   * that already keeps its data under such a name must still find it.
-   */
-  private static String withoutLineEnd(String value) {
-    return value.endsWith("\r") && !new File(value).exists()
-        ? value.substring(0, value.length() - 1)
-        : value;
+  static String help() {
+    return CommandLines.help(CommandLines.describe(command(), NodeArguments.class));
+  }
+
+  private static CommandLine command() {
+    CommandSpec spec = CommandSpec.create().name("kv-node");
+    for (String option : OPTIONS) {
+      String[] parts = option.split(" ", 2);
+      spec.addOption(OptionSpec.builder(parts[0]).paramLabel(parts[1]).type(String.class).build());
+    }
+    return new CommandLine(spec);
   }
 
   private static Map<String, Object> settings(Map<String, String> given, int port, int httpPort)

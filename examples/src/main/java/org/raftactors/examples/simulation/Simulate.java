@@ -34,7 +34,7 @@ public final class Simulate {
    */
   public static void main(String[] arguments) {
     if (List.of(arguments).contains("--help")) {
-      System.out.print(Options.USAGE);
+      System.out.print(Options.help());
       return;
     }
     Options options;

@@ -52,7 +52,7 @@ class RecoveredReleaseTest {
         .isEqualTo("NONE");
     assertThat(recover(1, "--data-dir", data)).contains("needs --lost none");
     assertThat(recover(1, "--data-dir", data, "--lost", "n2")).contains("needs --lost none");
-    assertThat(recover(2, "force")).contains("no step of recover");
+    assertThat(recover(2, "force")).contains("'force' is not a command of admin recover");
     recover(0, "collect", "--data-dir", data, "--out", report);
     recover(0, "plan", "--from", report, "--lost", "none", "--out", plan);
     assertThat(recover(1, "plan", "--from", report, "--lost", "none", "--out", plan))

@@ -32,7 +32,7 @@ class OptionsTest {
     assertThatThrownBy(() -> Options.parse("--seed", "x")).hasMessageContaining("must be a number");
     assertThatThrownBy(() -> Options.parse("--speed", "1"))
         .hasMessage("'--speed' is not an argument of simulate");
-    assertThatThrownBy(() -> Options.parse("--seed")).hasMessageContaining("lacks its value");
+    assertThatThrownBy(() -> Options.parse("--seed")).hasMessageContaining("needs a value");
   }
 
   @Test

@@ -24,7 +24,7 @@ public final class Benchmark {
    */
   public static void main(String[] arguments) throws Exception {
     if (List.of(arguments).contains("--help")) {
-      System.out.print(Options.USAGE);
+      System.out.print(OptionsParser.help());
       return;
     }
     Options options;

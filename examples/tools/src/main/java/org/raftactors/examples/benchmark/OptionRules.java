@@ -1,6 +1,6 @@
 package org.raftactors.examples.benchmark;
 
-import static org.raftactors.examples.Arguments.wordOf;
+import static org.raftactors.examples.ProgramOptions.wordOf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,50 +1,110 @@
 package org.raftactors.examples.benchmark;
 
-import static org.raftactors.examples.Arguments.integer;
-import static org.raftactors.examples.Arguments.word;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.raftactors.examples.Arguments;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.examples.ProgramOptions;
+import org.raftactors.examples.ProgramOptions.Range;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** Reads a command line. */
+/** The options of the benchmark, and the defaults that depend on its scenario. */
+@Command(name = "benchmark")
 final class OptionsParser {
 
-  private enum Switch {
+  enum Switch {
     ON,
     OFF
   }
 
-  private static final String PROGRAM = "benchmark";
+  @Option(names = "--scenario", paramLabel = "NAME")
+  Scenario scenario = Scenario.LOAD;
 
-  private Scenario scenario = Scenario.LOAD;
-  private List<Cell> cells = List.of();
-  private Mode mode = Mode.EMBEDDED;
-  private int reads;
-  private Reads readLevel = Reads.LINEARIZABLE;
-  private int rate;
-  private int partitions = 1;
-  private int keys;
-  private int applyMicros;
-  private boolean absence;
-  private int entries = 1_000_000;
-  private int mebibytes;
-  private boolean classArchive;
-  private boolean tls;
-  private boolean sync = true;
-  private int prewarm = 45;
-  private int prewarmWindow = 256;
-  private int warm = 10;
-  private int measure = 15;
-  private int rounds = 1;
-  private String peerCommand = "";
-  private Path chart = Path.of("");
-  private Path dataDir = Path.of("");
-  private boolean keep;
+  @Option(names = "--cells", paramLabel = "LIST")
+  @Nullable String cells;
+
+  @Option(names = "--mode", paramLabel = "MODE")
+  Mode mode = Mode.EMBEDDED;
+
+  @Option(names = "--reads", paramLabel = "PERCENT")
+  @Range(min = 0, max = 100)
+  int reads;
+
+  @Option(names = "--read-level", paramLabel = "LEVEL")
+  Reads readLevel = Reads.LINEARIZABLE;
+
+  @Option(names = "--rate", paramLabel = "N")
+  @Range(min = 0, max = 10_000_000)
+  int rate;
+
+  @Option(names = "--partitions", paramLabel = "N")
+  @Range(min = 1, max = 100_000)
+  int partitions = 1;
+
+  @Option(names = "--keys", paramLabel = "N")
+  @Range(min = 0, max = 10_000_000)
+  int keys;
+
+  @Option(names = "--apply-micros", paramLabel = "N")
+  @Range(min = 0, max = 1_000_000)
+  int applyMicros;
+
+  @Option(names = "--absence")
+  boolean absence;
+
+  @Option(names = "--entries", paramLabel = "N")
+  @Range(min = 1, max = 99_999_999)
+  int entries = 1_000_000;
+
+  @Option(names = "--mebibytes", paramLabel = "N")
+  @Range(min = 1, max = 1_000_000)
+  int mebibytes;
+
+  @Option(names = "--class-archive")
+  boolean classArchive;
+
+  @Option(names = "--tls")
+  boolean tls;
+
+  @Option(names = "--sync", paramLabel = "on|off")
+  Switch sync = Switch.ON;
+
+  @Option(names = "--prewarm", paramLabel = "SECONDS")
+  @Range(min = 0, max = 3600)
+  int prewarm = 45;
+
+  @Option(names = "--prewarm-window", paramLabel = "N")
+  @Range(min = 1, max = 1_000_000)
+  int prewarmWindow = 256;
+
+  @Option(names = "--warm", paramLabel = "SECONDS")
+  @Range(min = 0, max = 3600)
+  int warm = 10;
+
+  @Option(names = "--measure", paramLabel = "SECONDS")
+  @Range(min = 1, max = 3600)
+  int measure = 15;
+
+  @Option(names = "--rounds", paramLabel = "N")
+  @Range(min = 1, max = 100)
+  int rounds = 1;
+
+  @Option(names = "--peer-command", paramLabel = "COMMAND")
+  String peerCommand = "";
+
+  @Option(names = "--chart", paramLabel = "FILE")
+  @Nullable Path chart;
+
+  @Option(names = "--data-dir", paramLabel = "DIR")
+  @Nullable Path dataDir;
+
+  @Option(names = "--keep")
+  boolean keep;
+
   private final List<String> jvm = new ArrayList<>();
   private final Set<String> given = new LinkedHashSet<>();
 
@@ -54,43 +114,13 @@ final class OptionsParser {
     OptionsParser parser = new OptionsParser();
     Predicate<String> ofJvm = name -> name.startsWith("-D") || name.startsWith("-X");
     arguments.stream().filter(ofJvm).forEach(parser.jvm::add);
-    Arguments.read(
-        PROGRAM,
-        Set.of("--keep", "--absence", "--class-archive", "--tls"),
-        arguments.stream().filter(ofJvm.negate()).toList(),
-        parser::set);
+    parser.given.addAll(
+        ProgramOptions.parse(parser, arguments.stream().filter(ofJvm.negate()).toList()));
     return parser.options();
   }
 
-  private void set(String name, String value) {
-    given.add(name);
-    switch (name) {
-      case "--tls" -> tls = true;
-      case "--keep" -> keep = true;
-      case "--absence" -> absence = true;
-      case "--class-archive" -> classArchive = true;
-      case "--scenario" -> scenario = word(name, value, Scenario.class);
-      case "--cells" -> cells = Cell.parse(value);
-      case "--mode" -> mode = word(name, value, Mode.class);
-      case "--reads" -> reads = integer(name, value, 0, 100);
-      case "--read-level" -> readLevel = word(name, value, Reads.class);
-      case "--rate" -> rate = integer(name, value, 0, 10_000_000);
-      case "--partitions" -> partitions = integer(name, value, 1, 100_000);
-      case "--keys" -> keys = integer(name, value, 0, 10_000_000);
-      case "--apply-micros" -> applyMicros = integer(name, value, 0, 1_000_000);
-      case "--entries" -> entries = integer(name, value, 1, 99_999_999);
-      case "--mebibytes" -> mebibytes = integer(name, value, 1, 1_000_000);
-      case "--sync" -> sync = word(name, value, Switch.class) == Switch.ON;
-      case "--prewarm" -> prewarm = integer(name, value, 0, 3600);
-      case "--prewarm-window" -> prewarmWindow = integer(name, value, 1, 1_000_000);
-      case "--warm" -> warm = integer(name, value, 0, 3600);
-      case "--measure" -> measure = integer(name, value, 1, 3600);
-      case "--rounds" -> rounds = integer(name, value, 1, 100);
-      case "--peer-command" -> peerCommand = value;
-      case "--chart" -> chart = Path.of(value).toAbsolutePath();
-      case "--data-dir" -> dataDir = Path.of(value).toAbsolutePath();
-      default -> throw Arguments.unknown(PROGRAM, name);
-    }
+  static String help() {
+    return ProgramOptions.help(new OptionsParser(), Options.class);
   }
 
   private Options options() {
@@ -123,7 +153,7 @@ final class OptionsParser {
     if (jvm.stream().noneMatch(option -> option.startsWith("-Xmx"))) {
       jvm.add("-Xmx1g");
     }
-    if (!sync) {
+    if (sync == Switch.OFF) {
       jvm.add("-Draft-actors.persistence.rocksdb.store.sync=off");
     }
     if (scenario == Scenario.OVERLOAD) {
@@ -143,7 +173,7 @@ final class OptionsParser {
     }
     return new Options(
         scenario,
-        given.contains("--cells") ? cells : Cell.parse(scenario.cells()),
+        Cell.parse(cells == null ? scenario.cells() : cells),
         mode,
         reads,
         readLevel,
@@ -156,15 +186,15 @@ final class OptionsParser {
         mebibytes,
         classArchive,
         tls,
-        sync,
+        sync == Switch.ON,
         prewarm,
         prewarmWindow,
         warm,
         measure,
         rounds,
         peerCommand,
-        chart,
-        dataDir,
+        chart == null ? Path.of("") : chart.toAbsolutePath(),
+        dataDir == null ? Path.of("") : dataDir.toAbsolutePath(),
         keep,
         jvm);
   }

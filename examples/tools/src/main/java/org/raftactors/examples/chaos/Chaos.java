@@ -68,7 +68,7 @@ public final class Chaos {
    */
   public static void main(String[] arguments) throws Exception {
     if (List.of(arguments).contains("--help")) {
-      System.out.print(ChaosOptions.USAGE);
+      System.out.print(ChaosOptions.help());
       return;
     }
     ChaosOptions options;

@@ -1,15 +1,15 @@
 package org.raftactors.examples.chaos;
 
-import static org.raftactors.examples.Arguments.integer;
-import static org.raftactors.examples.Arguments.number;
-import static org.raftactors.examples.Arguments.word;
-
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.raftactors.examples.Arguments;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.examples.ProgramOptions;
+import org.raftactors.examples.ProgramOptions.Range;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * The command line.
@@ -85,54 +85,6 @@ record ChaosOptions(
     }
   }
 
-  private static final String PROGRAM = "chaos";
-
-  static final String USAGE =
-      """
-      Usage: chaos [--nodes 3|5] [--seconds N] [--faults LIST] [--snapshots usual|eager] [--seed N]
-                   [--increments N] [--drift N] [--report FILE] [--data-dir DIR] [--patience N] [--keep]
-                   [--sleep] [--load light|full]
-
-      Starts nodes of the key-value service on this machine, strikes them at random under load, and
-      then checks all that the clients were told: linearizability of each key, one log per partition
-      that explains every answer, nothing acknowledged lost, nothing applied twice, stale reads within
-      their bound, one leader per term, an answer to every request in time, and equal replicas. It
-      checks reads under a lease and with a token, too, and that ids, sessions, batches, tickets, timers
-      and streams give each effect once.
-
-        --nodes N        3 or 5 (3)
-        --seconds N      how long load and faults last, 10 to 86400 (60)
-        --faults LIST    of kill, terminate, pause, cut, slow, damage, full, members and reshape, with
-                         commas between (the first five).
-                         damage: a killed node's files are damaged, of one
-                         node of three, two of five. full: a node's disk fills up; each gets a small
-                         one of its own, for which this program needs the right to mount. members:
-                         nodes join and leave, up to five, and down to three; others lose their disk
-                         and are replaced. Begins with three nodes, and not together with damage.
-                         reshape: a split, a merge, a move and a change of leaders every few seconds.
-                         Begins with three nodes, and a fourth joins
-        --snapshots S    usual: the defaults; eager: a snapshot every 200 entries of a partition, and
-                         hardly any log kept, so that whoever was away is sent one (usual)
-        --load L         light: clients that pause between their requests; full: also a session in each
-                         node with 512 writes in flight. With reshape, other faults then come one at a
-                         time, and only changes that can succeed are asked for (light)
-        --increments N   how often one counter is incremented, with retries; the run goes on until all
-                         are made (up to 10 a second, until the time is up)
-        --drift N        the percentage by which the monotonic clock of every other node is slow, 0 to
-                         90. Leases are promised to hold up to 10 (10)
-        --sleep          partitions fall asleep after 200 ms, and all clients pause now and then
-        --seed N         repeats a schedule of faults and a load; process timing stays real (by the clock)
-        --report FILE    writes a page with a timeline of faults, leaders, operations and latencies
-        --data-dir DIR   where the nodes keep their data and logs (a temporary directory)
-        --patience N     how many seconds nodes may take to come back once all is well (120); more
-                         for a machine that has much else to do
-        --keep           do not delete that afterwards
-
-      The last line on stdout is one JSON object. Exit status: 0 all is well, 1 a violation was
-      found, 2 inconclusive, for instance because too little succeeded, 64 bad command line.
-      Needs Linux: every node gets addresses of its own from 127.0.0.0/8.
-      """;
-
   ChaosOptions {
     faults = Set.copyOf(faults);
     if (faults.contains(Fault.Kind.RESHAPE) && nodes != 3) {
@@ -187,62 +139,77 @@ record ChaosOptions(
 
   static ChaosOptions parse(Path script, String... arguments) {
     Builder builder = new Builder();
-    Arguments.read(PROGRAM, Set.of("--keep", "--sleep"), List.of(arguments), builder::set);
+    ProgramOptions.parse(builder, List.of(arguments));
+    if (builder.nodes == 4) {
+      throw new IllegalArgumentException("--nodes is '4', but must be 3 or 5");
+    }
     return new ChaosOptions(
         builder.nodes,
         builder.seconds,
-        builder.faults,
+        builder.faults == null ? Fault.Kind.usual() : Builder.faults(builder.faults),
         builder.snapshots,
         builder.load,
         builder.increments,
         builder.driftPercent,
         builder.sleep,
         builder.seed,
-        builder.report,
-        builder.dataDir,
+        builder.report == null ? NONE : builder.report.toAbsolutePath(),
+        builder.dataDir == null ? NONE : builder.dataDir.toAbsolutePath(),
         builder.patienceSeconds,
         builder.keep,
         script);
   }
 
-  private static final class Builder {
-    private int nodes = 3;
-    private int seconds = 60;
-    private Set<Fault.Kind> faults = Fault.Kind.usual();
-    private Snapshots snapshots = Snapshots.USUAL;
-    private Amount load = Amount.LIGHT;
-    private int increments;
-    private int driftPercent = 10;
-    private long seed = System.nanoTime();
-    private Path report = NONE;
-    private Path dataDir = NONE;
-    private int patienceSeconds = 120;
-    private boolean keep;
-    private boolean sleep;
+  static String help() {
+    return ProgramOptions.help(new Builder(), ChaosOptions.class);
+  }
 
-    void set(String name, String value) {
-      switch (name) {
-        case "--sleep" -> sleep = true;
-        case "--keep" -> keep = true;
-        case "--nodes" -> {
-          nodes = integer(name, value, 3, 5);
-          if (nodes == 4) {
-            throw new IllegalArgumentException("--nodes is '4', but must be 3 or 5");
-          }
-        }
-        case "--seconds" -> seconds = integer(name, value, 10, 86_400);
-        case "--increments" -> increments = integer(name, value, 1, 1_000_000);
-        case "--drift" -> driftPercent = integer(name, value, 0, 90);
-        case "--patience" -> patienceSeconds = integer(name, value, 10, 3_600);
-        case "--seed" -> seed = number(name, value, 0, Long.MAX_VALUE);
-        case "--faults" -> faults = faults(value);
-        case "--snapshots" -> snapshots = word(name, value, Snapshots.class);
-        case "--load" -> load = word(name, value, Amount.class);
-        case "--report" -> report = Path.of(value).toAbsolutePath();
-        case "--data-dir" -> dataDir = Path.of(value).toAbsolutePath();
-        default -> throw Arguments.unknown(PROGRAM, name);
-      }
-    }
+  @Command(name = "chaos")
+  static final class Builder {
+    @Option(names = "--nodes", paramLabel = "3|5")
+    @Range(min = 3, max = 5)
+    int nodes = 3;
+
+    @Option(names = "--seconds", paramLabel = "N")
+    @Range(min = 10, max = 86_400)
+    int seconds = 60;
+
+    @Option(names = "--faults", paramLabel = "LIST")
+    @Nullable String faults;
+
+    @Option(names = "--snapshots", paramLabel = "usual|eager")
+    Snapshots snapshots = Snapshots.USUAL;
+
+    @Option(names = "--load", paramLabel = "light|full")
+    Amount load = Amount.LIGHT;
+
+    @Option(names = "--increments", paramLabel = "N")
+    @Range(min = 1, max = 1_000_000)
+    int increments;
+
+    @Option(names = "--drift", paramLabel = "PERCENT")
+    @Range(min = 0, max = 90)
+    int driftPercent = 10;
+
+    @Option(names = "--sleep")
+    boolean sleep;
+
+    @Option(names = "--seed", paramLabel = "N")
+    @Range(min = 0)
+    long seed = System.nanoTime();
+
+    @Option(names = "--report", paramLabel = "FILE")
+    @Nullable Path report;
+
+    @Option(names = "--data-dir", paramLabel = "DIR")
+    @Nullable Path dataDir;
+
+    @Option(names = "--patience", paramLabel = "SECONDS")
+    @Range(min = 10, max = 3_600)
+    int patienceSeconds = 120;
+
+    @Option(names = "--keep")
+    boolean keep;
 
     private static Set<Fault.Kind> faults(String value) {
       Set<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);

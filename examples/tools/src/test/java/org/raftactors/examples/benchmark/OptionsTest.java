@@ -117,7 +117,7 @@ class OptionsTest {
 
   @Test
   void missingValue_isRefused() {
-    assertThatThrownBy(() -> Options.parse("--cells")).hasMessageContaining("lacks its value");
+    assertThatThrownBy(() -> Options.parse("--cells")).hasMessageContaining("needs a value");
   }
 
   @Test

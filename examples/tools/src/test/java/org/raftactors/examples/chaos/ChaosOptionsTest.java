@@ -57,7 +57,7 @@ class ChaosOptionsTest {
     assertWrong("--nodes is '5'", "--nodes", "5", "--faults", "kill,members");
     assertWrong("damage and members", "--faults", "damage,members");
     assertWrong("'--spoon' is not an argument", "--spoon", "1");
-    assertWrong("lacks its value", "--seed");
+    assertWrong("needs a value", "--seed");
   }
 
   private static void assertWrong(String message, String... arguments) {

@@ -3,10 +3,17 @@ package org.raftactors.admin.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.admin.commandline.CommandLines;
 import org.raftactors.cluster.RaftApplication;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The operators' command line: shows the nodes and partitions of a cluster, splits, merges and
@@ -18,81 +25,21 @@ import org.raftactors.cluster.RaftApplication;
  */
 public final class AdminTool {
 
-  private static final String USAGE =
-      """
-      Usage: PROGRAM status [--nodes LIST]
-             PROGRAM backup --out FILE [--nodes LIST]
-             PROGRAM restore --from FILE --data-dir DIR
-             PROGRAM snapshot --partition N [--nodes LIST]
-             PROGRAM nodes [--json] [--nodes LIST]
-             PROGRAM leave NODE [--force] [--json] [--nodes LIST]
-             PROGRAM stay|undrain NODE [--json] [--nodes LIST]
-             PROGRAM replicate N [--json] [--nodes LIST]
-      MORE_USAGE
-        status    shows the partitions of every node.
-        backup    writes all data of a running cluster to a file: everything that was acknowledged
-                  before the command began, and perhaps some of what came after. Made by the first
-                  node that can; the others are tried if it cannot go on. Writes go on meanwhile.
-        restore   makes a node of a new cluster begin with a backup. To be run for each initial node
-                  of the new cluster, on its machine, before any of them is started; then start
-                  them as always, with the same number of partitions as the old cluster. DIR is
-                  where the node keeps its data, and must be empty: nothing is restored over data.
-                  The new cluster has an id of its own and may have other nodes and another number
-                  of them. A cluster in which only some nodes were restored does not come into
-                  being.
-        snapshot  has each node that is named write a snapshot of its replica of a partition now.
-
-        nodes     shows the nodes of the cluster: how many partitions each has a replica of, how
-                  many it leads, how many of its replicas have caught up, how many entries they have
-                  to apply, and since when the node cannot be reached.
-        leave     lets a node go for good, and waits until it has left: its replicas move to other
-                  nodes, then it stops. Cut off, it goes on by itself; repeated, it waits again.
-                  With --force also if each partition has fewer replicas from then on.
-        stay      keeps a node that is leaving.
-        undrain   lets a node lead partitions again.
-        replicate changes the number of replicas of each partition, which begins as the number of
-                  initial nodes. More are made as soon as there are nodes for them.
-
-      MORE_HELP
-        NODE is a node id, such as n1, and PARTITION a number, such as 3 or p3. Commands for the
-        cluster ask the first node that can answer.
-
-        --json         prints the answer as JSON
-        --watch        goes on until the change has ended, and prints what is new; with --json, an
-                       object a line. Ctrl-C ends only the watching
-        --nodes LIST   http://HOST:PORT,...; VARIABLE in the environment sets the default, now
-                       NODES
-        --help         prints this
-
-        RAFT_CA in the environment names a PEM file with the CAs of https:// nodes. RAFT_TOKEN is the
-        token, or RAFT_TOKEN_FILE names a file with it.
-
-      Exit status, with a line on stderr for each but 0:
-         0  done
-         1  not done: refused, given up, damaged, or no node could; or not known, as the line says
-         2  bad command line
-      """;
-
-  private static final List<Subcommand> SUBCOMMANDS =
+  /** The classes whose static methods are commands. */
+  private static final List<Class<?>> COMMANDS =
       List.of(
-          new ExplainCommand(),
-          new PartitionsCommand(),
-          ChangeCommand.SPLIT,
-          ChangeCommand.MERGE,
-          ChangeCommand.MOVE,
-          ChangeCommand.CREATE,
-          ChangeCommand.REMOVE,
-          ChangeCommand.CANCEL,
-          new PlanCommand(),
-          new BalanceCommand(),
-          new FactorCommand(),
-          new DrainCommand(),
-          new ReadyCommand(),
-          new RecoverCommand(),
-          new ArchiveCommand(),
-          new StandbyCommand(),
-          new VerifyCommand(),
-          new InspectCommand());
+          ArchiveCommand.class,
+          BalanceCommand.class,
+          ChangeCommand.class,
+          ClusterCommands.class,
+          Commands.class,
+          ExplainCommand.class,
+          FactorCommand.class,
+          InspectCommand.class,
+          PartitionsCommand.class,
+          PlanCommand.class,
+          ReadinessWait.class,
+          VerifyCommand.class);
 
   private static final int DONE = 0;
   private static final int FAILED = 1;
@@ -101,7 +48,7 @@ public final class AdminTool {
   private final String program;
   private final String variable;
   private final String nodes;
-  private final List<Subcommand> subcommands;
+  private final @Nullable GetCommand<?, ?, ?> get;
 
   /**
    * Makes a tool.
@@ -112,14 +59,15 @@ public final class AdminTool {
    *     http://n1:8081,http://n2:8081}; empty if there are none
    */
   public AdminTool(String program, String variable, String nodes) {
-    this(program, variable, nodes, SUBCOMMANDS);
+    this(program, variable, nodes, null);
   }
 
-  private AdminTool(String program, String variable, String nodes, List<Subcommand> subcommands) {
+  private AdminTool(
+      String program, String variable, String nodes, @Nullable GetCommand<?, ?, ?> get) {
     this.program = program;
     this.variable = variable;
     this.nodes = nodes;
-    this.subcommands = subcommands;
+    this.get = get;
   }
 
   /**
@@ -137,9 +85,7 @@ public final class AdminTool {
    */
   public <C, Q, R> AdminTool withGet(
       RaftApplication<C, Q, R> application, Function<String, Q> query, Function<R, Object> result) {
-    List<Subcommand> more = new ArrayList<>(SUBCOMMANDS);
-    more.add(new GetCommand<>(application, query, result));
-    return new AdminTool(program, variable, nodes, more);
+    return new AdminTool(program, variable, nodes, new GetCommand<>(application, query, result));
   }
 
   /**
@@ -167,18 +113,23 @@ public final class AdminTool {
   public int run(List<String> arguments, PrintStream out, PrintStream err)
       throws InterruptedException {
     TextOutput output = new TextOutput(program, out, err);
+    CommandLine command = commands(new Target.Defaults(variable, nodes, output));
+    List<String> rest = new ArrayList<>(commandFirst(arguments));
+    while (!rest.isEmpty() && command.getSubcommands().containsKey(rest.get(0))) {
+      command = Objects.requireNonNull(command.getSubcommands().get(rest.remove(0)));
+    }
     try {
       if (arguments.contains("--help")) {
         out.print(
-            usage()
-                .replace("PROGRAM", program)
-                .replace("VARIABLE", variable)
-                .replace("NODES\n", (nodes.isBlank() ? "none" : nodes) + "\n"));
+            CommandLines.help(command)
+                .replace("{variable}", variable)
+                .replace("{nodes}", nodes.isBlank() ? "none" : nodes));
         return DONE;
       }
-      return run(arguments, new Commands(output)) ? DONE : FAILED;
+      return run(command, rest) ? DONE : FAILED;
     } catch (BadArgumentException e) {
-      output.complain(e.getMessage() + " (--help shows all commands)");
+      output.complain(
+          e.getMessage() + " (see '" + command.getCommandSpec().qualifiedName() + " --help')");
       return BAD;
     } catch (IOException e) {
       output.complain(TextOutput.reason(e));
@@ -188,72 +139,76 @@ public final class AdminTool {
     }
   }
 
-  private boolean run(List<String> arguments, Commands commands)
+  private static boolean run(CommandLine command, List<String> arguments)
       throws IOException, InterruptedException {
-    List<String> ordered = commandFirst(arguments);
-    String command = ordered.isEmpty() ? "" : ordered.get(0);
-    List<String> rest = ordered.isEmpty() ? List.of() : ordered.subList(1, ordered.size());
-    switch (command) {
-      case "status" -> {
-        return commands.status(nodes(new CommandLine(command, rest, Set.of("--nodes"))));
+    CommandSpec spec = command.getCommandSpec();
+    String first = arguments.isEmpty() ? "" : arguments.get(0);
+    if (spec.args().isEmpty() || (!spec.subcommands().isEmpty() && first.matches("[^-].*"))) {
+      throw new BadArgumentException("'" + first + "' is not a command of " + spec.qualifiedName());
+    }
+    try {
+      new CommandLine.RunLast()
+          .execute(
+              CommandLines.parse(
+                  command,
+                  spec.name().equals("verify")
+                      ? VerifyCommand.withFileAsPath(arguments)
+                      : arguments));
+      return command.<Boolean>getExecutionResult();
+    } catch (CommandLine.ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      } else if (e.getCause() instanceof InterruptedException interruption) {
+        throw interruption;
       }
-      case "backup" -> {
-        CommandLine line = new CommandLine(command, rest, Set.of("--out", "--nodes"));
-        return commands.backup(line.path("--out"), nodes(line));
-      }
-      case "restore" -> {
-        CommandLine line = new CommandLine(command, rest, Set.of("--from", "--data-dir"));
-        return commands.restore(line.path("--from"), line.path("--data-dir"));
-      }
-      case "snapshot" -> {
-        CommandLine line = new CommandLine(command, rest, Set.of("--partition", "--nodes"));
-        return commands.snapshot(line.number("--partition"), nodes(line));
-      }
-      case "nodes" -> {
-        return cluster(line(command, rest, ""), commands).nodes();
-      }
-      case "leave", "stay", "undrain" -> {
-        CommandLine line = line(command, rest, "the id of one node");
-        return change(command, line, cluster(line, commands));
-      }
-      case "replicate" -> {
-        CommandLine line = line(command, rest, "one number of replicas");
-        long factor = CommandLine.number("the number of replicas", line.operand());
-        return cluster(line, commands)
-            .change(
-                "replicate?factor=" + factor, "each partition is to have " + factor + " replicas");
-      }
-      default -> {
-        return subcommand(command)
-            .run(rest, new Subcommand.Context(commands.output(), this::nodes));
-      }
+      throw e.getCause() instanceof RuntimeException failure ? failure : e;
     }
   }
 
-  private Subcommand subcommand(String name) {
-    return subcommands.stream()
-        .filter(command -> command.name().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () -> new BadArgumentException("'" + name + "' is not a command of " + program));
-  }
-
-  private String usage() {
-    StringBuilder forms = new StringBuilder();
-    StringBuilder help = new StringBuilder();
-    for (Subcommand command : subcommands) {
-      command.usage().lines().forEach(form -> forms.append("       PROGRAM " + form + "\n"));
-      String name = command.name() + (command.name().length() > 9 ? "\n" + " ".repeat(11) : "");
-      help.append("  %-9s %s".formatted(name, command.help().indent(12).stripLeading()));
+  private CommandLine commands(Target.Defaults defaults) {
+    CommandLine.IFactory mixins =
+        new CommandLine.IFactory() {
+          @Override
+          public <K> K create(Class<K> type) throws Exception {
+            if (Target.class.isAssignableFrom(type)) {
+              return type.getDeclaredConstructor(Target.Defaults.class).newInstance(defaults);
+            } else if (type == GetCommand.class) {
+              return type.cast(Objects.requireNonNull(get));
+            }
+            return type == TextOutput.class
+                ? type.cast(defaults.output())
+                : CommandLine.defaultFactory().create(type);
+          }
+        };
+    List<CommandLine> all = new ArrayList<>();
+    for (Class<?> owner :
+        get == null
+            ? COMMANDS
+            : Stream.concat(COMMANDS.stream(), Stream.of(GetCommand.class)).toList()) {
+      CommandLine.getCommandMethods(owner, null)
+          .forEach(method -> all.add(new CommandLine(method, mixins)));
     }
-    return USAGE.replace("MORE_USAGE", forms).replace("MORE_HELP", help);
+    CommandLine recover =
+        new CommandLine(
+            CommandLine.getCommandMethods(RecoverCommand.class, "alone").get(0), mixins);
+    for (String step : List.of("collect", "plan", "apply", "clean")) {
+      recover.addSubcommand(
+          new CommandLine(
+              CommandLine.getCommandMethods(RecoverCommand.class, step).get(0), mixins));
+    }
+    all.addAll(List.of(recover, new CommandLine(new StandbyCommand(), mixins)));
+    CommandLine root = new CommandLine(CommandSpec.create().name(program));
+    all.stream()
+        .sorted(Comparator.comparing(CommandLine::getCommandName))
+        .forEach(root::addSubcommand);
+    return CommandLines.describe(Values.register(root), AdminTool.class);
   }
 
   /** Puts what many write before the command behind it. */
   private static List<String> commandFirst(List<String> arguments) {
     int first = 0;
     while (first < arguments.size()
-        && Set.of("--json", "--force", "--watch", "--nodes").contains(arguments.get(first))) {
+        && arguments.get(first).matches("--json|--force|--watch|--nodes(=.*)?")) {
       first += arguments.get(first).equals("--nodes") ? 2 : 1;
     }
     if (first >= arguments.size()) {
@@ -262,35 +217,5 @@ public final class AdminTool {
     List<String> ordered = new ArrayList<>(arguments.subList(first, arguments.size()));
     ordered.addAll(arguments.subList(0, first));
     return ordered;
-  }
-
-  private static CommandLine line(String command, List<String> arguments, String needed) {
-    Set<String> switches = command.equals("leave") ? Set.of("--json", "--force") : Set.of("--json");
-    return new CommandLine(command, arguments, Set.of("--nodes"), switches, needed);
-  }
-
-  private static boolean change(String command, CommandLine line, ClusterCommands cluster)
-      throws InterruptedException {
-    String node = ClusterCommands.nodeId(line.operand());
-    String request = command + "?node=" + node;
-    return switch (command) {
-      case "leave" -> cluster.leave(node, line.has("--force"));
-      case "stay" -> cluster.change(request, node + " stays");
-      default -> cluster.change(request, node + " may lead partitions again");
-    };
-  }
-
-  private ClusterCommands cluster(CommandLine line, Commands commands) {
-    return new ClusterCommands(commands.output(), nodes(line), line.has("--json"));
-  }
-
-  private List<String> nodes(CommandLine line) {
-    if (line.has("--nodes")) {
-      return NodeAddresses.parse("--nodes", line.text("--nodes"));
-    }
-    if (nodes.isBlank()) {
-      throw new BadArgumentException("--nodes is missing, and " + variable + " names none");
-    }
-    return NodeAddresses.parse(variable, nodes);
   }
 }

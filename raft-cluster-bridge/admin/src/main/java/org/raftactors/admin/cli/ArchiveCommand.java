@@ -4,74 +4,48 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
+import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.PeriodicBackups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The command {@code archive}: backups into a directory, once or periodically, with retention. */
-final class ArchiveCommand implements Subcommand {
+final class ArchiveCommand {
 
-  private static final int KEEP = 24;
+  private ArchiveCommand() {}
 
-  @Override
-  public String name() {
-    return "archive";
-  }
-
-  @Override
-  public String usage() {
-    return "archive --to DIR [--keep N] [--every TIME] [--work-dir DIR] [--nodes LIST]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    adds a backup to a directory, reads it back, and only then deletes all but the
-    newest N (24). With --every, such as 15m, it goes on until it is stopped. Needs
-    room for one backup in --work-dir, by default the folder for temporary files.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context)
+  @Command(name = "archive")
+  static boolean archive(
+      @Option(names = "--to", paramLabel = "DIR", required = true) BackupStore store,
+      @Option(names = "--keep", paramLabel = "N", defaultValue = "24") long keep,
+      @Option(names = "--every", paramLabel = "TIME") Optional<Duration> every,
+      @Option(names = "--work-dir", paramLabel = "DIR") Optional<Path> workDir,
+      @Mixin Target target)
       throws IOException, InterruptedException {
-    CommandLine line =
-        new CommandLine(
-            name(), arguments, Set.of("--to", "--keep", "--every", "--work-dir", "--nodes"));
-    long keep = line.has("--keep") ? line.number("--keep") : KEEP;
     if (keep < 1 || keep > Integer.MAX_VALUE) {
       throw new BadArgumentException(
           "--keep is '" + keep + "', but must be from 1 to " + Integer.MAX_VALUE);
     }
-    Path work =
-        line.has("--work-dir")
-            ? line.path("--work-dir")
-            : Path.of(System.getProperty("java.io.tmpdir"));
-    BackupArchive archive = new BackupArchive(store(line, "--to"), (int) keep, work);
-    Attempts attempts = new Attempts(context.nodes().apply(line), context.output());
-    if (!line.has("--every")) {
+    Path work = workDir.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+    BackupArchive archive = new BackupArchive(store, (int) keep, work);
+    Attempts attempts = new Attempts(target.nodes(), target.output());
+    if (every.isEmpty()) {
       return attempts.once(archive);
     }
     try (PeriodicBackups backups =
-        PeriodicBackups.start(archive, attempts, line.duration("--every"), attempts)) {
+        PeriodicBackups.start(archive, attempts, every.get(), attempts)) {
       backups.awaitEnd();
     }
-    context.output().complain("the backups have ended with an error");
+    target.output().complain("the backups have ended with an error");
     return false;
-  }
-
-  /** The archive that an argument names. */
-  static BackupStore store(CommandLine line, String name) {
-    if (line.text(name).contains("://")) {
-      throw new BadArgumentException(
-          "%s is '%s', but must be a directory: mount the bucket, or use a BackupStore in your service"
-              .formatted(name, line.text(name)));
-    }
-    return BackupStore.inDirectory(line.path(name));
   }
 
   /** Asks one node for as long as it gives backups, and the next one after a failure. */

@@ -3,11 +3,17 @@ package org.raftactors.admin.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.raftactors.admin.commandline.BadArgumentException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Shows, begins and stops the moves that spread replicas evenly. */
-final class BalanceCommand implements Subcommand {
+final class BalanceCommand {
 
   private static final String PATH = "/cluster/balance";
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -20,45 +26,29 @@ final class BalanceCommand implements Subcommand {
     boolean isReached(JsonNode placement) throws InterruptedException;
   }
 
-  @Override
-  public String name() {
-    return "balance";
-  }
+  private BalanceCommand() {}
 
-  @Override
-  public String usage() {
-    return "balance [on|off] [--dry-run] [--watch] [--json] [--nodes LIST]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    lets the cluster spread replicas evenly over zones and nodes, also those that
-    were moved by hand, and lists the moves with their reasons. --dry-run only lists
-    them. 'off' stops such moves until the next 'balance'; repairs go on.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    CommandLine line =
-        Conversation.parse(name(), arguments, Set.of(), Set.of("--dry-run"), "on or off", 1);
-    if (!line.operand().matches("|on|off")) {
-      throw new BadArgumentException(
-          "balance takes on or off, but there is '" + line.operand() + "'");
-    } else if (line.has("--dry-run") && !line.operand().isEmpty()) {
-      throw new BadArgumentException(
-          "--dry-run switches nothing " + line.operand() + ": give one of them");
+  @Command(name = "balance")
+  static boolean balance(
+      @Parameters(paramLabel = "on|off", arity = "0..1") Optional<String> operand,
+      @Option(names = "--dry-run") boolean dryRun,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    String mode = operand.orElse("");
+    if (!mode.matches("|on|off")) {
+      throw new BadArgumentException("balance takes on or off, but there is '" + mode + "'");
+    } else if (dryRun && !mode.isEmpty()) {
+      throw new BadArgumentException("--dry-run switches nothing " + mode + ": give one of them");
     }
-    Conversation cluster = new Conversation(context, line);
-    boolean on = !line.operand().equals("off");
-    if (!line.has("--dry-run")) {
+    Conversation cluster = new Conversation(target);
+    boolean on = !mode.equals("off");
+    if (!dryRun) {
       Conversation.Reply decision = cluster.post(PATH + "?enabled=" + on);
       if (!decision.isSuccess()) {
         return cluster.show(decision, none -> List.of());
       }
     }
-    return line.has("--watch")
+    return target.watch
         ? follow(cluster, placement -> on ? isAtRest(placement) : placement.path("plans").isEmpty())
         : cluster.show(cluster.get(PATH), PartitionText::placement);
   }

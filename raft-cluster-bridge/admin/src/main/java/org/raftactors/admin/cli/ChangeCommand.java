@@ -1,94 +1,105 @@
 package org.raftactors.admin.cli;
 
-import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import org.raftactors.PartitionId;
+import org.raftactors.admin.commandline.BadArgumentException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/**
- * A command that asks for one change of a partition.
- *
- * @param forms its arguments, a line for each form
- * @param parser reads them
- */
-record ChangeCommand(String name, String forms, String help, Function<List<String>, Request> parser)
-    implements Subcommand {
+/** The commands that ask for one change of a partition. */
+final class ChangeCommand {
 
-  /**
-   * A command line that was understood.
-   *
-   * @param query the parameters of the route that has the command's name
-   * @param done the sentence for the end, in which {@code %s} stands for the partition of the
-   *     answer
-   */
-  record Request(CommandLine line, String query, String done) {}
+  private ChangeCommand() {}
 
-  static final ChangeCommand SPLIT =
-      new ChangeCommand(
-          "split",
-          "PARTITION [--at POSITION]\n--key KEY",
-          """
-          makes the upper half of a range a new partition, on the same nodes. Or the part
-          from a position on (16 hexadecimal digits), or from that of a key.
-          """,
-          ChangeCommand::split);
-
-  static final ChangeCommand MERGE =
-      new ChangeCommand(
-          "merge",
-          "PARTITION PARTITION",
-          """
-          makes two neighbours one partition, with the lower number. Requests for the keys
-          of the other one wait while its data is copied.
-          """,
-          ChangeCommand::merge);
-
-  static final ChangeCommand MOVE =
-      new ChangeCommand(
-          "move",
-          "PARTITION --from NODE --to NODE",
-          "moves a replica. Balancing leaves it there for an hour by default.\n",
-          ChangeCommand::move);
-
-  static final ChangeCommand CREATE =
-      new ChangeCommand(
-          "create",
-          "NAME [--replication-factor N]",
-          "makes an empty partition that goes by its name and holds no range of keys.\n",
-          ChangeCommand::create);
-
-  static final ChangeCommand REMOVE =
-      new ChangeCommand(
-          "remove",
-          "NAME --yes",
-          "removes a named partition, and deletes its data on all nodes.\n",
-          ChangeCommand::remove);
-
-  static final ChangeCommand CANCEL =
-      new ChangeCommand(
-          "cancel",
-          "PLAN",
-          "gives up the plan of that number: a split, merge, removal or move that still waits.\n",
-          ChangeCommand::cancel);
-
-  @Override
-  public String usage() {
-    return forms
-        .lines()
-        .map(form -> name + " " + form + " [--watch] [--json] [--nodes LIST]")
-        .collect(Collectors.joining("\n"));
+  @Command(name = "split")
+  static boolean split(
+      @Parameters(paramLabel = "PARTITION", arity = "0..1") Optional<PartitionId> partition,
+      @Option(names = "--at", paramLabel = "POSITION") Optional<String> at,
+      @Option(names = "--key", paramLabel = "KEY") Optional<String> key,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    if (key.isPresent() == partition.isPresent() || (key.isPresent() && at.isPresent())) {
+      throw new BadArgumentException("split needs one partition, or --key alone");
+    }
+    String query =
+        key.isPresent()
+            ? "key=" + Conversation.encode(key.get())
+            : "partition="
+                + partition.orElseThrow().value()
+                + at.map(text -> "&at=" + position(text)).orElse("");
+    return ask(target, "split?" + query, "the split is done: %s holds the upper part");
   }
 
-  @Override
-  public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    Request request = parser.apply(arguments);
-    Conversation cluster = new Conversation(context, request.line());
-    Conversation.Reply first = cluster.post("/cluster/" + name + "?" + request.query());
-    Conversation.Reply last =
-        request.line().has("--watch") ? PlanCommand.follow(cluster, first) : first;
-    String done = request.done().formatted("p" + last.body().path("partition").asText());
+  @Command(name = "merge")
+  static boolean merge(
+      @Parameters(paramLabel = "PARTITION") PartitionId partition,
+      @Parameters(paramLabel = "PARTITION") PartitionId other,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    return ask(
+        target,
+        "merge?partition=" + partition.value() + "&with=" + other.value(),
+        "the merge is done: %s holds both ranges");
+  }
+
+  @Command(name = "move")
+  static boolean move(
+      @Parameters(paramLabel = "PARTITION") PartitionId partition,
+      @Option(names = "--from", paramLabel = "NODE", required = true) String from,
+      @Option(names = "--to", paramLabel = "NODE", required = true) String to,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    return ask(
+        target,
+        "move?partition=%s&from=%s&to=%s"
+            .formatted(partition.value(), ClusterCommands.nodeId(from), ClusterCommands.nodeId(to)),
+        "%s has a replica on " + to + ", and none on " + from);
+  }
+
+  @Command(name = "create")
+  static boolean create(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--replication-factor", paramLabel = "N") Optional<Long> factor,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    return ask(
+        target,
+        "create?name=" + Conversation.encode(name) + factor.map(n -> "&factor=" + n).orElse(""),
+        "the partition of that name is %s");
+  }
+
+  @Command(name = "remove")
+  static boolean remove(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--yes") boolean yes,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    if (!yes) {
+      throw new BadArgumentException(
+          "remove deletes all data of a partition: it needs the name, and --yes");
+    }
+    return ask(target, "remove?name=" + Conversation.encode(name), "%s is removed");
+  }
+
+  @Command(name = "cancel")
+  static boolean cancel(@Parameters(paramLabel = "PLAN") long plan, @Mixin Target.Watched target)
+      throws InterruptedException {
+    return ask(target, "cancel?plan=" + plan, "the plan is given up");
+  }
+
+  /** Asks for a change. In the sentence for its end, {@code %s} stands for the partition. */
+  private static boolean ask(Target.Watched target, String request, String sentence)
+      throws InterruptedException {
+    Conversation cluster = new Conversation(target);
+    Conversation.Reply first = cluster.post("/cluster/" + request);
+    Conversation.Reply last = target.watch ? PlanCommand.follow(cluster, first) : first;
+    String done = sentence.replace("%s", "p" + last.body().path("partition").asText());
     boolean success =
-        cluster.show(equals(CANCEL) ? inverted(last) : last, body -> PlanCommand.words(body, done));
+        cluster.show(
+            request.startsWith("cancel") ? inverted(last) : last,
+            body -> PlanCommand.words(body, done));
     if (last.body().has("plan")) {
       cluster.remark(
           "It goes on by itself: 'plan %s --watch' follows it."
@@ -107,82 +118,11 @@ record ChangeCommand(String name, String forms, String help, Function<List<Strin
         : plan;
   }
 
-  private static Request split(List<String> arguments) {
-    CommandLine line =
-        Conversation.parse(
-            "split", arguments, Set.of("--at", "--key"), Set.of(), "one partition", 1);
-    String done = "the split is done: %s holds the upper part";
-    if (line.has("--key") != line.operands().isEmpty() || (line.has("--key") && line.has("--at"))) {
-      throw new BadArgumentException("split needs one partition, or --key alone");
-    } else if (line.has("--key")) {
-      return new Request(line, "key=" + Conversation.encode(line.text("--key")), done);
-    }
-    String at = line.has("--at") ? "&at=" + position(line.text("--at")) : "";
-    return new Request(line, "partition=" + CommandLine.partition(line.operand()) + at, done);
-  }
-
   private static String position(String value) {
     if (!value.matches("(0x)?[0-9a-fA-F]{16}")) {
       throw new BadArgumentException(
           "--at is '" + value + "', but must have 16 hexadecimal digits, such as 4000000000000000");
     }
     return value.replace("0x", "");
-  }
-
-  private static Request merge(List<String> arguments) {
-    CommandLine line = parse("merge", arguments, Set.of(), "two partitions", 2);
-    return new Request(
-        line,
-        "partition="
-            + CommandLine.partition(line.operand())
-            + "&with="
-            + CommandLine.partition(line.operands().get(1)),
-        "the merge is done: %s holds both ranges");
-  }
-
-  private static Request move(List<String> arguments) {
-    CommandLine line = parse("move", arguments, Set.of("--from", "--to"), "one partition", 1);
-    String from = ClusterCommands.nodeId(line.text("--from"));
-    String to = ClusterCommands.nodeId(line.text("--to"));
-    return new Request(
-        line,
-        "partition=%s&from=%s&to=%s".formatted(CommandLine.partition(line.operand()), from, to),
-        "%s has a replica on " + to + ", and none on " + from);
-  }
-
-  private static Request create(List<String> arguments) {
-    String factor = "--replication-factor";
-    CommandLine line = parse("create", arguments, Set.of(factor), "one name", 1);
-    return new Request(
-        line,
-        "name="
-            + Conversation.encode(line.operand())
-            + (line.has(factor) ? "&factor=" + line.number(factor) : ""),
-        "the partition of that name is %s");
-  }
-
-  private static Request remove(List<String> arguments) {
-    CommandLine line =
-        Conversation.parse("remove", arguments, Set.of(), Set.of("--yes"), "one name", 1);
-    if (line.operands().isEmpty() || !line.has("--yes")) {
-      throw new BadArgumentException(
-          "remove deletes all data of a partition: it needs the name, and --yes");
-    }
-    return new Request(line, "name=" + Conversation.encode(line.operand()), "%s is removed");
-  }
-
-  private static Request cancel(List<String> arguments) {
-    CommandLine line = parse("cancel", arguments, Set.of(), "the number of one plan", 1);
-    return new Request(
-        line, "plan=" + CommandLine.number("the plan", line.operand()), "the plan is given up");
-  }
-
-  private static CommandLine parse(
-      String command, List<String> arguments, Set<String> names, String needed, int operands) {
-    CommandLine line = Conversation.parse(command, arguments, names, Set.of(), needed, operands);
-    if (line.operands().size() < operands) {
-      throw new BadArgumentException(command + " needs " + needed);
-    }
-    return line;
   }
 }

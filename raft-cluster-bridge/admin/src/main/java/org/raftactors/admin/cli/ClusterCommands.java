@@ -7,6 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.raftactors.admin.commandline.BadArgumentException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * The commands about the nodes of the cluster. Any node that runs can take them, so the given ones
@@ -27,16 +32,45 @@ final class ClusterCommands {
   private final List<String> nodes;
   private final boolean json;
 
-  /**
-   * Commands for one cluster.
-   *
-   * @param nodes addresses of some of its nodes
-   * @param json true if results are to be JSON
-   */
-  ClusterCommands(TextOutput output, List<String> nodes, boolean json) {
-    this.output = output;
-    this.nodes = nodes;
-    this.json = json;
+  ClusterCommands(Target.Json target) {
+    this.output = target.output();
+    this.nodes = target.nodes();
+    this.json = target.json;
+  }
+
+  @Command(name = "nodes")
+  static boolean showNodes(@Mixin Target.Json target) throws InterruptedException {
+    return new ClusterCommands(target).nodes();
+  }
+
+  @Command(name = "leave")
+  static boolean letLeave(
+      @Parameters(paramLabel = "NODE") String id,
+      @Option(names = "--force") boolean force,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    return new ClusterCommands(target).leave(nodeId(id), force);
+  }
+
+  @Command(name = "stay")
+  static boolean stay(@Parameters(paramLabel = "NODE") String id, @Mixin Target.Json target)
+      throws InterruptedException {
+    return new ClusterCommands(target).change("stay?node=" + nodeId(id), id + " stays");
+  }
+
+  @Command(name = "undrain")
+  static boolean undrain(@Parameters(paramLabel = "NODE") String id, @Mixin Target.Json target)
+      throws InterruptedException {
+    return new ClusterCommands(target)
+        .change("undrain?node=" + nodeId(id), id + " may lead partitions again");
+  }
+
+  @Command(name = "replicate")
+  static boolean replicate(
+      @Parameters(paramLabel = "FACTOR") long factor, @Mixin Target.Json target)
+      throws InterruptedException {
+    return new ClusterCommands(target)
+        .change("replicate?factor=" + factor, "each partition is to have " + factor + " replicas");
   }
 
   /** Returns an argument if it is a node id. */

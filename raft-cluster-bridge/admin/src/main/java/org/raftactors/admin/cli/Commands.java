@@ -6,9 +6,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.Restore;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The commands, one method each. True if everything was done; else a line says what was not. */
 final class Commands {
@@ -20,8 +24,26 @@ final class Commands {
     this.output = output;
   }
 
-  TextOutput output() {
-    return output;
+  @Command(name = "status")
+  static boolean showStatus(@Mixin Target target) throws InterruptedException {
+    return new Commands(target.output()).status(target.nodes());
+  }
+
+  @Command(name = "snapshot")
+  static boolean takeSnapshot(
+      @Option(names = "--partition", paramLabel = "PARTITION", required = true)
+          PartitionId partition,
+      @Mixin Target target)
+      throws InterruptedException {
+    return new Commands(target.output()).snapshot(partition.value(), target.nodes());
+  }
+
+  @Command(name = "backup")
+  static boolean makeBackup(
+      @Option(names = "--out", paramLabel = "FILE", required = true) Path file,
+      @Mixin Target target)
+      throws IOException, InterruptedException {
+    return new Commands(target.output()).backup(file, target.nodes());
   }
 
   boolean status(List<String> nodes) throws InterruptedException {
@@ -84,7 +106,12 @@ final class Commands {
     return false;
   }
 
-  boolean restore(Path file, Path dataDir) throws IOException {
+  @Command(name = "restore")
+  static boolean restore(
+      @Option(names = "--from", paramLabel = "FILE", required = true) Path file,
+      @Option(names = "--data-dir", paramLabel = "DIR", required = true) Path dataDir,
+      @Mixin TextOutput output)
+      throws IOException {
     BackupContents contents = Restore.restore(file, dataDir);
     output.say("restored for the first start of the node that keeps its data in " + dataDir);
     output.say("once this is done for every initial node, start them all");

@@ -8,13 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.raftactors.admin.commandline.BadArgumentException;
 
 /**
  * The requests and the output of one command about partitions. It stays with the node that has
@@ -46,25 +46,10 @@ final class Conversation {
   private final boolean json;
   private List<String> shown = List.of();
 
-  Conversation(Subcommand.Context context, CommandLine line) {
-    this.output = context.output();
-    this.nodes = new ArrayList<>(context.nodes().apply(line));
-    this.json = line.has("--json");
-  }
-
-  /** Reads a command line that has {@code --json}, {@code --watch} and {@code --nodes}, too. */
-  static CommandLine parse(
-      String command,
-      List<String> arguments,
-      Set<String> names,
-      Set<String> switches,
-      String operands,
-      int most) {
-    Set<String> allNames = new HashSet<>(names);
-    Set<String> allSwitches = new HashSet<>(switches);
-    allNames.add("--nodes");
-    allSwitches.addAll(List.of("--json", "--watch"));
-    return new CommandLine(command, arguments, allNames, allSwitches, operands, most);
+  Conversation(Target.Json target) {
+    this.output = target.output();
+    this.nodes = new ArrayList<>(target.nodes());
+    this.json = target.json;
   }
 
   static String encode(String value) {

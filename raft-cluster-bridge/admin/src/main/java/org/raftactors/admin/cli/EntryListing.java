@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.reshape.Attachment;
@@ -24,8 +25,7 @@ final class EntryListing {
   private final boolean payloads;
   private final boolean json;
 
-  EntryListing(CommandLine line) {
-    String range = line.text("--entries");
+  EntryListing(String range, boolean payloads, boolean json) {
     String[] ends = range.split("-", 2);
     if (!range.matches("[0-9]{1,18}|[0-9]{0,18}-[0-9]{0,18}")) {
       throw new BadArgumentException(
@@ -39,8 +39,8 @@ final class EntryListing {
       throw new BadArgumentException(
           "--entries is '" + range + "', but must not end before it begins");
     }
-    this.payloads = line.has("--payloads");
-    this.json = line.has("--json");
+    this.payloads = payloads;
+    this.json = json;
   }
 
   private static OptionalLong index(String digits) {

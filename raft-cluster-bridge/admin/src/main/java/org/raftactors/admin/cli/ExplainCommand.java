@@ -14,20 +14,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.raftactors.PartitionId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /**
  * Says what is wrong with a cluster or a partition. It asks all given nodes at once, since any of
  * them may hang or be cut off, and shows the view of the one that reaches the most others. It also
  * reports addresses that belong to different clusters, which no single node may know of.
  */
-final class ExplainCommand implements Subcommand {
+final class ExplainCommand {
 
   /** Twice the time that a node waits for the others. */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
@@ -38,38 +41,21 @@ final class ExplainCommand implements Subcommand {
   /** The answer of one node, or the reason why there is none. */
   private record View(String address, Optional<JsonNode> explanation, String problem) {}
 
-  @Override
-  public String name() {
-    return "explain";
-  }
+  private ExplainCommand() {}
 
-  @Override
-  public String usage() {
-    return "explain [PARTITION] [--json] [--nodes LIST]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    says what is wrong with the cluster, or with one partition such as 3 or p3, and
-    what to do: why there is no leader, why writes wait, why a replica is behind.
-    Needs no majority, and changes nothing. Ends with 0 whatever it finds.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    CommandLine line =
-        new CommandLine(name(), arguments, Set.of("--nodes"), Set.of("--json"), "one partition", 1);
-    boolean ofPartition = !line.operands().isEmpty();
+  @Command(name = "explain")
+  static boolean explain(
+      @Parameters(paramLabel = "PARTITION", arity = "0..1") Optional<PartitionId> partition,
+      @Mixin Target.Json target)
+      throws InterruptedException {
     String path =
-        ofPartition
-            ? "/raft/partitions/" + CommandLine.partition(line.operand()) + "/explain"
-            : "/cluster/explain";
-    List<View> views = askAll(new NodeClient(), context.nodes().apply(line), path);
+        partition
+            .map(id -> "/raft/partitions/" + id.value() + "/explain")
+            .orElse("/cluster/explain");
+    List<View> views = askAll(new NodeClient(), target.nodes(), path);
     List<JsonNode> answers = views.stream().flatMap(view -> view.explanation().stream()).toList();
     if (answers.isEmpty()) {
-      views.forEach(view -> context.output().complain(view.address() + ": " + view.problem()));
+      views.forEach(view -> target.output().complain(view.address() + ": " + view.problem()));
       return false;
     }
     JsonNode widest =
@@ -86,8 +72,10 @@ final class ExplainCommand implements Subcommand {
         .forEach(
             each ->
                 others.add(((ObjectNode) each.deepCopy()).retain("node", "summary", "findings")));
-    (line.has("--json") ? List.of(widest.toString()) : ExplanationText.lines(widest, ofPartition))
-        .forEach(context.output()::say);
+    (target.json
+            ? List.of(widest.toString())
+            : ExplanationText.lines(widest, partition.isPresent()))
+        .forEach(target.output()::say);
     return true;
   }
 

@@ -6,48 +6,31 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.raftactors.PartitionId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Shows or changes the replication factor of a cluster or of one partition. */
-final class FactorCommand implements Subcommand {
+final class FactorCommand {
 
   private static final String LIST = "/cluster/partitions";
 
-  @Override
-  public String name() {
-    return "replication-factor";
-  }
+  private FactorCommand() {}
 
-  @Override
-  public String usage() {
-    return "replication-factor [N] [--partition PARTITION] [--watch] [--json] [--nodes LIST]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    shows the number of voters of each partition, or changes it as 'replicate' does.
-    With --partition for that one alone; N = 0 gives it the cluster's number again.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    CommandLine line =
-        Conversation.parse(
-            name(), arguments, Set.of("--partition"), Set.of(), "one number of replicas", 1);
-    Optional<Long> only =
-        line.has("--partition")
-            ? Optional.of(CommandLine.partition(line.text("--partition")))
-            : Optional.empty();
-    Conversation cluster = new Conversation(context, line);
-    boolean done =
-        line.operands().isEmpty()
-            ? show(cluster, only)
-            : change(cluster, only, CommandLine.number("the number of replicas", line.operand()));
+  @Command(name = "replication-factor")
+  static boolean factor(
+      @Parameters(paramLabel = "FACTOR", arity = "0..1") Optional<Long> factor,
+      @Option(names = "--partition", paramLabel = "PARTITION") Optional<PartitionId> partition,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
+    Optional<Long> only = partition.map(PartitionId::value);
+    Conversation cluster = new Conversation(target);
+    boolean done = factor.isEmpty() ? show(cluster, only) : change(cluster, only, factor.get());
     return done
-        && (!line.has("--watch")
+        && (!target.watch
             || BalanceCommand.follow(cluster, placement -> isReached(cluster.get(LIST), only)));
   }
 

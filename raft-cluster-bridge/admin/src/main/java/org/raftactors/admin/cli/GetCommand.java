@@ -3,103 +3,106 @@ package org.raftactors.admin.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
+import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command {@code get}: a key as of an index, by the state machine of an application. */
+@Command(addMethodSubcommands = false) // so that picocli passes it to the command as a mixin
 record GetCommand<C, Q, R>(
-    RaftApplication<C, Q, R> application, Function<String, Q> query, Function<R, Object> result)
-    implements Subcommand {
+    RaftApplication<C, Q, R> application, Function<String, Q> query, Function<R, Object> result) {
 
-  @Override
-  public String name() {
-    return "get";
-  }
-
-  @Override
-  public String usage() {
-    return "get KEY --data-dir DIR [--partition N] [--as-of INDEX] [--uncommitted] [--json]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    reads a key from the directory of a stopped node, as of an index of its
-    partition: by default the last one that is known there to be committed. With
-    --uncommitted up to the end of the log. A KEY with a hyphen first stands
-    behind --. --partition names one that had the key before a split or merge, or
-    one that goes by its name. Changes nothing.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws IOException {
-    CommandLine line =
-        new CommandLine(
-            name(),
-            arguments,
-            StoppedNodes.names("--data-dir", "--as-of", "--partition"),
-            Set.of("--json", "--uncommitted"),
-            "one key");
-    OptionalLong asOf =
-        line.has("--as-of") ? OptionalLong.of(line.number("--as-of")) : OptionalLong.empty();
-    try (NodeData data = StoppedNodes.open(line.path("--data-dir"), line)) {
-      ReplicaData replica =
-          data.replica(
-              line.has("--partition")
-                  ? new PartitionId(line.number("--partition"))
-                  : data.partitionOf(line.operand()));
-      List<Finding> findings =
-          Stream.concat(data.problems().stream(), replica.damage().stream()).toList();
-      findings.forEach(each -> context.output().complain(StoppedNodes.text(each)));
-      if (asOf.isEmpty() && findings.stream().anyMatch(Finding::isDamage)) {
-        context
-            .output()
-            .complain(
-                "the end of the log may be missing: name an index with --as-of, at most "
-                    + replica.commitIndex());
-        return false;
-      }
-      Codec<C> commands = application.codecs().command();
-      try (PastState<Q, R> state =
-          line.has("--uncommitted")
-              ? replica.asOfUncommitted(
-                  asOf.orElse(replica.last().index()), commands, application.factory())
-              : replica.asOf(asOf.orElse(replica.commitIndex()), commands, application.factory())) {
-        if (!data.holds(replica.partition(), state, line.operand())) {
-          context
-              .output()
-              .complain(
-                  "partition %d did not hold this key at index %d: name the one that did with --partition"
-                      .formatted(replica.partition().value(), state.position().index()));
-          return false;
-        }
-        print(replica, state, line, context.output());
-      }
-      return true;
+  @Command(name = "get")
+  static boolean get(
+      @Parameters(paramLabel = "KEY") String key,
+      @Option(names = "--data-dir", paramLabel = "DIR", required = true) Path dataDir,
+      @Option(names = "--partition", paramLabel = "PARTITION") Optional<PartitionId> partition,
+      @Option(names = "--as-of", paramLabel = "INDEX") Optional<Long> asOf,
+      @Option(names = "--uncommitted") boolean uncommitted,
+      @Mixin StoppedNodes places,
+      @Option(names = "--json") boolean json,
+      @Mixin TextOutput output,
+      @Mixin GetCommand<?, ?, ?> reader)
+      throws IOException {
+    if (key.isEmpty()) {
+      throw new BadArgumentException("get needs one key");
+    }
+    try (NodeData data = places.open(dataDir)) {
+      return reader.read(
+          data,
+          data.replica(partition.isPresent() ? partition.get() : data.partitionOf(key)),
+          key,
+          asOf,
+          uncommitted,
+          json,
+          output);
     }
   }
 
+  private boolean read(
+      NodeData data,
+      ReplicaData replica,
+      String key,
+      Optional<Long> asOf,
+      boolean uncommitted,
+      boolean json,
+      TextOutput output)
+      throws IOException {
+    List<Finding> findings =
+        Stream.concat(data.problems().stream(), replica.damage().stream()).toList();
+    findings.forEach(each -> output.complain(StoppedNodes.text(each)));
+    if (asOf.isEmpty() && findings.stream().anyMatch(Finding::isDamage)) {
+      output.complain(
+          "the end of the log may be missing: name an index with --as-of, at most "
+              + replica.commitIndex());
+      return false;
+    }
+    Codec<C> commands = application.codecs().command();
+    try (PastState<Q, R> state =
+        uncommitted
+            ? replica.asOfUncommitted(
+                asOf.orElse(replica.last().index()), commands, application.factory())
+            : replica.asOf(asOf.orElse(replica.commitIndex()), commands, application.factory())) {
+      if (!data.holds(replica.partition(), state, key)) {
+        output.complain(
+            "partition %d did not hold this key at index %d: name the one that did with --partition"
+                .formatted(replica.partition().value(), state.position().index()));
+        return false;
+      }
+      print(replica, state, key, json, asOf.isPresent(), output);
+    }
+    return true;
+  }
+
   private void print(
-      ReplicaData replica, PastState<Q, R> state, CommandLine line, TextOutput output) {
+      ReplicaData replica,
+      PastState<Q, R> state,
+      String key,
+      boolean json,
+      boolean indexGiven,
+      TextOutput output) {
     ObjectMapper mapper = new ObjectMapper();
-    JsonNode answer = mapper.valueToTree(result.apply(state.query(query.apply(line.operand()))));
+    JsonNode answer = mapper.valueToTree(result.apply(state.query(query.apply(key))));
     long index = state.position().index();
-    if (line.has("--json")) {
+    if (json) {
       output.say(
           mapper
               .createObjectNode()
-              .put("key", line.operand())
+              .put("key", key)
               .put("partition", replica.partition().value())
               .put("index", index)
               .put("term", state.position().term())
@@ -119,7 +122,7 @@ record GetCommand<C, Q, R>(
                 state.timestamp(),
                 state.isCommitted() ? "" : ", NOT KNOWN TO BE COMMITTED"));
     output.say(answer.toString());
-    if (!line.has("--as-of") && index < replica.last().index()) {
+    if (!indexGiven && index < replica.last().index()) {
       output.say(
           "the log goes on to index %d, which may have been acknowledged: --uncommitted includes it"
               .formatted(replica.last().index()));

@@ -5,59 +5,41 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.raftactors.PartitionId;
+import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.UnreadableDataException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command {@code inspect}: the replicas of a stopped node, or the entries of one. */
-final class InspectCommand implements Subcommand {
+final class InspectCommand {
 
-  @Override
-  public String name() {
-    return "inspect";
-  }
+  private InspectCommand() {}
 
-  @Override
-  public String usage() {
-    return """
-    inspect DIR [--partition N] [--json]
-    inspect DIR --partition N --entries [FROM]-[TO] [--payloads] [--json]
-    """;
-  }
-
-  @Override
-  public String help() {
-    return """
-    shows the replicas in the directory of a stopped node: term, vote, members, log
-    and snapshots. With --entries, such as 7, 100-120 or - for all, a line for each
-    entry; with --payloads also its bytes, in Base64. Changes nothing.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws IOException {
-    CommandLine line =
-        new CommandLine(
-            name(),
-            arguments,
-            StoppedNodes.names("--partition", "--entries"),
-            Set.of("--json", "--payloads"),
-            "the directory of one node");
-    Optional<EntryListing> listing =
-        line.has("--entries") || line.has("--payloads")
-            ? Optional.of(new EntryListing(line))
-            : Optional.empty();
-    Optional<PartitionId> partition =
-        listing.isPresent() || line.has("--partition")
-            ? Optional.of(new PartitionId(line.number("--partition")))
-            : Optional.empty();
-    TextOutput output = context.output();
-    try (NodeData data = StoppedNodes.open(CommandLine.path("DIR", line.operand()), line)) {
+  @Command(name = "inspect")
+  static boolean inspect(
+      @Parameters(paramLabel = "DIR") String directory,
+      @Option(names = "--partition", paramLabel = "PARTITION") Optional<PartitionId> partition,
+      @Option(names = "--entries", paramLabel = "RANGE") Optional<String> entries,
+      @Option(names = "--payloads") boolean payloads,
+      @Mixin StoppedNodes places,
+      @Option(names = "--json") boolean json,
+      @Mixin TextOutput output)
+      throws IOException {
+    if (payloads && entries.isEmpty()) {
+      throw new BadArgumentException("--entries is missing");
+    } else if (entries.isPresent() && partition.isEmpty()) {
+      throw new BadArgumentException("--partition is missing");
+    }
+    Optional<EntryListing> listing = entries.map(range -> new EntryListing(range, payloads, json));
+    try (NodeData data = places.open(Values.path("DIR", directory))) {
       List<ReplicaData> replicas =
           partition.isPresent() ? List.of(data.replica(partition.get())) : data.replicas();
       List<Finding> findings = new ArrayList<>(data.problems());
@@ -67,7 +49,7 @@ final class InspectCommand implements Subcommand {
         listing.get().print(replicas.get(0), output);
       } else {
         ReplicaListing overview = new ReplicaListing(data, replicas, placement(data, output));
-        if (line.has("--json")) {
+        if (json) {
           output.say(overview.json().set("findings", StoppedNodes.json(findings)).toString());
         } else {
           overview.print(output);

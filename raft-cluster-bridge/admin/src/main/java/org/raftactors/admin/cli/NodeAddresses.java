@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import org.raftactors.admin.commandline.BadArgumentException;
 
 /** Addresses of nodes as a user types them. */
 public final class NodeAddresses {

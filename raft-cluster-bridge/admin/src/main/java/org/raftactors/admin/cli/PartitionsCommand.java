@@ -1,42 +1,27 @@
 package org.raftactors.admin.cli;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Lists the partitions of a cluster. */
-final class PartitionsCommand implements Subcommand {
+final class PartitionsCommand {
 
-  @Override
-  public String name() {
-    return "partitions";
-  }
+  private PartitionsCommand() {}
 
-  @Override
-  public String usage() {
-    return "partitions [--key KEY] [--watch] [--json] [--nodes LIST]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    shows each partition, or that of a key: its range or name, its share of all
-    keys, size, load, leader, replicas with their zones, and open plans. Neighbours
-    stand below each other. With --watch again after each change, until Ctrl-C.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    CommandLine line = Conversation.parse(name(), arguments, Set.of("--key"), Set.of(), "", 0);
+  @Command(name = "partitions")
+  static boolean partitions(
+      @Option(names = "--key", paramLabel = "KEY") Optional<String> key,
+      @Mixin Target.Watched target)
+      throws InterruptedException {
     String path =
         "/cluster/partitions?status=true"
-            + (line.has("--key") ? "&key=" + Conversation.encode(line.text("--key")) : "");
-    Conversation cluster = new Conversation(context, line);
+            + key.map(text -> "&key=" + Conversation.encode(text)).orElse("");
+    Conversation cluster = new Conversation(target);
     Conversation.Reply reply = cluster.get(path);
-    while (cluster.show(reply, PartitionText::table)
-        && line.has("--watch")
-        && context.output().isRead()) {
+    while (cluster.show(reply, PartitionText::table) && target.watch && target.output().isRead()) {
       // Each look asks all replicas, so thousands of partitions are looked at less often.
       reply =
           cluster.poll(

@@ -5,40 +5,27 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** Tells how far a plan is, and follows it to its end. */
-final class PlanCommand implements Subcommand {
+final class PlanCommand {
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
 
   /** Looks until the pause is at its longest, and between two explanations. */
   private static final int LOOKS = 10;
 
-  @Override
-  public String name() {
-    return "plan";
-  }
+  private PlanCommand() {}
 
-  @Override
-  public String usage() {
-    return "plan NUMBER [--watch] [--json] [--nodes LIST]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    tells how far a split, merge, move or removal is, or how it has ended.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws InterruptedException {
-    CommandLine line = Conversation.parse(name(), arguments, Set.of(), Set.of(), "one plan", 1);
-    long plan = CommandLine.number("the plan", line.operand());
-    Conversation cluster = new Conversation(context, line);
+  @Command(name = "plan")
+  static boolean plan(@Parameters(paramLabel = "PLAN") long plan, @Mixin Target.Watched target)
+      throws InterruptedException {
+    Conversation cluster = new Conversation(target);
     Conversation.Reply first = cluster.get("/cluster/plans/" + plan);
     return cluster.show(
-        line.has("--watch") ? follow(cluster, first) : first,
+        target.watch ? follow(cluster, first) : first,
         body -> words(body, "plan " + plan + " is done"));
   }
 

@@ -4,11 +4,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * Asks for {@code /cluster/ready} until the answer is good or the time is up. Each round takes the
@@ -32,13 +38,43 @@ final class ReadinessWait {
   private final boolean json;
   private final long limitNanos;
 
-  /** Takes {@code --wait} and {@code --json} from a command line. */
-  ReadinessWait(TextOutput output, List<String> nodes, CommandLine line) {
-    this.output = output;
-    this.nodes = nodes;
-    this.json = line.has("--json");
+  private ReadinessWait(Target.Json target, String wait) {
+    this.output = target.output();
+    this.nodes = target.nodes();
+    this.json = target.json;
     this.limitNanos =
-        line.has("--wait") ? TimeUnit.NANOSECONDS.convert(line.secondsOrDuration("--wait")) : 0;
+        TimeUnit.NANOSECONDS.convert(
+            wait.matches("[0-9]+")
+                ? Duration.ofSeconds(Values.number("--wait", wait))
+                : Values.duration("--wait", wait));
+  }
+
+  @Command(name = "ready")
+  static boolean ready(
+      @Option(names = "--without", paramLabel = "NODE,...") Optional<String> without,
+      @Option(names = "--wait", paramLabel = "SECONDS") Optional<String> wait,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    return new ReadinessWait(target, wait.orElse("0"))
+        .forMajorities(
+            without.stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(id -> ClusterCommands.nodeId(id.strip()))
+                .toList());
+  }
+
+  @Command(name = "drain")
+  static boolean drain(
+      @Parameters(paramLabel = "NODE") String id,
+      @Option(names = "--wait", paramLabel = "SECONDS") Optional<String> wait,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    ReadinessWait readiness = new ReadinessWait(target, wait.orElse("0"));
+    return new ClusterCommands(target)
+            .change(
+                "drain?node=" + ClusterCommands.nodeId(id),
+                id + " gives its leaderships to other nodes")
+        && (wait.isEmpty() || readiness.forDrain(id));
   }
 
   /** Waits until every partition has a majority without some nodes. */

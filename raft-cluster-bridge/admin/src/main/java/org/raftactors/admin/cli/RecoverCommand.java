@@ -10,92 +10,63 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.SurvivorReport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The command {@code recover}: makes the survivors of a lost majority a cluster again. */
-final class RecoverCommand implements Subcommand {
+final class RecoverCommand {
 
-  private static final String DATA = "--data-dir";
-  private static final String CONFIG = "--config";
   private static final String LOST = "--lost";
   private static final String ACCEPT = "--accept-loss";
   private static final String OUT = "--out";
   private static final String DRY_RUN = "--dry-run";
-  private static final String JSON = "--json";
 
-  @Override
-  public String name() {
-    return "recover";
+  /** The options that say where the data of a survivor is. */
+  static final class Survivor {
+    @Option(names = "--data-dir", paramLabel = "DIR", required = true)
+    Path data = Path.of("");
+
+    @Option(names = "--config", paramLabel = "FILE")
+    @Nullable Path config;
   }
 
-  @Override
-  public String usage() {
-    return """
-    recover --data-dir DIR --dry-run|--lost NODES [--accept-loss N,...] [--json]
-    recover collect --data-dir DIR --out REPORT
-    recover plan --from REPORT,... --dry-run|--lost NODES --out PLAN [--json]
-    recover apply --plan PLAN --data-dir DIR [--dry-run]
-    recover clean --data-dir DIR [--dry-run]
-    """;
+  /** The options by which the operator agrees to a plan. */
+  static final class Review {
+    @Option(names = "--dry-run")
+    boolean dryRun;
+
+    @Option(names = "--lost", paramLabel = "NODE,...")
+    @Nullable String lost;
+
+    @Option(names = "--accept-loss", paramLabel = "PARTITION,...")
+    @Nullable String accepted;
+
+    @Option(names = "--json")
+    boolean json;
   }
 
-  @Override
-  public String help() {
-    return """
-    makes stopped survivors a cluster again after a majority was lost for good.
-    Acknowledged writes may be lost: --dry-run says which, and changes nothing.
-    The first form is for a single survivor. With several, collect a report on each,
-    make one plan from all reports, and apply it on each. --lost confirms the nodes
-    that never take part again (n2,n3, or none). --accept-loss, also for plan, names
-    partitions that may go on although no sound replica is left. clean deletes the
-    logs from before the recovery, once the partitions have replicas again. Beside
-    --data-dir, --config FILE gives the node's settings of store and snapshots.
-    """;
-  }
+  private RecoverCommand() {}
 
-  @Override
-  public boolean run(List<String> arguments, Context context) throws IOException {
-    List<String> rest = new ArrayList<>(arguments);
-    String step = rest.isEmpty() || rest.get(0).startsWith("-") ? "" : rest.remove(0);
-    String command = ("recover " + step).strip();
-    TextOutput output = context.output();
-    return switch (step) {
-      case "" ->
-          alone(
-              new CommandLine(
-                  command, rest, Set.of(DATA, CONFIG, LOST, ACCEPT), Set.of(DRY_RUN, JSON), ""),
-              output);
-      case "collect" -> collect(new CommandLine(command, rest, Set.of(DATA, CONFIG, OUT)), output);
-      case "plan" ->
-          plan(
-              new CommandLine(
-                  command, rest, Set.of("--from", LOST, ACCEPT, OUT), Set.of(DRY_RUN, JSON), ""),
-              output);
-      case "apply" ->
-          apply(
-              new CommandLine(command, rest, Set.of("--plan", DATA, CONFIG), Set.of(DRY_RUN), ""),
-              output);
-      case "clean" ->
-          clean(new CommandLine(command, rest, Set.of(DATA, CONFIG), Set.of(DRY_RUN), ""), output);
-      default ->
-          throw new BadArgumentException(
-              "'" + step + "' is no step of recover: there are collect, plan, apply and clean");
-    };
-  }
-
-  private static boolean alone(CommandLine line, TextOutput output) throws IOException {
+  @Command(name = "recover")
+  static boolean alone(@Mixin Survivor survivor, @Mixin Review line, @Mixin TextOutput output)
+      throws IOException {
     Set<PartitionId> accepted = accepted(line);
-    ClusterRecovery node = node(line);
+    ClusterRecovery node = node(survivor);
     RecoveryPlan plan = ClusterRecovery.plan(List.of(node.collect()), accepted);
     boolean confirmed = review(plan, line, output);
-    if (confirmed && !line.has(DRY_RUN)) {
+    if (confirmed && !line.dryRun) {
       node.apply(plan);
       say(
           line,
@@ -106,21 +77,32 @@ final class RecoverCommand implements Subcommand {
     return confirmed;
   }
 
-  private static boolean collect(CommandLine line, TextOutput output) throws IOException {
-    Path file = line.path(OUT);
-    SurvivorReport report = node(line).collect();
+  @Command(name = "collect")
+  static boolean collect(
+      @Mixin Survivor survivor,
+      @Option(names = "--out", paramLabel = "REPORT", required = true) Path file,
+      @Mixin TextOutput output)
+      throws IOException {
+    SurvivorReport report = node(survivor).collect();
     write(file, report.toJson());
     output.say(
         "the report of node " + report.node() + " is in " + file + "; keep the node stopped");
     return true;
   }
 
-  private static boolean plan(CommandLine line, TextOutput output) throws IOException {
+  @Command(name = "plan")
+  static boolean plan(
+      @Option(names = "--from", paramLabel = "REPORT,...", required = true) String from,
+      @Option(names = "--out", paramLabel = "PLAN") Optional<Path> out,
+      @Mixin Review line,
+      @Mixin TextOutput output)
+      throws IOException {
     Set<PartitionId> accepted = accepted(line);
-    Path file = line.has(DRY_RUN) ? null : line.path(OUT);
+    Path file =
+        line.dryRun ? null : out.orElseThrow(() -> new BadArgumentException(OUT + " is missing"));
     List<SurvivorReport> reports = new ArrayList<>();
-    for (String report : list(line, "--from")) {
-      reports.add(SurvivorReport.read(CommandLine.path("--from", report)));
+    for (String report : list(from)) {
+      reports.add(SurvivorReport.read(Values.path("--from", report)));
     }
     RecoveryPlan plan = ClusterRecovery.plan(reports, accepted);
     boolean confirmed = review(plan, line, output);
@@ -132,8 +114,8 @@ final class RecoverCommand implements Subcommand {
   }
 
   /** Shows a plan, and tells whether the command line agrees to all that it gives up. */
-  private static boolean review(RecoveryPlan plan, CommandLine line, TextOutput output) {
-    (line.has(JSON) ? List.of(plan.toJson()) : plan.describe()).forEach(output::say);
+  private static boolean review(RecoveryPlan plan, Review line, TextOutput output) {
+    (line.json ? List.of(plan.toJson()) : plan.describe()).forEach(output::say);
     List<String> lost =
         plan.lost().isEmpty() ? List.of("none") : plan.lost().stream().map(NodeId::value).toList();
     String confirmation = LOST + " " + String.join(",", lost);
@@ -147,16 +129,16 @@ final class RecoverCommand implements Subcommand {
                       .map(id -> Long.toString(id.value()))
                       .collect(Collectors.joining(","))));
       return false;
-    } else if (line.has(LOST)
-        ? !Set.copyOf(list(line, LOST)).equals(Set.copyOf(lost))
-        : !line.has(DRY_RUN)) {
+    } else if (line.lost != null
+        ? !Set.copyOf(list(line.lost)).equals(Set.copyOf(lost))
+        : !line.dryRun) {
       output.complain(
           "nothing was changed: this plan needs "
               + confirmation
               + ". If one of these nodes still has its data, collect its report, too, and make a"
               + " plan from all");
       return false;
-    } else if (line.has(DRY_RUN)) {
+    } else if (line.dryRun) {
       say(
           line,
           output,
@@ -168,12 +150,18 @@ final class RecoverCommand implements Subcommand {
     return true;
   }
 
-  private static boolean apply(CommandLine line, TextOutput output) throws IOException {
-    ClusterRecovery node = node(line);
-    RecoveryPlan plan = RecoveryPlan.read(line.path("--plan"));
-    if (!(line.has(DRY_RUN) ? node.check(plan) : node.apply(plan))) {
+  @Command(name = "apply")
+  static boolean apply(
+      @Option(names = "--plan", paramLabel = "PLAN", required = true) Path file,
+      @Mixin Survivor survivor,
+      @Option(names = "--dry-run") boolean dryRun,
+      @Mixin TextOutput output)
+      throws IOException {
+    ClusterRecovery node = node(survivor);
+    RecoveryPlan plan = RecoveryPlan.read(file);
+    if (!(dryRun ? node.check(plan) : node.apply(plan))) {
       output.say("plan " + plan.id() + " was applied here before: nothing was changed");
-    } else if (line.has(DRY_RUN)) {
+    } else if (dryRun) {
       plan.describe().forEach(output::say);
       output.say("dry run: the plan can be applied here; nothing was changed");
     } else {
@@ -187,38 +175,43 @@ final class RecoverCommand implements Subcommand {
     return true;
   }
 
-  private static boolean clean(CommandLine line, TextOutput output) throws IOException {
-    ClusterRecovery node = node(line);
+  @Command(name = "clean")
+  static boolean clean(
+      @Mixin Survivor survivor,
+      @Option(names = "--dry-run") boolean dryRun,
+      @Mixin TextOutput output)
+      throws IOException {
+    ClusterRecovery node = node(survivor);
     output.say(
-        line.has(DRY_RUN)
+        dryRun
             ? "dry run: " + node.checkClean() + " logs from before the recovery would be deleted"
             : node.clean() + " logs from before the recovery were deleted");
     return true;
   }
 
-  private static ClusterRecovery node(CommandLine line) {
+  private static ClusterRecovery node(Survivor survivor) {
     try {
       return ClusterRecovery.of(
-          line.path(DATA),
-          line.has(CONFIG)
+          survivor.data,
+          survivor.config != null
               ? ConfigFactory.parseFile(
-                  line.path(CONFIG).toFile(), ConfigParseOptions.defaults().setAllowMissing(false))
+                  survivor.config.toFile(), ConfigParseOptions.defaults().setAllowMissing(false))
               : ConfigFactory.empty());
     } catch (ConfigException | IllegalArgumentException e) {
       throw new BadArgumentException(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Set<PartitionId> accepted(CommandLine line) {
-    return line.has(ACCEPT)
-        ? list(line, ACCEPT).stream()
-            .map(id -> new PartitionId(CommandLine.number(ACCEPT, id.replaceFirst("^p", ""))))
+  private static Set<PartitionId> accepted(Review line) {
+    return line.accepted != null
+        ? list(line.accepted).stream()
+            .map(id -> Values.partition(ACCEPT, id))
             .collect(Collectors.toSet())
         : Set.of();
   }
 
-  private static List<String> list(CommandLine line, String name) {
-    return Stream.of(line.text(name).split(",", -1)).map(String::strip).toList();
+  private static List<String> list(String text) {
+    return Stream.of(text.split(",", -1)).map(String::strip).toList();
   }
 
   /** Replaces no file: it may be a plan that some survivors have and others still need. */
@@ -231,8 +224,8 @@ final class RecoverCommand implements Subcommand {
     }
   }
 
-  private static void say(CommandLine line, TextOutput output, String text) {
-    if (!line.has(JSON)) {
+  private static void say(Review line, TextOutput output, String text) {
+    if (!line.json) {
       output.say(text);
     }
   }

@@ -7,81 +7,32 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.StandbyStatus;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The commands of a cold standby: {@code follow}, {@code status} and {@code promote}. */
-final class StandbyCommand implements Subcommand {
+@Command(name = "standby", synopsisSubcommandLabel = "COMMAND")
+final class StandbyCommand {
 
-  @Override
-  public String name() {
-    return "standby";
-  }
-
-  @Override
-  public String usage() {
-    return """
-    standby follow DIR --from ARCHIVE [--every TIME] [--cluster ID]
-    standby status DIR [--max-age TIME] [--json]
-    standby promote DIR --data-dir DIR [--backup ID] [--json]
-    """;
-  }
-
-  @Override
-  public String help() {
-    return """
-    follow keeps verified copies of the three newest backups of an archive in DIR,
-    all of one cluster; with --every until it is stopped or promoted.
-    status tells the age of the newest good one, and fails above --max-age.
-    promote ends the following, and restores that backup for a node of a new
-    cluster. Give the other nodes the same one, with --backup.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context)
+  @Command(name = "follow")
+  static boolean follow(
+      @Parameters(paramLabel = "DIR") String directory,
+      @Option(names = "--from", paramLabel = "ARCHIVE", required = true) BackupStore store,
+      @Option(names = "--every", paramLabel = "TIME") Optional<Duration> every,
+      @Option(names = "--cluster", paramLabel = "ID") Optional<String> cluster,
+      @Mixin TextOutput output)
       throws IOException, InterruptedException {
-    String action = arguments.isEmpty() ? "" : arguments.get(0);
-    TextOutput output = context.output();
-    return switch (action) {
-      case "follow" ->
-          follow(line(arguments, Set.of("--from", "--every", "--cluster"), Set.of()), output);
-      case "status" -> status(line(arguments, Set.of("--max-age"), Set.of("--json")), output);
-      case "promote" ->
-          promote(line(arguments, Set.of("--data-dir", "--backup"), Set.of("--json")), output);
-      default ->
-          throw new BadArgumentException(
-              "standby needs follow, status or promote, not '" + action + "'");
-    };
-  }
-
-  private static CommandLine line(List<String> arguments, Set<String> names, Set<String> switches) {
-    return new CommandLine(
-        "standby " + arguments.get(0),
-        arguments.subList(1, arguments.size()),
-        names,
-        switches,
-        "the directory of the standby");
-  }
-
-  private static Standby standby(CommandLine line) {
-    return new Standby(CommandLine.path("DIR", line.operand()));
-  }
-
-  private static boolean follow(CommandLine line, TextOutput output)
-      throws IOException, InterruptedException {
-    BackupStore store = ArchiveCommand.store(line, "--from");
-    Optional<Duration> every =
-        line.has("--every") ? Optional.of(line.duration("--every")) : Optional.empty();
-    Standby standby = standby(line);
-    if (line.has("--cluster")) {
-      standby.bind(line.text("--cluster"));
+    Standby standby = new Standby(Values.path("DIR", directory));
+    if (cluster.isPresent()) {
+      standby.bind(cluster.get());
     }
     if (every.isPresent()) {
       followUntilPromoted(standby, store, every.get(), output);
@@ -119,13 +70,21 @@ final class StandbyCommand implements Subcommand {
     }
   }
 
-  private static boolean status(CommandLine line, TextOutput output) throws IOException {
+  @Command(name = "status")
+  static boolean status(
+      @Parameters(paramLabel = "DIR") String directory,
+      @Option(names = "--max-age", paramLabel = "TIME") Optional<String> limit,
+      @Option(names = "--json") boolean json,
+      @Mixin TextOutput output)
+      throws IOException {
     Duration maxAge =
-        line.has("--max-age") ? line.duration("--max-age") : ChronoUnit.FOREVER.getDuration();
-    StandbyStatus status = standby(line).status();
+        limit
+            .map(text -> Values.duration("--max-age", text))
+            .orElse(ChronoUnit.FOREVER.getDuration());
+    StandbyStatus status = new Standby(Values.path("DIR", directory)).status();
     Instant now = Instant.now();
     boolean fresh = status.isFresh(maxAge, now);
-    if (line.has("--json")) {
+    if (json) {
       ObjectNode report =
           JsonNodeFactory.instance
               .objectNode()
@@ -143,7 +102,7 @@ final class StandbyCommand implements Subcommand {
           status.age(now).orElseThrow().isNegative()
               ? "the newest good backup is from the future: a clock is wrong, here or in the"
                   + " cluster"
-              : "the newest good backup is older than --max-age " + line.text("--max-age"));
+              : "the newest good backup is older than --max-age " + limit.orElseThrow());
     }
     return fresh;
   }
@@ -174,16 +133,20 @@ final class StandbyCommand implements Subcommand {
     return status.newest().isPresent();
   }
 
-  private static boolean promote(CommandLine line, TextOutput output) throws IOException {
-    Path dataDir = line.path("--data-dir");
-    Standby standby = standby(line);
+  @Command(name = "promote")
+  static boolean promote(
+      @Parameters(paramLabel = "DIR") String directory,
+      @Option(names = "--data-dir", paramLabel = "DIR", required = true) Path dataDir,
+      @Option(names = "--backup", paramLabel = "ID") Optional<String> backup,
+      @Option(names = "--json") boolean json,
+      @Mixin TextOutput output)
+      throws IOException {
+    Standby standby = new Standby(Values.path("DIR", directory));
     BackupLabel label =
-        (line.has("--backup")
-                ? standby.promote(dataDir, line.text("--backup"))
-                : standby.promote(dataDir))
+        (backup.isPresent() ? standby.promote(dataDir, backup.get()) : standby.promote(dataDir))
             .label();
     standby.status().problems().forEach(output::complain);
-    if (line.has("--json")) {
+    if (json) {
       output.say(TextOutput.json(label).toString());
     } else {
       output.say(

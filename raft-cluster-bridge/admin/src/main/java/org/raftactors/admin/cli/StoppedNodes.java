@@ -7,31 +7,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
+import picocli.CommandLine.Option;
 
 /** Arguments and output that the commands for the data of a stopped node share. */
 final class StoppedNodes {
 
-  private static final String SNAPSHOTS = "--snapshot-dir";
-  private static final String MARK = "--mark-dir";
+  @Option(names = "--snapshot-dir", paramLabel = "DIR")
+  Optional<Path> snapshots = Optional.empty();
 
-  private StoppedNodes() {}
+  @Option(names = "--mark-dir", paramLabel = "DIR")
+  Optional<Path> mark = Optional.empty();
 
-  /** The names of a command's own arguments, and those that say where a node's files are. */
-  static Set<String> names(String... own) {
-    return Stream.concat(Stream.of(SNAPSHOTS, MARK), Stream.of(own)).collect(Collectors.toSet());
-  }
-
-  static NodeData open(Path directory, CommandLine line) throws IOException {
-    return NodeData.open(directory, place(line, SNAPSHOTS), place(line, MARK));
-  }
-
-  private static Optional<Path> place(CommandLine line, String name) {
-    return line.has(name) ? Optional.of(line.path(name)) : Optional.empty();
+  NodeData open(Path directory) throws IOException {
+    return NodeData.open(directory, snapshots, mark);
   }
 
   static String text(Finding finding) {

@@ -17,8 +17,10 @@ import java.util.Map;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupLabel;
+import picocli.CommandLine.Command;
 
 /** The results of commands as text for people, and problems as one line each. */
+@Command // so that picocli passes it to a command as a mixin
 final class TextOutput {
 
   private final String program;

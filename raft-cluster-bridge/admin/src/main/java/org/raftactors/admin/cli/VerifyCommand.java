@@ -6,56 +6,37 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.UnreadableDataException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command {@code verify}, for a backup and for the directory of a stopped node. */
-final class VerifyCommand implements Subcommand {
+final class VerifyCommand {
 
-  @Override
-  public String name() {
-    return "verify";
-  }
+  private VerifyCommand() {}
 
-  @Override
-  public String usage() {
-    return "verify FILE|DIR [--json]";
-  }
-
-  @Override
-  public String help() {
-    return """
-    reads and checks all of a backup, or of the directory of a stopped node. Says
-    which file, partition and byte or index is damaged. Changes nothing.
-    Commands for a stopped node take --snapshot-dir DIR and --mark-dir DIR, if it
-    keeps its snapshots or its high-water mark elsewhere.
-    """;
-  }
-
-  @Override
-  public boolean run(List<String> arguments, Context context) throws IOException {
-    CommandLine line =
-        new CommandLine(
-            name(),
-            withFileAsPath(arguments),
-            StoppedNodes.names(),
-            Set.of("--json"),
-            "one file or directory");
-    Path path = CommandLine.path("FILE", line.operand());
-    return Files.isDirectory(path)
-        ? node(path, line, context.output())
-        : backup(path, line.has("--json"), context.output());
+  @Command(name = "verify")
+  static boolean verify(
+      @Parameters(paramLabel = "FILE|DIR") String name,
+      @Mixin StoppedNodes places,
+      @Option(names = "--json") boolean json,
+      @Mixin TextOutput output)
+      throws IOException {
+    Path path = Values.path("FILE", name);
+    return Files.isDirectory(path) ? node(path, places, json, output) : backup(path, json, output);
   }
 
   /** A lone argument is a file, also if it begins with a hyphen. */
-  private static List<String> withFileAsPath(List<String> arguments) {
+  static List<String> withFileAsPath(List<String> arguments) {
     return arguments.size() == 1 && !arguments.contains("--json")
-        ? List.of(CommandLine.path("FILE", arguments.get(0)).toString())
+        ? List.of(Values.path("FILE", arguments.get(0)).toString())
         : arguments;
   }
 
@@ -79,16 +60,16 @@ final class VerifyCommand implements Subcommand {
     return true;
   }
 
-  private static boolean node(Path directory, CommandLine line, TextOutput output)
+  private static boolean node(Path directory, StoppedNodes places, boolean json, TextOutput output)
       throws IOException {
     List<Finding> findings;
-    try (NodeData data = StoppedNodes.open(directory, line)) {
+    try (NodeData data = places.open(directory)) {
       findings = data.verify();
     } catch (UnreadableDataException e) {
       findings = List.of(e.damageOrThrow());
     }
     boolean sound = findings.stream().noneMatch(Finding::isDamage);
-    if (line.has("--json")) {
+    if (json) {
       output.say(report(directory, findings).toString());
     } else {
       findings.forEach(each -> output.say(StoppedNodes.text(each)));

@@ -88,7 +88,7 @@ class AdminToolTest {
   @Test
   void badLines_areRefused() throws Exception {
     assertThat(admin("--help")).isZero();
-    assertThat(out()).startsWith("Usage: raft-admin status");
+    assertThat(out()).startsWith("Usage: raft-admin COMMAND").contains("  status ");
     assertThat(admin()).isEqualTo(2);
     assertThat(admin("reset")).isEqualTo(2);
     assertThat(err()).contains("'reset' is not a command");
@@ -259,7 +259,7 @@ class AdminToolTest {
         "nodes n2 | 'n2' is not an argument of nodes",
         "nodes --nodes | --nodes needs a value",
         "--json | '--json' is not a command",
-        "replicate three | the number of replicas is 'three', but must be a number"
+        "replicate three | FACTOR is 'three', but must be a number"
       })
   void badLineAboutNodes_isRefused(String line, String message) throws Exception {
     assertThat(admin(line.split(" ", -1))).isEqualTo(2);

@@ -115,7 +115,7 @@ class ExplainCommandTest {
   @Test
   void wrongPartitions_areRefused() throws Exception {
     assertThat(admin(1, "explain", "3")).contains("there is no partition p3");
-    assertThat(admin(2, "explain", "px")).contains("the partition is 'px', but must be a number");
+    assertThat(admin(2, "explain", "px")).contains("PARTITION is 'px', but must be a number");
     assertThat(admin(2, "explain", "1", "2")).contains("takes one partition");
   }
 }

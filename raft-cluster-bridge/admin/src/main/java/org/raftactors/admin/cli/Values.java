@@ -1,0 +1,80 @@
+package org.raftactors.admin.cli;
+
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.raftactors.PartitionId;
+import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.backup.BackupStore;
+import picocli.CommandLine;
+
+/** Reads the values of arguments. The name of the argument begins each error message. */
+final class Values {
+
+  private Values() {}
+
+  /** Has picocli read values by these rules. {@link CommandLines} adds the names. */
+  static CommandLine register(CommandLine program) {
+    return program
+        .registerConverter(Long.class, text -> number("", text))
+        .registerConverter(long.class, text -> number("", text))
+        .registerConverter(PartitionId.class, text -> partition("", text))
+        .registerConverter(Duration.class, text -> duration("", text))
+        .registerConverter(Path.class, Values::file)
+        .registerConverter(BackupStore.class, Values::archive);
+  }
+
+  static PartitionId partition(String name, String value) {
+    return new PartitionId(number(name, value.strip().replaceFirst("^p(?=[0-9]+$)", "")));
+  }
+
+  static long number(String name, String value) {
+    if (!value.strip().matches("[0-9]{1,18}")) {
+      throw new BadArgumentException(name + " is '" + value + "', but must be a number");
+    }
+    return Long.parseLong(value.strip());
+  }
+
+  static Duration duration(String name, String value) {
+    Matcher parts = Pattern.compile("([1-9][0-9]{0,5}) ?([smhd])").matcher(value);
+    if (!parts.matches()) {
+      throw new BadArgumentException(
+          name + " is '" + value + "', but must be a time above 0, such as 30s, 15m, 2h or 1d");
+    }
+    return Duration.parse((value.endsWith("d") ? "P" : "PT") + parts.group(1) + parts.group(2));
+  }
+
+  static Path path(String name, String value) {
+    try {
+      if (!value.isBlank()) {
+        return Path.of(CommandLines.withoutLineEnd(value)).toAbsolutePath().normalize();
+      }
+    } catch (InvalidPathException e) {
+      throw new BadArgumentException(name + " is '" + value + "': " + e.getReason());
+    }
+    throw new BadArgumentException(name + " is '" + value + "', but must be a path");
+  }
+
+  private static Path file(String value) {
+    if (value.equals("-")) {
+      throw new BadArgumentException(
+          " is '-', but must name a file or directory: standard input and output cannot be used."
+              + " Write ./- for a file of that name");
+    }
+    return path("", value);
+  }
+
+  private static BackupStore archive(String value) {
+    if (value.contains("://")) {
+      throw new BadArgumentException(
+          " is '"
+              + value
+              + "', but must be a directory: mount the bucket, or use a BackupStore in your"
+              + " service");
+    }
+    return BackupStore.inDirectory(file(value));
+  }
+}
