@@ -2,12 +2,14 @@ package org.raftactors.admin.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
@@ -35,6 +37,7 @@ public final class AdminTool {
           Commands.class,
           ExplainCommand.class,
           FactorCommand.class,
+          GetCommand.class,
           InspectCommand.class,
           PartitionsCommand.class,
           PlanCommand.class,
@@ -113,8 +116,9 @@ public final class AdminTool {
   public int run(List<String> arguments, PrintStream out, PrintStream err)
       throws InterruptedException {
     TextOutput output = new TextOutput(program, out, err);
-    CommandLine command = commands(new Target.Defaults(variable, nodes, output));
     List<String> rest = new ArrayList<>(commandFirst(arguments));
+    CommandLine command =
+        commands(new Target.Defaults(variable, nodes, output), rest.isEmpty() ? "" : rest.get(0));
     while (!rest.isEmpty() && command.getSubcommands().containsKey(rest.get(0))) {
       command = Objects.requireNonNull(command.getSubcommands().get(rest.remove(0)));
     }
@@ -165,7 +169,7 @@ public final class AdminTool {
     }
   }
 
-  private CommandLine commands(Target.Defaults defaults) {
+  private CommandLine commands(Target.Defaults defaults, String name) {
     CommandLine.IFactory mixins =
         new CommandLine.IFactory() {
           @Override
@@ -180,27 +184,25 @@ public final class AdminTool {
                 : CommandLine.defaultFactory().create(type);
           }
         };
-    List<CommandLine> all = new ArrayList<>();
-    for (Class<?> owner :
-        get == null
-            ? COMMANDS
-            : Stream.concat(COMMANDS.stream(), Stream.of(GetCommand.class)).toList()) {
-      CommandLine.getCommandMethods(owner, null)
-          .forEach(method -> all.add(new CommandLine(method, mixins)));
+    Map<String, Supplier<CommandLine>> all = new TreeMap<>();
+    for (Class<?> owner : COMMANDS) {
+      for (Method method : CommandLine.getCommandMethods(owner, null)) {
+        all.put(
+            method.getAnnotation(CommandLine.Command.class).name(),
+            () -> new CommandLine(method, mixins));
+      }
     }
-    CommandLine recover =
-        new CommandLine(
-            CommandLine.getCommandMethods(RecoverCommand.class, "alone").get(0), mixins);
-    for (String step : List.of("collect", "plan", "apply", "clean")) {
-      recover.addSubcommand(
-          new CommandLine(
-              CommandLine.getCommandMethods(RecoverCommand.class, step).get(0), mixins));
+    all.put("standby", () -> new CommandLine(new StandbyCommand(), mixins));
+    all.put("recover", () -> RecoverCommand.withSteps(mixins));
+    if (get == null) {
+      all.remove("get");
     }
-    all.addAll(List.of(recover, new CommandLine(new StandbyCommand(), mixins)));
+    // Setting up all commands would slow the start, and only the general help needs them.
+    if (all.containsKey(name)) {
+      all.keySet().retainAll(List.of(name));
+    }
     CommandLine root = new CommandLine(CommandSpec.create().name(program));
-    all.stream()
-        .sorted(Comparator.comparing(CommandLine::getCommandName))
-        .forEach(root::addSubcommand);
+    all.values().forEach(command -> root.addSubcommand(command.get()));
     return CommandLines.describe(Values.register(root), AdminTool.class);
   }
 

@@ -21,6 +21,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.SurvivorReport;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,6 +59,17 @@ final class RecoverCommand {
   }
 
   private RecoverCommand() {}
+
+  /** Returns the command with its steps, in the order in which an operator takes them. */
+  static CommandLine withSteps(CommandLine.IFactory mixins) {
+    List<CommandLine> all =
+        Stream.of("alone", "collect", "plan", "apply", "clean")
+            .map(method -> CommandLine.getCommandMethods(RecoverCommand.class, method).get(0))
+            .map(method -> new CommandLine(method, mixins))
+            .toList();
+    all.subList(1, all.size()).forEach(all.get(0)::addSubcommand);
+    return all.get(0);
+  }
 
   @Command(name = "recover")
   static boolean alone(@Mixin Survivor survivor, @Mixin Review line, @Mixin TextOutput output)

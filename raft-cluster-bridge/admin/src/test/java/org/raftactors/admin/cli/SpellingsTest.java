@@ -32,6 +32,9 @@ class SpellingsTest {
           split --key "${user.dir}"            | 0 | /cluster/split?key=%22%24%7Buser.dir%7D%22
           create -- -a --replication-factor 3  | 0 | /cluster/create?name=-a&factor=3
           create -- --json                     | 0 | /cluster/create?name=--json
+          create _NULL_                        | 0 | /cluster/create?name=_NULL_
+          split --key _NULL_                   | 0 | /cluster/split?key=_NULL_
+          get a --data-dir a                   | 2 |
           create status                        | 0 | /cluster/create?name=status
           merge -- 1 p2                        | 0 | /cluster/merge?partition=1&with=2
           move --to n2 1 --from n1             | 0 | /cluster/move?partition=1&from=n1&to=n2
