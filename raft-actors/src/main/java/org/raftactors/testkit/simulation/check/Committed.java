@@ -69,9 +69,13 @@ final class Committed {
     return isBelow ? termAt(index) == term : replica.durable().holds(index, term);
   }
 
-  /** True if a leader may count the entry: it is durable, or was until it became unreadable. */
-  boolean wasDurable(ReplicaView replica, long index, long term) {
-    return isDurable(replica, index, term) || replica.durable().hasLost(index, term);
+  /**
+   * True if the entry is durable, or became unreadable after this leader can have heard of it. A
+   * leader of a later term hears only from the restarted replica, and so has no such excuse.
+   */
+  boolean mayCount(ReplicaView leader, ReplicaView replica, long index, long term) {
+    return isDurable(replica, index, term)
+        || replica.durable().hasLostSince(leader.core().hardState().term(), index, term);
   }
 
   /** A replica's commit index has moved. */
@@ -118,7 +122,7 @@ final class Committed {
               + replica.log().positionAt(index));
     }
     Configuration members = memberships.of(replica);
-    if (!Majority.passes(members, voter -> wasDurable(viewOf(voter), index, term))) {
+    if (!Majority.passes(members, voter -> mayCount(replica, viewOf(voter), index, term))) {
       throw new Violation(
           Property.COMMITTED_ON_DURABLE_QUORUM,
           replica.id()

@@ -17,9 +17,12 @@ import org.raftactors.core.write.Written;
  */
 public final class DurableImage {
 
+  /** An entry that became unreadable, and the replica's term at that time. */
+  private record Loss(LogPosition entry, long inTerm) {}
+
   private @Nullable LogEntry[] entries = new @Nullable LogEntry[64];
   private final Map<Long, LogEntry> overwritten = new TreeMap<>();
-  private final List<LogPosition> lost = new ArrayList<>();
+  private final List<Loss> lost = new ArrayList<>();
   private int size;
   private LogPosition base = LogPosition.ZERO;
   private HardState hardState = HardState.INITIAL;
@@ -87,18 +90,15 @@ public final class DurableImage {
    * @param event an event that only appended entries
    */
   public void lose(Written event) {
-    event.entries().forEach(entry -> lost.add(entry.position()));
+    event.entries().forEach(entry -> lost.add(new Loss(entry.position(), hardState.term())));
     size = (int) event.previous().index();
   }
 
-  /** True if this entry was durable until its event became unreadable. */
-  boolean hasLost(long index, long term) {
-    return lost.stream().anyMatch(each -> each.index() == index && each.term() == term);
-  }
-
-  /** True if any entry with this index was durable until its event became unreadable. */
-  boolean hasLost(long index) {
-    return lost.stream().anyMatch(each -> each.index() == index);
+  /** True if this entry became unreadable in the given term of the replica, or in a later term. */
+  boolean hasLostSince(long sinceTerm, long index, long term) {
+    return lost.stream()
+        .filter(loss -> loss.inTerm() >= sinceTerm)
+        .anyMatch(loss -> loss.entry().index() == index && loss.entry().term() == term);
   }
 
   /** Nothing is durable any more. */

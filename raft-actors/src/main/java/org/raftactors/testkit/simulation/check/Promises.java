@@ -92,6 +92,17 @@ public final class Promises {
     candidacies.distrustsEnd(replica);
   }
 
+  /**
+   * A replica's last write has become unreadable. It must still keep all earlier entries.
+   *
+   * @param replica which one
+   */
+  public void lostLastWrite(ReplicaView replica) {
+    LogPosition acked = acknowledged[replica.index()];
+    long kept = Math.min(acked.index(), replica.durable().lastIndex());
+    acknowledged[replica.index()] = new LogPosition(kept, acked.term());
+  }
+
   /** The entries that are acknowledged are on the disk, and are those of the leader. */
   private void accepts(ReplicaView sender, ReplicaId to, AppendAccepted accepted) {
     long match = accepted.matchIndex();
@@ -120,8 +131,7 @@ public final class Promises {
   void durable(ReplicaView replica) {
     LogPosition acked = acknowledged[replica.index()];
     if (replica.durable().hardState().term() == acked.term()
-        && replica.durable().lastIndex() < acked.index()
-        && !replica.durable().hasLost(acked.index())) {
+        && replica.durable().lastIndex() < acked.index()) {
       throw new Violation(
           Property.DURABLE_BEFORE_PROMISED,
           replica.id()

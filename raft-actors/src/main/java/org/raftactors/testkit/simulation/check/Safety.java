@@ -188,15 +188,16 @@ public final class Safety {
   }
 
   /**
-   * Tells whether an entry is on a replica's disk, or was until its write became unreadable.
+   * Tells whether a leader may take an entry for durable on a replica.
    *
+   * @param leader that counts the entry
    * @param replica that may have it
    * @param index of the entry
    * @param term of the entry
    * @return true if it is
    */
-  public boolean wasDurable(ReplicaView replica, long index, long term) {
-    return committed.wasDurable(replica, index, term);
+  public boolean mayCount(ReplicaView leader, ReplicaView replica, long index, long term) {
+    return committed.mayCount(leader, replica, index, term);
   }
 
   /**
@@ -426,7 +427,7 @@ public final class Safety {
     boolean follows = follower.durable().hardState().term() <= leader.core().hardState().term();
     if (match > 0
         && follows
-        && !committed.wasDurable(follower, match, committed.termIn(leader, match))) {
+        && !mayCount(leader, follower, match, committed.termIn(leader, match))) {
       throw new Violation(
           Property.MATCH_INDEX_TRUTH,
           leader.id() + " believes that " + follower.id() + " has all up to " + match);

@@ -197,8 +197,8 @@ final class Disk {
   }
 
   /**
-   * True if the last event can become unreadable. The store protects terms, votes, members and
-   * bases from that, so the event must have appended plain entries and nothing else.
+   * True if the last event can become unreadable. The store protects events that change the term,
+   * the vote or the members, or that replace entries. The loss of a compaction is not simulated.
    *
    * @param keptIndex the last index in the state machine's own storage, which the log must keep
    *     because a start that finds the storage ahead of the log is not simulated

@@ -85,6 +85,7 @@ final class DoubtedEnds {
       world.trace(
           node, "loses its last write" + (lagging.isPresent() ? ", which its leader lacks" : ""));
       disk.loseLast();
+      world.safety().promises().lostLastWrite(node);
       doubted.set(node.index());
       loser = node.index();
       lagging.filter(Node::isRunning).ifPresent(this::cutPower);

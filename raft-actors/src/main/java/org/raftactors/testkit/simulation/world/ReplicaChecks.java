@@ -297,7 +297,7 @@ final class ReplicaChecks {
     boolean behind =
         !target.hasEnded() // its log is deleted, and a deposed leader does not know
             && target.durable().hardState().term() <= core.hardState().term()
-            && !world.safety().wasDurable(target, last, shell.log().termAt(last));
+            && !world.safety().mayCount(node, target, last, shell.log().termAt(last));
     if (!world.safety().memberships().of(node).isVoter(to)
         || behind
         || (core.commitIndex() < last && !diskHangs() && serves(core))) {

@@ -152,7 +152,7 @@ final class SleepChecks {
             "sleeps without " + member + ", whose node is there");
       } else if (other != node && !other.hasEnded()) {
         require(
-            world.safety().wasDurable(other, last.index(), last.term()),
+            world.safety().mayCount(node, other, last.index(), last.term()),
             "sleeps while " + member + " lacks entries");
         require(
             isCurrent(agreed.get(member)),

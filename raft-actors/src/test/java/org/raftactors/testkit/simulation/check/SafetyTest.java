@@ -190,6 +190,34 @@ class SafetyTest {
   }
 
   @Test
+  void lostEntry_mayBeCounted_onlyByLeadersFromBeforeTheLoss() {
+    one.core().receive(TWO, new AppendAccepted(1, 1), one.now());
+    two.durable().append(noOp);
+    two.durable().lose(noOp);
+    assertThat(violated(() -> safety.matched(one, two))).isNull();
+
+    FakeReplica later = new FakeReplica(1, alone(ONE, TWO), 2);
+    assertThat(safety.mayCount(later, two, 1, 1)).isFalse();
+  }
+
+  @Test
+  void lostWrite_excusesNoOtherAcknowledgedEntry() {
+    Written second =
+        new Written(noOp.hardState(), noOp.base(), new LogPosition(1, 1), List.of(noOp(2, 1)), 0);
+    one.propose(Payload.EMPTY);
+    two.durable().append(noOp);
+    two.durable().append(second);
+    safety.promises().leaves(two, ONE, new AppendAccepted(1, 2));
+    two.durable().lose(second);
+    safety.promises().lostLastWrite(two);
+    assertThat(violated(() -> safety.durable(two, noOp))).isNull();
+
+    two.durable().append(written(List.of(), noOp.hardState()));
+    assertThat(violated(() -> safety.durable(two, noOp)))
+        .isEqualTo(Property.DURABLE_BEFORE_PROMISED);
+  }
+
+  @Test
   void readWithoutCommittedEntries_violatesReadFloor() {
     Request read = requests.create(Request.Kind.GET, 0, 0, 0, 0, 0);
     read.arrived(1);
