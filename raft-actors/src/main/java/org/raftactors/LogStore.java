@@ -112,8 +112,8 @@ public interface LogStore {
   /**
    * Tags that an event is handed to the journal with, for a journal that makes something of them.
    *
-   * @param changesVote true if the event changes term, vote or members, which must never be
-   *     forgotten unnoticed
+   * @param changesVote true if the event changes term, vote or members, or replaces entries of the
+   *     log; such an event must never be forgotten unnoticed
    * @param hasCommands true if it holds commands; without, it is small, and the replica needs it to
    *     take part in elections
    * @return tags, none for a journal that keeps them

@@ -155,13 +155,17 @@ final class DurableLog {
   }
 
   /**
-   * Tells whether elections depend on the event: on its term, its vote, or its members.
+   * Tells whether the event must never be lost unnoticed: it changes the term, the vote or the
+   * members, or it does not continue the log at its end. The loss of the latter would bring
+   * replaced entries back, possibly with other members. A state machine with storage of its own may
+   * also have applied their indexes, and the next start would then take them for committed.
    *
    * @param previous state before the event, null for the first one
    */
   static boolean changesVote(@Nullable DurableState previous, Written event) {
     return previous == null
         || !event.hardState().equals(previous.hardState())
+        || !event.previous().equals(previous.last())
         || !event.base().configuration().equals(previous.base().configuration())
         || hasConfiguration(event.entries());
   }
