@@ -357,8 +357,10 @@ record RecoveredStateMachine<C, Q, R>(
               + claimed
               + ", but the log ends at "
               + durable.last()
-              + ". If its storage was left by an earlier replica of the partition, implement"
-              + " StateMachineFactory.discard to delete such storage");
+              + ". Either a power cut has destroyed the last write of the log, or the storage was"
+              + " left by an earlier replica of the partition. Stop the node, move this partition's"
+              + " storage aside, and start the node. Implement StateMachineFactory.discard to"
+              + " delete the storage of earlier replicas");
     }
     return claimed;
   }

@@ -36,6 +36,14 @@ final class StoredLedger implements StateMachine<String, String, String> {
       return List.copyOf(intrusions);
     }
 
+    synchronized List<String> rows() {
+      return List.copyOf(rows);
+    }
+
+    synchronized long index() {
+      return index;
+    }
+
     synchronized boolean isInUse() {
       return user != null || read;
     }

@@ -120,6 +120,11 @@ final class TestStore {
     events.clear();
   }
 
+  /** Loses the last event without a trace, as a power cut may. */
+  synchronized void loseLastEvent() {
+    events.remove(events.size() - 1);
+  }
+
   /** Appends what follows on the last event, in its turn. */
   CompletableFuture<@Nullable Void> write(List<Stored> batch) {
     return inTurn(

@@ -101,7 +101,8 @@ class FailedApplicationTest {
 
       List<Finding> findings = awaitFailed(node, 4);
       assertThat(remedy(findings, FACTORY_THROWS)).contains("StateMachineFactory.create");
-      assertThat(remedy(findings, STORAGE_IS_AHEAD)).contains("StateMachineFactory.discard");
+      assertThat(remedy(findings, STORAGE_IS_AHEAD))
+          .contains("aside", "power cut", "StateMachineFactory.discard");
       assertThat(remedy(findings, APPLY_THROWS)).contains("can apply the command");
       assertThat(remedy(findings, END_OF_BATCH_THROWS)).contains("StateMachine.endBatch");
     }

@@ -49,10 +49,11 @@ final class FailureRemedies {
               "Remove the reason why StateMachineFactory.discard threw, and restart the node."),
           new Remedy(
               "claims to have applied index",
-              "The state machine's own storage does not belong to this log. Stop the node, move"
-                  + " that partition's storage aside, and start the node. Implement"
-                  + " StateMachineFactory.discard, so that a replica that leaves or joins deletes"
-                  + " such storage."));
+              "Stop the node, move the state machine's own storage of that partition aside, and"
+                  + " start the node. Do not restart it with that storage. After a power cut, keep"
+                  + " the storage: unless another replica has the log's last write, it holds the"
+                  + " only copy. Otherwise an earlier replica has left the storage: implement"
+                  + " StateMachineFactory.discard, which deletes such storage."));
 
   private static final String OTHERWISE =
       "Keep its files, and read the node's log. While a majority works, the replica is replaced"

@@ -190,7 +190,7 @@ class SafetyTest {
   }
 
   @Test
-  void lostEntry_mayBeCounted_onlyByLeadersFromBeforeTheLoss() {
+  void lostEntry_countsOnlyForLeadersFromBeforeTheLoss() {
     one.core().receive(TWO, new AppendAccepted(1, 1), one.now());
     two.durable().append(noOp);
     two.durable().lose(noOp);
