@@ -45,14 +45,14 @@ class JavaApiPageTest {
       List.of(
           new Task(
               "Start a node",
-              "[Build your first service](start.md) shows how these types work together.",
+              "[Build your first service](first-service.md) shows how these types work together.",
               """
               cluster.RaftNode cluster.RaftApplication cluster.Started cluster.NodeId
               cluster.NodeStartException cluster.JoinRefusal
               """),
           new Task(
               "Write a state machine",
-              "See [state machines](state-machine.md) and [snapshots](state-machine.md).",
+              "See [state machines](state-machine.md) and [snapshots](snapshots.md).",
               """
               StateMachine StateMachineFactory ApplyContext SnapshotView SnapshotReader PartitionId
               KeySpace KeyRange

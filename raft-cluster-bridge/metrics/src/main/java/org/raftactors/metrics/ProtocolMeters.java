@@ -21,15 +21,15 @@ final class ProtocolMeters {
         List.of(
             timer(
                 "raft.commit.latency",
-                "From the admission of a batch's first command to its commit",
+                "Time from the admission of a batch's first command to its commit",
                 Distribution.COMMIT_LATENCY),
             timer(
                 "raft.election.duration",
-                "From the loss of a leader until the next one is known",
+                "Time from the loss of a leader until the next one is known",
                 Distribution.ELECTION_DURATION),
             timer(
                 "raft.election.delay",
-                "Silence of a leader until a follower asked for pre-votes",
+                "Time for which a leader was silent before a follower asked for pre-votes",
                 Distribution.ELECTION_DELAY),
             timer(
                 "raft.heartbeat.delay",
@@ -109,7 +109,7 @@ final class ProtocolMeters {
         Map.of("out", Counter.SNAPSHOT_SENDS_FAILED, "in", Counter.SNAPSHOT_RECEIVES_FAILED));
     count(
         "raft.wal.compaction.passes",
-        "Deletions of the log behind a snapshot",
+        "Deletions of log entries that a snapshot has replaced",
         "outcome",
         Map.of("effective", Counter.COMPACTIONS, "failed", Counter.COMPACTIONS_FAILED));
   }
@@ -117,17 +117,17 @@ final class ProtocolMeters {
   private void registerPlans() {
     count(
         "raft.splits",
-        "Splits that ended under this node's direction",
+        "Splits that ended while this node led the system partition",
         "outcome",
         Map.of("done", Counter.SPLITS, "given_up", Counter.SPLITS_GIVEN_UP));
     count(
         "raft.merges",
-        "Merges that ended under this node's direction",
+        "Merges that ended while this node led the system partition",
         "outcome",
         Map.of("done", Counter.MERGES, "given_up", Counter.MERGES_GIVEN_UP));
     count(
         "raft.moves",
-        "Moves that ended under this node's direction",
+        "Moves that ended while this node led the system partition",
         "outcome",
         Map.of("done", Counter.MOVES, "given_up", Counter.MOVES_GIVEN_UP));
   }

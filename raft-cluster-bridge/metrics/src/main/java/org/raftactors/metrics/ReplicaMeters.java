@@ -117,7 +117,7 @@ final class ReplicaMeters {
     for (Role role : List.of(Role.LEADER, Role.FOLLOWER, Role.CANDIDATE)) {
       meters.flag(
           "raft.state",
-          "1 for the role of the replica",
+          "1 for the replica's current role, and 0 for the other roles",
           () -> hasRole(sample.get(), role),
           "state",
           Meters.label(role));
@@ -207,7 +207,7 @@ final class ReplicaMeters {
     }
     meters.gauge(
         "raft.deferred.replicas",
-        "Replicas that nothing has needed yet",
+        "Replicas that have not started because nothing has needed them yet",
         () -> count(each -> each.status().deferred()));
     meters.time(
         "raft.leaderless",

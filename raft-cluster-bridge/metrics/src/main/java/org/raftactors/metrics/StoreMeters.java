@@ -18,7 +18,9 @@ final class StoreMeters {
     this.counters = store.counters();
     this.syncs =
         meters.timer(
-            "raft.wal.sync.latency", "Write and sync of one batch of the store", this::syncTimes);
+            "raft.wal.sync.latency",
+            "Time to write and sync one batch of the store",
+            this::syncTimes);
     registerWrites(meters);
     registerCondition(meters);
   }
@@ -42,8 +44,11 @@ final class StoreMeters {
     meters.counter(
         "raft.wal.batches", "Batches that the store has written", () -> counters.batches());
     meters.counter(
-        "raft.wal.operations", "Writes and deletions in these batches", () -> counters.writes());
-    meters.counter("raft.wal.written.bytes", "Bytes in these batches", () -> counters.bytes());
+        "raft.wal.operations",
+        "Writes and deletions in the store's batches",
+        () -> counters.writes());
+    meters.counter(
+        "raft.wal.written.bytes", "Bytes in the store's batches", () -> counters.bytes());
     meters.counter(
         "raft.wal.failed.batches",
         "Batches whose write or sync failed",

@@ -3,61 +3,168 @@ package org.raftactors.cluster.explain;
 import java.util.Locale;
 
 /**
- * Kinds of findings. Programs go by their words, so none is renamed. Among findings of one severity
- * this is the order, which puts causes before their consequences.
+ * Kinds of findings. Programs rely on their words, so none is renamed. Findings of one severity are
+ * listed in this order, which puts causes before their consequences. The comments of the constants
+ * become the text of {@code explain.md} in the manual.
  */
 enum Code {
+  /**
+   * The node's certificate expires soon or is not valid, or the node could not load new certificate
+   * files.
+   */
   CERTIFICATE,
+  /** A connection between nodes was refused in the last minute. The finding gives the reason. */
   CONNECTION_REFUSED,
+  /**
+   * A node of another cluster answers at the address of one of this cluster's nodes, or contacts
+   * that node.
+   */
   OTHER_CLUSTER,
+  /**
+   * The other nodes ignore this node, because it came back with another disk or has wrong settings.
+   */
   NODE_REJECTED,
+  /**
+   * The node hears from a process that it ignores or does not let join. The finding gives the
+   * address and the reason.
+   */
   NODE_IGNORED,
+  /**
+   * The node does not answer and no other node is known to hear it, or another node has its
+   * address.
+   */
   NODE_UNREACHABLE,
+  /** Two nodes are running, but do not hear each other. */
   NETWORK_CUT,
+  /** Messages between two nodes are lost in one direction. */
   ONE_WAY_CUT,
+  /** The node has stopped or was refused, but its process is still running. */
   NODE_STOPPED,
+  /** The node's replicas have not started yet. The finding says what they wait for. */
   NODE_STARTING,
+  /** The node's process was paused, and now waits to hear from a majority of the nodes. */
   NODE_SUSPENDED,
+  /** The node was reached, but did not report its state within 4 s. */
   NODE_BUSY,
+  /** The node's disk has less free space than {@code min-free-disk}. */
   DISK_FULL,
+  /** The node's store cannot be opened or written. */
   DISK_FAILING,
+  /** Recent disk syncs took 100 ms or more on average, or a sync has not returned for 1 s. */
   DISK_SLOW,
+  /** The node's store has found damaged records. */
   DATA_DAMAGED,
+  /** Replicas have applied the same log with different results. */
   STATES_DIFFER,
+  /**
+   * The node's budget for request ids, tickets, timers and sessions is used up, or a partition has
+   * reached one of its limits for them.
+   */
   TABLES_FULL,
+  /** A replica has stopped and does not restart by itself. The finding gives the cause. */
   REPLICA_FAILED,
+  /** A replica has crashed, and is starting again. */
   REPLICA_RESTARTING,
+  /** A replica does not answer, although its node does. */
   REPLICA_SILENT,
+  /** A replica is reading its log, restoring a snapshot or applying its log. */
   REPLICA_STARTING,
+  /** A call of the state machine has not returned within {@code apply-stall-timeout}. */
   STATE_MACHINE_HUNG,
+  /** This version of the application cannot apply an entry of the log. */
   STATE_MACHINE_BLOCKED,
+  /** A committed entry was not applied within 500 ms. */
   STATE_MACHINE_SLOW,
+  /** A replica has lost its snapshots. */
   STATE_MISSING,
+  /** The leader does not fire timers that are due, because its codec cannot read their commands. */
   TIMERS_UNREADABLE,
+  /** A replica's last attempt to take a snapshot has failed. The finding gives the cause. */
   SNAPSHOTS_FAIL,
+  /**
+   * The partition has no leader, because too few voters can vote. The finding gives the reason for
+   * each voter.
+   */
   NO_MAJORITY,
+  /**
+   * The partition has no leader. Enough voters are running, but none of them reaches a majority.
+   */
   VOTERS_CUT_OFF,
+  /** The partition has no leader, because after a power cut a voter waits for all other voters. */
   DOUBTFUL_LOG_END,
+  /**
+   * The partition has no leader, although a majority can vote. This is critical after 10 s, or if
+   * no voter has a state machine that lets it lead.
+   */
   ELECTING,
+  /**
+   * A voter has known no leader for 10 s, although another replica leads and no network cut was
+   * found.
+   */
   LEADER_UNHEARD,
+  /**
+   * The leader's disk is too full for writes. In the system partition, it is too full for changes
+   * of the cluster.
+   */
   WRITES_REJECTED,
+  /**
+   * An entry was not committed within 500 ms. The finding gives the reason for each voter that
+   * lacks the entry.
+   */
   WRITES_WAIT,
+  /** The node has answered {@code OVERLOADED} in the last 30 s. */
   OVERLOADED,
+  /** The leader keeps changing: the partition has had five terms in five minutes. */
   UNSTABLE_LEADER,
+  /**
+   * A replica lacks an entry that was committed 500 ms earlier. The finding gives the reason or the
+   * replica's progress.
+   */
   REPLICA_BEHIND,
+  /** A voter is unavailable, and the loss of one more voter would stop the partition. */
   NO_SPARE_VOTER,
+  /** The move of a replica cannot continue. The finding gives the reason. */
   MOVE_WAITS,
+  /** A replica is moving to another node. */
   MOVING,
+  /** The partition needs another replica, but no node can take it. */
   TOO_FEW_NODES,
+  /**
+   * A move, split or merge is due, but cannot begin. The finding says why it is due and why it
+   * waits.
+   */
   PLACEMENT_WAITS,
+  /**
+   * A split, merge or removal has begun, but cannot continue or is overdue. The finding gives the
+   * reason.
+   */
   RESHAPE_WAITS,
+  /**
+   * A split, merge or removal is in progress. The finding gives its reason and its current step.
+   */
   RESHAPING,
+  /** A partition is not split, because a few keys cause most of its load or size. */
   HOT_KEY,
+  /**
+   * The node's replicas are moving to other nodes. If the node cannot finish leaving or cannot be
+   * replaced, this is a warning that gives the cause.
+   */
   NODE_LEAVING,
+  /**
+   * The node was told to lead no partition. This is a warning if no other voter can take over one
+   * of its partitions.
+   */
   NODE_DRAINED,
+  /** The node's clock differs from the clocks of the other nodes by 5 s or more. */
   CLOCK_OFFSET,
+  /**
+   * The node listens without TLS on an address other than loopback, and its settings do not
+   * explicitly allow that.
+   */
   PLAIN_TEXT,
+  /** The node runs an older release, and reports only the roles and indexes of its replicas. */
   OLDER_RELEASE,
+  /** The node that was asked does not have the newest cluster map. */
   STALE_MAP;
 
   String word() {

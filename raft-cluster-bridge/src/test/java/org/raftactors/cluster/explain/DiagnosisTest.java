@@ -3,14 +3,10 @@ package org.raftactors.cluster.explain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
@@ -354,19 +350,5 @@ class DiagnosisTest {
             "WARNING certificate n1",
             "WARNING connection-refused n1",
             "WARNING plain-text n2");
-  }
-
-  @Test
-  void manual_listsExactlyTheCodes() throws IOException {
-    String table =
-        Files.readString(Path.of("../src-docs/explain.md"))
-            .replaceFirst("(?s).*\n## Findings(.*?)\n## .*", "$1");
-
-    assertThat(
-            Pattern.compile("(?m)^\\| `([a-z-]+)`")
-                .matcher(table)
-                .results()
-                .map(row -> row.group(1)))
-        .containsExactlyElementsOf(Stream.of(Code.values()).map(Code::word).toList());
   }
 }

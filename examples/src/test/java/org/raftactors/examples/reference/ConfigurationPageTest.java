@@ -1,0 +1,259 @@
+package org.raftactors.examples.reference;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.examples.reference.SettingsFile.Entry;
+
+/** Generates the reference of settings from the configuration files and their comments. */
+class ConfigurationPageTest {
+
+  /**
+   * A section of the page.
+   *
+   * @param paths matches the beginning of a setting's path after {@code raft-actors.}. A setting
+   *     belongs to the job with the longest match.
+   */
+  private record Job(String title, String manual, String paths) {
+    int match(Entry entry) {
+      String path = entry.path(entry.defaults().keySet().iterator().next());
+      Matcher start = Pattern.compile("(raft-actors\\.)?(" + paths + ")").matcher(path);
+      return start.lookingAt() ? start.end() : -1;
+    }
+  }
+
+  private static final String INTRODUCTION =
+      """
+      # Configuration
+
+      Use this page to look up a setting, its default and its effect. It is generated from the configuration files of the library
+      and of the key-value service. A node needs only a few of these settings, which
+      [Configuring, starting and stopping nodes](operating.md#configuration) shows.
+
+      Put your settings into your `application.conf`, in the HOCON format that Pekko uses. The full name of a setting is the
+      name of its section, a dot, and the name in the table, as in `raft-actors.node.node-id`. Write a duration as `500ms`, `10s`,
+      `5m`, `1h` or `1d`, and a size as `64 KiB`, `16 MiB` or `1 GiB`. [Concepts](concepts.md) defines the terms.
+
+      """;
+
+  private static final List<Job> JOBS =
+      List.of(
+          new Job(
+              "Forming a cluster",
+              "See [starts](operating.md#starts) and [nodes](nodes.md).",
+              "node\\."),
+          new Job(
+              "Clients",
+              "See [requests](requests.md) and [sessions](sessions.md).",
+              "node\\.client"),
+          new Job(
+              "Elections and reads",
+              "See [leaders](leaders.md) and [reads](reads.md).",
+              "partition\\.(election|heartbeat|lease)|leader-balancing"),
+          new Job(
+              "Replication and overload",
+              "See [overload](overload.md).",
+              "partition\\.|replication-link"),
+          new Job(
+              "Memory",
+              "These budgets bound the heap that the replicas use.",
+              "partition\\.(tail|kept)|tails|kept-results|tables"),
+          new Job(
+              "Snapshots and the length of the log",
+              "See [snapshots](snapshots.md) and [streams](streams.md).",
+              "partition\\.(snapshot(?!-plugin)|log-)|snapshots"),
+          new Job(
+              "Starting, restarting and sleeping",
+              "See [many partitions](partitions.md) and [sleep](sleep.md).",
+              "starts|sleep|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
+          new Job(
+              "Moving, splitting and merging partitions",
+              "See [placement](placement.md) and [elastic partitions](elastic.md).",
+              "placement|reshaping"),
+          new Job("Security", "See [security](security.md).", "security|admin"),
+          new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
+          new Job(
+              "Persistence plugins",
+              "A node selects its plugins itself. See [the plugin](persistence-plugin.md) and"
+                  + " [plain actors](plain-actors.md).",
+              "persistence|node\\.(journal|snapshot)|partition\\.([a-z-]+-plugin-id|hosted)"),
+          new Job(
+              "Threads",
+              "A *dispatcher* is a thread pool of Pekko.",
+              "node\\.dispatcher|partition\\.state-machine-d|snapshots\\.(blocking-)?dispatcher|persistence\\.rocksdb\\.read-d"),
+          new Job(
+              "Ending the process",
+              "See [exit codes](limits.md#exit-codes-of-a-node).",
+              "pekko\\.coordinated-shutdown"));
+
+  private static final Job INTERNAL =
+      new Job(
+          "Internal settings",
+          "These settings define how the library encodes its messages and records. Do not change"
+              + " them.",
+          "pekko\\.(actor\\.serializ|serialization)|cbor-names");
+
+  /** Names of settings, files and Java elements. */
+  private static final Pattern CODE =
+      Pattern.compile(
+          "URI:\\S+(?<!,)|node-id@host:port|level=stale|Unknown\\(\\w+\\)"
+              + "|\\b[A-Za-z][\\w$-]*+(\\.[A-Za-z][\\w$-]*+)++"
+              + "|\\b(?!RocksDB|EdDSA|[KMGT]iB|CAs)[A-Za-z][a-z]+[A-Z][\\w$]+"
+              + "|\\b[A-Z]+_[A-Z_]+|(?<word>\\b[a-z]++(-[a-z]++)++)");
+
+  private final Map<String, String> sections = new HashMap<>();
+  private final Map<String, List<Entry>> chapters = new LinkedHashMap<>();
+  private final Map<String, String> introductions = new HashMap<>();
+  private Set<String> names = Set.of();
+
+  @Test
+  void page_describesEverySetting() throws IOException {
+    List<Entry> library = new ArrayList<>();
+    for (Path file : Sources.matching("resources/reference\\.conf")) {
+      library.addAll(read(Files.readString(file)));
+    }
+    List<Job> jobs = new ArrayList<>(JOBS);
+    jobs.forEach(job -> chapter(job.title(), job.manual()));
+    file(
+        "raft-node.conf",
+        "What raft-node.conf sets",
+        "A node's `application.conf` includes this file, which changes these defaults of Pekko.");
+    file(
+        "raft-node-tls.conf",
+        "What raft-node-tls.conf sets",
+        "A node with TLS includes this file instead. It includes `raft-node.conf`, and adds these"
+            + " settings.");
+    file(
+        "application.conf",
+        "The key-value service",
+        "These settings apply only to the example service. Its `application.conf` includes"
+            + " `raft-node.conf`.");
+    chapter(INTERNAL.title(), INTERNAL.manual());
+    jobs.add(INTERNAL);
+    for (Entry entry : library) {
+      Job job = jobs.stream().max(Comparator.comparingInt(each -> each.match(entry))).orElseThrow();
+      assertThat(job.match(entry)).as("%s belongs to a job", entry).isPositive();
+      requireNonNull(chapters.get(job.title())).add(entry);
+    }
+    ReferencePage.check("configuration.md", getClass(), page());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kv {\n a = 1\n}",
+        "# The section.\nkv {\n # A.\n a = 1\n\n b = 2\n}",
+        "kv {\n # Only the first.\n first = 1\n second = 2\n}"
+      })
+  void settingWithoutComment_isRefused(String text) {
+    assertThatThrownBy(() -> read(text)).hasMessageContaining("the comment of kv.");
+  }
+
+  private List<Entry> read(String text) {
+    SettingsFile file = new SettingsFile(text);
+    sections.putAll(file.sections());
+    for (Entry entry : file.entries()) {
+      for (String name : entry.defaults().keySet()) {
+        var comment = assertThat(entry.comment()).as("the comment of %s", entry.path(name));
+        comment.endsWith(".");
+        // Otherwise a new setting would silently share the comment of the line before it.
+        if (entry.defaults().size() > 1
+            && entry.section().matches("(raft-actors|kv).*")
+            && !name.contains(".")) {
+          comment.contains(name);
+        }
+      }
+    }
+    return file.entries();
+  }
+
+  private void chapter(String title, String introduction) {
+    chapters.put(title, new ArrayList<>());
+    introductions.put(title, introduction);
+  }
+
+  private void file(String name, String title, String introduction) throws IOException {
+    chapter(title, introduction);
+    chapters.put(title, read(Files.readString(Sources.only("resources/" + name))));
+  }
+
+  private String page() {
+    names =
+        chapters.values().stream()
+            .flatMap(List::stream)
+            .flatMap(entry -> entry.defaults().keySet().stream())
+            .map(name -> name.replaceFirst(".*\\.", ""))
+            .collect(Collectors.toSet());
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    for (String title : chapters.keySet()) {
+      String anchor = title.toLowerCase(Locale.ROOT).replaceAll("[.,]", "").replace(' ', '-');
+      page.append("- [%s](#%s)\n".formatted(title, anchor));
+    }
+    chapters.forEach(
+        (title, entries) -> {
+          page.append("\n## " + title + "\n\n" + introductions.get(title) + "\n");
+          entries.stream()
+              .collect(
+                  Collectors.groupingBy(Entry::section, LinkedHashMap::new, Collectors.toList()))
+              .forEach((section, own) -> page.append(section(section, own)));
+        });
+    return page.toString();
+  }
+
+  /** Returns one table for the section. A long list with one comment gets a table of its own. */
+  private String section(String section, List<Entry> entries) {
+    StringBuilder text = new StringBuilder();
+    text.append(
+        section.isEmpty() ? "\n### Settings with their full names\n" : "\n### `" + section + "`\n");
+    if (sections.containsKey(section)) {
+      text.append("\n" + prose(sections.get(section)) + "\n");
+    }
+    StringBuilder rows = new StringBuilder();
+    StringBuilder lists = new StringBuilder();
+    for (Entry entry : entries) {
+      Map<String, String> defaults = entry.defaults();
+      if (defaults.size() <= 2) {
+        rows.append(
+            "| %s | %s | %s |\n"
+                .formatted(
+                    cell(defaults.keySet()), cell(defaults.values()), prose(entry.comment())));
+      } else {
+        lists.append("\n" + prose(entry.comment()) + "\n\n| Setting | Default |\n|---|---|\n");
+        defaults.forEach((name, value) -> lists.append("| `%s` | `%s` |\n".formatted(name, value)));
+      }
+    }
+    if (!rows.isEmpty()) {
+      text.append("\n| Setting | Default | Description |\n|---|---|---|\n").append(rows);
+    }
+    return text.append(lists).toString();
+  }
+
+  private static String cell(Collection<String> texts) {
+    return texts.stream().collect(Collectors.joining("`<br>`", "`", "`"));
+  }
+
+  private String prose(String comment) {
+    Matcher code = CODE.matcher(comment);
+    return code.replaceAll(
+        found -> code.group("word") == null || names.contains(found.group()) ? "`$0`" : "$0");
+  }
+}

@@ -1,0 +1,210 @@
+package org.raftactors.examples.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Generates the reference of limits and exit codes from constants, defaults and the commands. */
+class LimitsPageTest {
+
+  /**
+   * Stands for a value: {@code {Class#CONSTANT}} for a number or duration, {@code {Class#CONSTANT
+   * bytes}} for a size, and {@code {setting}} for a default.
+   */
+  private static final Pattern VALUE = Pattern.compile("\\{([^}#]+)(?:#(\\w+)( bytes)?)?}");
+
+  private static final String PAGE =
+      """
+      # Limits and exit codes
+
+      Use this page to find out how large or how numerous something may be, what happens beyond that limit, and what the exit
+      code of a process means. The page is generated from the constants and defaults in the source code. If a row names a
+      setting, it gives the default, which you can change in the [configuration](configuration.md). The other limits are fixed.
+
+      ## Commands and results
+
+      | What | Limit | Beyond the limit |
+      |---|---|---|
+      | Size of a command or query | {raft-actors.partition.max-entry-bytes} (`max-entry-bytes`), which can be raised to {MessagePart#MAX_PAYLOAD_BYTES bytes} | The request is rejected with `TOO_LARGE`. |
+      | Size of a command while a node runs release 0.1.0 | 252 KiB, which fits one frame of Pekko's remoting | The command is rejected with `TOO_LARGE`. Larger results do not reach that node. |
+      | Size of a result that goes to another node | {MessagePart#MAX_PAYLOAD_BYTES bytes} | A write gets `RESULT_LOST`, and a read gets `answer-too-large`. |
+      | Large results on their way to other nodes | an eighth of the heap, and at most 128 MiB; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
+      | Size of one write to the store | {raft-actors.persistence.rocksdb.store.max-queued-bytes} (`max-queued-bytes`) | The store fails the write with `TOO_LARGE`. |
+      | Type name of a command | {hosted/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
+      | Deadline of a request | {RaftClient#LONGEST} | The deadline is shortened to the limit. |
+
+      ## Requests in progress
+
+      Beyond each of these limits, requests are rejected with `OVERLOADED`. [Overload](overload.md) explains what to do then.
+
+      | What | Limit | Setting |
+      |---|---|---|
+      | Requests of one client | {raft-actors.node.client.max-in-flight} | `max-in-flight` |
+      | Bytes of these requests | an eighth of the heap, and at most 64 MiB | `max-in-flight-bytes` |
+      | Expected waiting time of a write at its leader | {raft-actors.partition.max-queue-time} | `max-queue-time` |
+      | Writes of a partition that are not committed | {raft-actors.partition.max-uncommitted-bytes} | `max-uncommitted-bytes` |
+      | Committed entries of a partition that are not applied | {raft-actors.partition.max-apply-backlog-bytes} | `max-apply-backlog-bytes` |
+      | Waiting reads of a replica | {raft-actors.partition.max-pending-reads} | `max-pending-reads` |
+
+      ## Sessions, request ids, tickets and timers
+
+      These limits apply to each partition, unless the row says otherwise. [Bounds](sessions.md#bounds) explains them.
+
+      | What | Limit | Beyond the limit |
+      |---|---|---|
+      | Sessions | {HostedTable#MAX_LANES} | A new session is rejected with `OVERLOADED`. |
+      | Records of sessions from before a split or merge | {HostedTable#MAX_CLOSED_LANES} | The records nearest to expiry are dropped, and their open commands become `Unknown`. |
+      | Commands of one session in flight | {HostedTable#WINDOW} | Further commands wait in the client. |
+      | Request ids, including the calls for timers | {HostedTable#MAX_IDS} | A new id is rejected with `OVERLOADED`. |
+      | Tickets that are open or have a kept outcome | {HostedTable#MAX_TICKETS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new ticket is rejected with `OVERLOADED`. |
+      | Pending timers | {HostedTable#MAX_TIMERS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new timer is rejected with `OVERLOADED`. |
+      | Heap for all of these on one node | a quarter of the heap (`raft-actors.tables.memory`) | New requests are rejected, and retries are still answered. |
+      | Results that are kept for retries | {raft-actors.partition.kept-results-bytes} (`kept-results-bytes`), and an eighth of the heap on one node (`raft-actors.kept-results.memory`) | Large and old results are dropped, and a retry gets `Unknown(RESULT_LOST)`. |
+      | Time to live of a ticket | {HostedRequests#LONGEST_TICKET} | The call is refused. |
+
+      ## Streams
+
+      | What | Limit |
+      |---|---|
+      | Readers of one replica's log | {raft-actors.partition.log-readers} (`log-readers`) |
+      | Log that is kept for lagging readers | {raft-actors.partition.log-kept-for-readers-bytes} (`log-kept-for-readers-bytes`) |
+      | Time for which a reader can hold the log | {ReadLog#LONGEST_HOLD} |
+      | Name of a reader | {ReadLog#LONGEST_NAME} characters |
+
+      ## Nodes and partitions
+
+      | What | Limit |
+      |---|---|
+      | Nodes that a cluster has ever had, including those that have left | {NodeRules#MOST_NODES} |
+      | Host name or zone of a node | {NodeRules#LONGEST_TEXT} characters |
+      | Partitions of a new cluster | {SystemMachine#MOST_INITIAL_PARTITIONS} |
+      | Partitions at one time | {PartitionRules#MOST_PARTITIONS} |
+      | Name of a partition | {PartitionRules#LONGEST_NAME} characters |
+      | Replication factor | {SettingRules#HIGHEST_FACTOR} |
+      | Size of a partition that is merged into another partition | {raft-actors.reshaping.merge-max-bytes} (`merge-max-bytes`) |
+      | Partitions up to which every replica has its own [metrics](metrics.md) | {ReplicaMeters#ALL_METERED} |
+      | Free disk space below which leaders reject writes with `NO_SPACE` | {raft-actors.persistence.rocksdb.store.min-free-disk} (`min-free-disk`) |
+
+      These are the limits that the code enforces. [Many partitions](partitions.md) and [Speed](speed.md) say what was measured.
+
+      ## Connections between nodes
+
+      A connection is *new* until it has sent its first message. [Limits of the ports](security.md#limits-of-the-ports) explains
+      what happens at each limit.
+
+      | What | Pekko's remoting | Replication links |
+      |---|---|---|
+      | New connections | {RemotingConnections#MAX_NEW}, and at most 2 for each MiB of heap | {LinkLoop#MAX_GUESTS} |
+      | Time for a new connection | {pekko.remote.artery.advanced.handshake-timeout} (`handshake-timeout`) | 5 s |
+      | Other incoming connections | {RemotingConnections#MAX_ESTABLISHED}, and at most 4 for each MiB of heap | 1,024, and at most 1 for each 2 MiB of heap |
+      | Length of a frame | {RemotingGate#LEAST_FRAME_LIMIT bytes}, or the largest frame size that is configured for remoting | {LinkSettings#LEAST_FRAME_LIMIT bytes}, or remoting's `maximum-frame-size` if that is larger |
+      | Unfinished frames of all connections | an eighth of the heap, but at least 8 MiB and four frames of the largest configured size | an eighth of the heap, but at least one frame |
+
+      ## The key-value service
+
+      [Limits of the HTTP port](start.md#limits-of-the-http-port) adds the limits on the server's memory and idle connections.
+
+      | What | Limit | Beyond the limit |
+      |---|---|---|
+      | Key | {kv.max-key-bytes} of UTF-8 (`kv.max-key-bytes`) | 413 |
+      | Value, or both values of a compare-and-set together | 2 MiB (`kv.max-value-bytes`) | 413 |
+      | Request target | 8 KiB (`max-uri-length`) | 413 |
+      | Headers | {LimitedHeaders#MAX_FIELDS} fields and {KvServer#MAX_HEADERS_BYTES bytes} | 431 |
+      | `Idempotency-Key` | {IdempotencyKey#MAX_LENGTH} characters | 400 |
+      | Body of `add` | {AddRequest#MAX_BYTES bytes} | 413 |
+      | Connections | {pekko.http.server.max-connections} (`max-connections`), one for each 192 KiB of heap, and half of the file descriptors | Further clients wait, including health checks. |
+      | Time for each MiB of a body | {kv.body-timeout} (`kv.body-timeout`) | 400, or 503 if the body is one of several above 4 KiB |
+      | Time for an answer | {kv.request-timeout} (`kv.request-timeout`) | 504 for a write, and 503 for a read |
+
+      ## Exit codes of a node
+
+      These codes apply to a service that includes `raft-node.conf`. The example `kv-node` has [its own table](#kv-node).
+
+      | Code | Meaning | What a supervisor should do |
+      |---|---|---|
+      | 0, 143 | A signal has stopped the node in an orderly way. | Nothing. |
+      | 1 | `ActorSystem.create` threw in `main`. Remoting cannot listen, because the port is in use or the host name does not belong to this machine. | Restart the node. |
+      | {REASONS."org.raftactors.cluster.RaftNode$NotStarted".exit-code} | The start failed for a cause that may pass, such as a store that is still locked or an I/O error. | Restart the node. |
+      | {REASONS."org.apache.pekko.actor.CoordinatedShutdown$ClusterDowningReason$".exit-code} | The node was downed in the Pekko cluster. | Restart the node. |
+      | {REASONS."org.raftactors.cluster.RaftNode$OtherCluster".exit-code} | The node is in another Pekko cluster than the other nodes. | Restart the node. |
+      | {REASONS."org.raftactors.cluster.RaftNode$Refused".exit-code} | The node has a wrong setting, an unusable directory, damaged data, data of an unknown format or another node's data. Or the node has left the cluster, or a [recovery](recovery.md) has declared it lost. | Do not restart the node before you have resolved the cause, which the log names. |
+
+      The node ends the process itself, unless the application does so first or starts another node. A test that expects a node
+      to be refused must switch `exit-jvm` off for `RaftNode$Refused` in `pekko.coordinated-shutdown.reason-overrides`.
+
+      ## Exit codes of the commands
+
+      [Commands](commands.md) describes these scripts. `kv-admin explain` ends with 0 whatever it finds. `kv-admin ready` ends
+      with 1 if the cluster is not ready. `kv-admin standby status` ends with 1 if there is no good copy, or if the copy is older
+      than `--max-age` or dated more than a minute in the future.
+      """
+          .replace("REASONS", "pekko.coordinated-shutdown.reason-overrides");
+
+  @Test
+  void page_showsTheValuesOfTheCode() throws Exception {
+    Config defaults =
+        ConfigFactory.parseFile(Sources.only("resources/application\\.conf").toFile())
+            .withoutPath("raft-actors")
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve();
+    StringBuilder page = new StringBuilder();
+    Matcher value = VALUE.matcher(PAGE);
+    while (value.find()) {
+      String text =
+          value.group(2) == null
+              ? setting(defaults.getString(value.group(1)))
+              : constant(value.group(1), value.group(2), value.group(3) != null);
+      value.appendReplacement(page, text);
+    }
+    ReferencePage.check("limits.md", getClass(), value.appendTail(page) + exitCodesOfCommands());
+  }
+
+  private static String setting(String text) {
+    return text.matches("\\d+")
+        ? number(Long.parseLong(text))
+        : text.replaceFirst("(\\d)([a-z])", "$1 $2");
+  }
+
+  private static String constant(String type, String name, boolean isSize) throws Exception {
+    Field field = Sources.type(type).getDeclaredField(name);
+    field.setAccessible(true);
+    if (field.get(null) instanceof Duration time) {
+      assertThat(time).as(name).isEqualTo(Duration.ofDays(time.toDays()));
+      return time.toDays() + (time.toDays() == 1 ? " day" : " days");
+    }
+    long value = field.getLong(null);
+    if (!isSize) {
+      return number(value);
+    }
+    assertThat(value % 1024).as(name).isZero();
+    return value % (1 << 20) == 0 ? (value >> 20) + " MiB" : (value >> 10) + " KiB";
+  }
+
+  private static String number(long value) {
+    return String.format(Locale.ROOT, "%,d", value);
+  }
+
+  /** Copies the tables that {@code CommandsPageTest} generates from the help of the commands. */
+  private static String exitCodesOfCommands() throws IOException {
+    String commands = Files.readString(ReferencePage.project().resolve("src-docs/commands.md"));
+    Pattern table = Pattern.compile("\\| Exit status .*\n(\\|.*\n)+");
+    StringBuilder text = new StringBuilder();
+    for (String section : commands.split("\n## ", -1)) {
+      Matcher codes = table.matcher(section);
+      if (codes.find()) {
+        text.append("\n### " + section.substring(0, section.indexOf('\n')) + "\n\n");
+        text.append(codes.group());
+      }
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,204 @@
+package org.raftactors.examples.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.raftactors.admin.auth.Access;
+
+/**
+ * Generates the reference of HTTP routes. The routes must be those that the sources declare, and
+ * the role of each route comes from the rule that the server applies.
+ */
+class RoutesPageTest {
+
+  private static final Map<String, String> MOUNTED_BELOW =
+      Map.of(
+          "NodeRoutes.java", "/cluster",
+          "PartitionRoutes.java", "/cluster",
+          "KvRoutes.java", "/kv");
+
+  /** A line of {@link #PAGE} that describes a route: method and path, parameters, and the rest. */
+  private static final Pattern ROUTE = Pattern.compile("(?m)^([A-Z]+) (/\\S*) \\|(.*?)\\|(.*)$");
+
+  private static final String HEADER =
+      "| Route | Parameters | Role | Effect | Statuses |\n|---|---|---|---|---|";
+
+  private static final String PAGE =
+      """
+      # HTTP routes
+
+      Use this page to look up an HTTP route, its parameters, the access token that it needs, and the statuses of its answers.
+      The page is generated, and a test compares its routes and roles with the source code.
+
+      The key-value service serves all of these routes. Your own service gets the routes for operators from `AdminRoutes.of`,
+      and the status page from `AdminRoutes.page`. [HTTP for operators](operating.md#http-for-operators) shows how to serve them.
+
+      ## Rules for all routes
+
+      Parameters go into the query string, also for `POST`. A parameter in square brackets is optional. Answers are JSON unless
+      the table says otherwise. An error has the field `error`, and also `message`, `reason` or both.
+
+      The column *Role* names the lowest role that an [access token](security.md#tokens) must have. The roles are `monitor`,
+      `read`, `write` and `admin`, and each role includes the roles before it. Send the token as `Authorization: Bearer TOKEN`.
+      **A server without tokens lets every caller use every route.**
+
+      These statuses have the same meaning on all routes. The tables do not repeat 400, 401 and 403.
+
+      | Status | Meaning |
+      |---|---|
+      | 400 | A parameter or the body is missing or wrong. The message says which. |
+      | 401 | The request has no known access token. Nothing was done. |
+      | 403 | The token's role is too low, or the request came from a [foreign web page](security.md#browsers-and-servers-without-tokens). Nothing was done. |
+      | 503 | Nothing was done, or a health check has failed. A proxy may also answer 503, and then the outcome is unknown. |
+      | 504 | It is unknown whether the request has taken effect. |
+
+      ## Health checks
+
+      HEADER
+      GET /health/live | | Says whether the node is [live](operating.md#health). | 200, or 503 with the `problems`
+      GET /health/ready | | Says whether the node's replicas know a leader and have caught up. | 200, or 503 with the `problems`
+      GET /health/leader | `partition` | Says whether this node leads the partition and serves its requests. | 200 at the leader, otherwise 503
+      GET /cluster/ready | [`without`] | Says whether every partition has a majority that has caught up. The nodes in `without`, such as `n1,n2`, do not count. | 200, or 503 with the `problems`
+
+      ## Looking at the cluster
+
+      HEADER
+      GET /cluster/explain | | Returns the [findings](explain.md) about the whole cluster. | 200 whatever it finds; 503 if the node cannot answer
+      GET /raft/partitions/{id}/explain | | Returns the findings about one partition. | 200 whatever it finds; 404 for an unknown partition; 503 if the node cannot answer
+      GET /cluster/nodes | | Lists all [nodes](nodes.md) and the state of their replicas. | 200; 503 before the node has started
+      GET /cluster/members | | Shows the Pekko cluster as this node sees it. | 200
+      GET /cluster/partitions | [`key`], [`status`] | Lists the partitions with their key ranges, replicas and plans. With `key`, it lists only the partition of that key. `status=true` adds leader, size and load. | 200, with `confirmed` false if the list may be outdated
+      GET /cluster/balance | | Lists the open plans, the coming moves with their reasons, and the changes that have to wait. | 200; 503 if the node cannot answer
+      GET /cluster/plans/{id} | | Returns the stage or the outcome of a plan. | [those of a plan](#changing-partitions); 404 if this node has not heard of the plan
+
+      ## The data of one node
+
+      HEADER
+      GET /raft/partitions | | Lists the replicas on this node. | 200; 503 if the replicas do not answer
+      GET /raft/storage | | Reports the known damage of this node's data, and the progress of a scrub. | 200; 503 before the node has a store
+      POST /raft/scrub | | Starts a scrub, which reads all data of this node to look for damage. | 202; 503 before the node has a store
+      POST /raft/snapshot | `partition` | Takes a snapshot of this node's replica. The answer has `taken`, `name`, `index`, `term`, `sizeBytes` and `hash`. | 200; 404 if this node has no replica; 500 if snapshots fail or are not supported; 503 if a retry may help; 504
+      GET /raft/backup | | Streams a [backup](backup.md) of all partitions as binary data. A later failure is recorded at the end of the stream. | 200; 503 if the backup cannot begin
+
+      ## Changing nodes and cluster settings
+
+      These routes answer 200 once the cluster has accepted the request, and 409 with `reason` and `message` if the cluster
+      refuses it. They answer 503 if the node that you asked cannot pass the request on. After a 504, send the request again.
+
+      HEADER
+      POST /cluster/leave | `node`, [`force`] | Moves the node's replicas away, and [removes the node](nodes.md). With `force=true`, the node leaves even if the partitions have fewer replicas afterwards. | 200, 409, 503, 504
+      POST /cluster/stay | `node` | Cancels the departure of a node that is leaving. | 200, 409, 503, 504
+      POST /cluster/drain | `node` | Makes the node hand over its leaderships and lead no partition. | 200, 409, 503, 504
+      POST /cluster/undrain | `node` | Lets a drained node lead partitions again. | 200, 409, 503, 504
+      POST /cluster/replicate | `factor` | Sets the cluster's replication factor, which is the number of voters of a partition. | 200, 409, 503, 504
+      POST /cluster/balance | [`enabled`] | Lets balancing move all partitions again. `enabled=false` stops balancing. | 200, 409, 503, 504
+
+      ## Changing partitions
+
+      The cluster carries out such a change as a *plan*, which [Splitting, merging and moving partitions](elastic.md) explains.
+      A route answers as soon as the cluster has decided. With `wait=true`, it waits up to 25 s for the end of the plan. Write a
+      partition as `3` or `p3`, and a position in the key space as 16 hexadecimal digits.
+
+      HEADER
+      POST /cluster/split | `partition` and [`at`], or `key`; [`wait`] | Makes the upper half of the range a new partition on the same nodes. With `at` or `key`, the new partition begins at that position or key. | see below
+      POST /cluster/merge | `partition`, `with`, [`wait`] | Merges two neighbouring partitions. The partition with the lower id takes over the other partition. | see below
+      POST /cluster/move | `partition`, `from`, `to`, [`wait`] | Moves a replica from one node to another. Balancing then leaves the partition alone, by default for an hour. | see below
+      POST /cluster/create | `name`, [`factor`], [`wait`] | Creates a named partition, which has no key range. | see below
+      POST /cluster/remove | `name`, [`wait`] | Deletes a named partition with its data. | see below
+      POST /cluster/replicate-partition | `partition`, `factor`, [`wait`] | Sets the replication factor of one partition. With `factor=0`, the cluster's factor applies again. | see below
+      POST /cluster/cancel | `plan`, [`wait`] | Gives up a split, merge or removal that still waits, or a move whose new replica does not vote yet. | see below
+
+      | Status | Meaning |
+      |---|---|
+      | 200 | The change is complete. The answer names the new partition of a split, or the survivor of a merge. |
+      | 202 | The plan is stored durably, and is in progress. |
+      | 409 `refused` | The cluster has [refused the request](elastic.md#if-a-request-is-refused), and no partition was changed. |
+      | 409 `given-up` | The plan has ended without effect. The message gives the cause. |
+      | 503 | This node has not started, or reaches no majority. Ask another node. |
+      | 504 | The request may have been granted. List the partitions to find out. |
+
+      A retry has no further effect, **except for a split without `at` or `key`**, which splits the lower half again.
+
+      ## The status page
+
+      The files of the [status page](troubleshooting.md#the-status-page) hold no data. The browser fetches the data from the
+      routes above.
+
+      HEADER
+      GET / | | Returns the page as HTML. | 200
+      GET /ui/page.js | | Returns a script of the page. | 200
+      GET /ui/views.js | | Returns a script of the page. | 200
+      GET /ui/dom.js | | Returns a script of the page. | 200
+      GET /ui/page.css | | Returns the style sheet of the page. | 200
+      GET /ui/icon.svg | | Returns the icon of the page. | 200
+
+      ## The key-value service
+
+      Only the example service has these routes, and any node answers for any key. The service also answers `HEAD` wherever it
+      answers `GET`. [Its interface](start.md#the-interface-of-the-key-value-service) explains the read levels, the conditional
+      headers and the header `Idempotency-Key`.
+
+      HEADER
+      GET /kv/{key} | [`level`], [`token`], [`maxLagMs`] | Returns the raw value, with the headers `Raft-Token`, `Kv-Index` and `Kv-Version`. `level` is `linearizable` (the default), `lease`, `at-least` with a log `token`, or `stale` with an optional `maxLagMs`. | 200; 404 if the key is absent; 304 or 412 for a condition; 503
+      PUT /kv/{key} | | Stores the body as the value. The answer has `index`, `term`, `partition` and `version`. | 200, and those of a write
+      DELETE /kv/{key} | | Deletes the key. The answer has `index`, `term`, `partition` and `deleted`. | 200, and those of a write
+      POST /kv/{key}/cas | | Compares and sets the value. The body is `{"expect": string or null, "update": string}`. The answer has `swapped` and `actual`. | 200; 409 if the stored value is not UTF-8; and those of a write
+      POST /kv/{key}/add | | Adds to a decimal value. The body is `{"by": whole number}`. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
+      GET /kv-digest | `partition` | Returns a hash of one replica's state. | 200, 503
+      GET /metrics | | Returns the [metrics](metrics.md) in the text format of Prometheus. | 200
+
+      Any request can get 413 or 431 if it exceeds a [limit](limits.md#the-key-value-service). A write can also get these statuses:
+
+      | Status | Meaning |
+      |---|---|
+      | 410 | The write was applied, but its result is lost. Do not send it again. |
+      | 412 | A condition does not allow the write. Nothing has changed. |
+      | 422 | The `Idempotency-Key` was used for another request to this key. |
+      | 503 with `"error":"rejected"` | This attempt never takes effect. |
+      | 504, and any other 5xx | The write may have happened. |
+      """;
+
+  @Test
+  void page_describesEveryRoute() throws Exception {
+    List<String> declared = new ArrayList<>();
+    StringBuilder sources = new StringBuilder();
+    for (Path file : Sources.matching("(admin/http|examples/(kv|metrics))/(?!Chaos)\\w+\\.java")) {
+      String source = Files.readString(file);
+      sources.append(source);
+      if (source.contains("javadsl.server.")) {
+        String base = MOUNTED_BELOW.getOrDefault(file.getFileName().toString(), "");
+        declared.addAll(RouteScanner.routes(source, base));
+      }
+    }
+    List<String> described = new ArrayList<>();
+    StringBuilder page = new StringBuilder();
+    Matcher route = ROUTE.matcher(PAGE.replace("HEADER", HEADER));
+    while (route.find()) {
+      described.add(route.group(1) + " " + route.group(2).replaceAll("\\{\\w+}", "{}"));
+      assertThat(Pattern.compile("`(\\w+)`").matcher(route.group(3)).results())
+          .allMatch(name -> sources.indexOf('"' + name.group(1) + '"') >= 0, "is in the sources");
+      route.appendReplacement(page, Matcher.quoteReplacement(row(route)));
+    }
+    assertThat(described).as("described routes").containsExactlyInAnyOrderElementsOf(declared);
+    ReferencePage.check("http-routes.md", getClass(), route.appendTail(page).toString());
+  }
+
+  private static String row(Matcher route) throws Exception {
+    Method rule = Sources.type("KvAccess").getDeclaredMethod("needed", String.class, String.class);
+    rule.setAccessible(true);
+    Access access = (Access) rule.invoke(null, route.group(1), route.group(2));
+    String role =
+        access == Access.PUBLIC ? "none" : "`" + access.name().toLowerCase(Locale.ROOT) + "`";
+    return "| `%s %s` |%s| %s |%s |"
+        .formatted(route.group(1), route.group(2), route.group(3), role, route.group(4));
+  }
+}
