@@ -8,6 +8,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.util.Hashes;
 
 /** The {@link ApplyContext} of one entry after the other. */
 public final class EntryContext implements ApplyContext {
@@ -84,9 +85,6 @@ public final class EntryContext implements ApplyContext {
   }
 
   private static long mix(long value) {
-    long h = value + 0x9e3779b97f4a7c15L;
-    h = (h ^ (h >>> 30)) * 0xbf58476d1ce4e5b9L;
-    h = (h ^ (h >>> 27)) * 0x94d049bb133111ebL;
-    return h ^ (h >>> 31);
+    return Hashes.splitMix(value + Hashes.GOLDEN_GAMMA);
   }
 }

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -16,6 +15,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.process.Stages;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.HostedState;
@@ -298,10 +298,9 @@ record RecoveredStateMachine<C, Q, R>(
 
   /** Turns the failure of a future into the exception that ends this replica. */
   static RuntimeException failureOf(String label, @Nullable Throwable failure) {
-    Throwable cause = failure == null ? new IllegalStateException("no outcome") : failure;
-    if (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause =
+        Objects.requireNonNullElseGet(
+            Stages.cause(failure), () -> new IllegalStateException("no outcome"));
     return cause instanceof RuntimeException known
         ? known
         : StateMachineFailure.redacted(label + " cannot restore its state machine", cause);

@@ -2,13 +2,10 @@ package org.raftactors.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +14,7 @@ import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.UnusableSnapshotException;
+import org.raftactors.util.PosixFiles;
 
 /**
  * Backups as files. Everything here blocks, and reads or writes a backup of any size through one
@@ -186,11 +184,6 @@ public final class BackupFile {
    * @throws IOException if that fails
    */
   public static void syncDirectory(@Nullable Path directory) throws IOException {
-    if (directory != null
-        && FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
-    }
+    PosixFiles.syncDirectory(directory);
   }
 }

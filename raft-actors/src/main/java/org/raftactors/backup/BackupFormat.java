@@ -3,8 +3,6 @@ package org.raftactors.backup;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
 /**
@@ -106,13 +104,5 @@ final class BackupFormat {
     crc.update(allocate(12).putInt(headerCheck).putLong(number).flip());
     crc.update(bytes.duplicate());
     return (int) crc.getValue();
-  }
-
-  static MessageDigest newHash() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-256", e);
-    }
   }
 }

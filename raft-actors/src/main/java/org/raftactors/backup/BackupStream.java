@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.util.Hashes;
 
 /**
  * Produces a backup as it is read, with no more than one buffer in memory. The snapshot of a
@@ -37,7 +38,7 @@ public final class BackupStream extends InputStream {
   private final BackupSelection source;
   private final long silenceMillis;
   private final Map<PartitionId, Long> lastSections = new HashMap<>();
-  private final MessageDigest hash = BackupFormat.newHash();
+  private final MessageDigest hash = Hashes.sha256();
   private final int headerCheck;
   private ByteBuffer frame;
   private @Nullable CompletableFuture<Optional<BackupSelection.Taken>> awaited;

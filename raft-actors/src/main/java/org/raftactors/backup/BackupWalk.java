@@ -20,6 +20,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.util.Hashes;
 
 /**
  * Reads a backup from its first byte to its last and checks all of it. A snapshot must be read to
@@ -31,7 +32,7 @@ final class BackupWalk implements Closeable {
   private final Path file;
   private final FileChannel channel;
   private final long size;
-  private final MessageDigest hash = BackupFormat.newHash();
+  private final MessageDigest hash = Hashes.sha256();
   private String clusterId = "";
   private long createdAtMillis;
   private int partitions;

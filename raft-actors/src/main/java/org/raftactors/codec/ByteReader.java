@@ -3,7 +3,7 @@ package org.raftactors.codec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
+import org.raftactors.core.log.Payload;
 
 /**
  * Reads one message, little-endian, from an array that belongs to it. Every length and count is
@@ -133,10 +133,8 @@ final class ByteReader {
 
   /** Compares the checksum that stands here with everything before it. */
   void checkHeader() {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, buffer.position());
-    int stored = getInt();
-    if (stored != (int) crc.getValue()) {
+    int expected = Payload.checksum(bytes, 0, buffer.position());
+    if (getInt() != expected) {
       throw malformed("its checksum does not fit");
     }
   }
@@ -147,9 +145,7 @@ final class ByteReader {
     if (length < 0) {
       return false;
     }
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return buffer.getInt(length) == (int) crc.getValue();
+    return buffer.getInt(length) == Payload.checksum(bytes, 0, length);
   }
 
   DecodeException malformed(String problem) {

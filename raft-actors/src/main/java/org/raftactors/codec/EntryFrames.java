@@ -3,11 +3,11 @@ package org.raftactors.codec;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
+import org.raftactors.util.Hashes;
 
 /**
  * Log entries in a row, the same bytes on the wire and in the journal. Each is a frame: payload
@@ -96,7 +96,8 @@ final class EntryFrames {
     }
     int offset = in.position();
     in.skip(length);
-    Payload payload = new Payload(in.array(), offset, length, checksum(in, offset, length));
+    Payload payload =
+        new Payload(in.array(), offset, length, Payload.checksum(in.array(), offset, length));
     LogEntry entry = new LogEntry(index, term, timestamp, kind, payload);
     if ((payload.crc32c() ^ headerHash(entry, length)) != check) {
       throw in.malformed("the check of entry " + index + " does not fit");
@@ -108,12 +109,6 @@ final class EntryFrames {
     return entry;
   }
 
-  private static int checksum(ByteReader in, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(in.array(), offset, length);
-    return (int) crc.getValue();
-  }
-
   private static EntryKind kind(ByteReader in) {
     int code = in.getByte() & 0xff;
     if (code >= KINDS.length) {
@@ -123,19 +118,11 @@ final class EntryFrames {
   }
 
   private static int headerHash(LogEntry entry, int length) {
-    long hash = mix(entry.index());
-    hash = mix(hash ^ entry.term());
-    hash = mix(hash ^ entry.timestampMillis());
-    hash = mix(hash ^ ((long) entry.kind().code() << 32) ^ length);
+    long hash = Hashes.murmur(entry.index());
+    hash = Hashes.murmur(hash ^ entry.term());
+    hash = Hashes.murmur(hash ^ entry.timestampMillis());
+    hash = Hashes.murmur(hash ^ ((long) entry.kind().code() << 32) ^ length);
     return (int) (hash ^ (hash >>> 32));
-  }
-
-  /** The finalizer of MurmurHash3: every bit in moves half of the bits out. */
-  static long mix(long value) {
-    long h = value + 0x9e3779b97f4a7c15L; // so that zero does not stay zero
-    h = (h ^ (h >>> 33)) * 0xff51afd7ed558ccdL;
-    h = (h ^ (h >>> 33)) * 0xc4ceb9fe1a85ec53L;
-    return h ^ (h >>> 33);
   }
 
   private static EntryKind[] kindsByCode() {

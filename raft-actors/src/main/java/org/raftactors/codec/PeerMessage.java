@@ -10,6 +10,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.VoteResponse;
+import org.raftactors.util.Hashes;
 
 /**
  * The envelope of everything that one replica says to another. It names both ends, so that a
@@ -108,6 +109,6 @@ public record PeerMessage(
     for (byte b : clusterId.getBytes(StandardCharsets.UTF_8)) {
       hash = (hash ^ (b & 0xff)) * 0x100000001b3L;
     }
-    return EntryFrames.mix(hash ^ EntryFrames.mix(partition.value()));
+    return Hashes.murmur(hash ^ Hashes.murmur(partition.value()));
   }
 }

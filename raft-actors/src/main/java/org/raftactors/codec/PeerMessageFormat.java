@@ -96,7 +96,7 @@ final class PeerMessageFormat {
     out.putText(direct == null ? "" : refs.toText(direct));
     putLink(out, envelope.link());
     if (message instanceof AppendRequest append) {
-      putPosition(out, append.previous());
+      Fields.putPosition(out, append.previous());
       out.putLong(append.leaderCommit());
       out.putInt(append.entries().size());
       out.putHeaderChecksum();
@@ -179,7 +179,7 @@ final class PeerMessageFormat {
       out.putLong(accepted.matchIndex());
     } else if (message instanceof AppendRejected rejected) {
       out.putLong(rejected.previousIndex());
-      putPosition(out, rejected.hint());
+      Fields.putPosition(out, rejected.hint());
       out.putLong(rejected.lastIndex());
     } else if (message instanceof Heartbeat heartbeat) {
       out.putLong(heartbeat.leaderCommit());
@@ -192,11 +192,11 @@ final class PeerMessageFormat {
       out.putLong(response.readId());
       out.putLong(response.readIndex());
     } else if (message instanceof PreVoteRequest request) {
-      putPosition(out, request.last());
+      Fields.putPosition(out, request.last());
     } else if (message instanceof PreVoteResponse response) {
       out.putByte(response.granted() ? 1 : 0);
     } else if (message instanceof VoteRequest request) {
-      putPosition(out, request.last());
+      Fields.putPosition(out, request.last());
       out.putByte(request.leadershipTransfer() ? 1 : 0);
     } else if (message instanceof VoteResponse response) {
       out.putByte(response.granted() ? 1 : 0);
@@ -315,7 +315,7 @@ final class PeerMessageFormat {
   }
 
   private static AppendRequest readAppend(ByteReader in, long term) {
-    LogPosition previous = getPosition(in);
+    LogPosition previous = Fields.getPosition(in);
     long leaderCommit = in.getLongAtLeast(0, "leader's commit index");
     int count = in.getInt();
     in.checkHeader();
@@ -348,15 +348,16 @@ final class PeerMessageFormat {
   private static RaftMessage readFields(ByteReader in, int type, long term) {
     return switch (type) {
       case APPEND_ACCEPTED -> new AppendAccepted(term, getIndex(in));
-      case APPEND_REJECTED -> new AppendRejected(term, getIndex(in), getPosition(in), getIndex(in));
+      case APPEND_REJECTED ->
+          new AppendRejected(term, getIndex(in), Fields.getPosition(in), getIndex(in));
       case HEARTBEAT -> new Heartbeat(term, getIndex(in), in.getLong());
       case HEARTBEAT_ACK -> new HeartbeatAck(term, in.getLong());
       case READ_INDEX_REQUEST -> new ReadIndexRequest(term, in.getLong());
       case READ_INDEX_RESPONSE ->
           new ReadIndexResponse(term, in.getLong(), in.getLongAtLeast(-1, "read index"));
-      case PRE_VOTE_REQUEST -> new PreVoteRequest(term, getPosition(in));
+      case PRE_VOTE_REQUEST -> new PreVoteRequest(term, Fields.getPosition(in));
       case PRE_VOTE_RESPONSE -> new PreVoteResponse(term, in.getBoolean());
-      case VOTE_REQUEST -> new VoteRequest(term, getPosition(in), in.getBoolean());
+      case VOTE_REQUEST -> new VoteRequest(term, Fields.getPosition(in), in.getBoolean());
       case VOTE_RESPONSE -> new VoteResponse(term, in.getBoolean());
       case TIMEOUT_NOW -> new TimeoutNow(term);
       case SNAPSHOT_REQUEST -> new SnapshotRequest(term, getIndex(in));
@@ -369,14 +370,6 @@ final class PeerMessageFormat {
               ? new UnknownTypeException(type)
               : in.malformed("unknown type of message " + type);
     };
-  }
-
-  private static void putPosition(ByteWriter out, LogPosition position) {
-    Fields.putPosition(out, position);
-  }
-
-  private static LogPosition getPosition(ByteReader in) {
-    return Fields.getPosition(in);
   }
 
   private static long getIndex(ByteReader in) {

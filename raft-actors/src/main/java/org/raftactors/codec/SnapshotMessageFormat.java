@@ -1,7 +1,6 @@
 package org.raftactors.codec;
 
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
@@ -134,9 +133,7 @@ final class SnapshotMessageFormat {
     }
     int start = in.position();
     in.skip(length);
-    CRC32C crc = new CRC32C();
-    crc.update(in.array(), start, length);
-    if ((int) crc.getValue() != check) {
+    if (Payload.checksum(in.array(), start, length) != check) {
       throw in.malformed("the checksum of the chunk at " + offset + " does not fit");
     }
     return new SnapshotMessage.Chunk(file, offset, new Payload(in.array(), start, length, check));

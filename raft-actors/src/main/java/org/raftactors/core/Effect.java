@@ -143,14 +143,4 @@ public sealed interface Effect {
    * RaftCore#distrustEnd}. Not before that was called.
    */
   record CaughtUp() implements Effect {}
-
-  /** A list that steps add to. */
-  interface Sink {
-    /**
-     * Adds one.
-     *
-     * @param effect to be executed after the step
-     */
-    void add(Effect effect);
-  }
 }

@@ -145,7 +145,7 @@ final class LinkLoop implements Runnable {
   }
 
   /** A socket did not take all. Called by the one who writes. */
-  void resumeWhenWritable(OutboundLink link, Connection connection) {
+  void resumeWhenWritable(Connection connection) {
     submit(
         () -> {
           SelectionKey key = connection.channel().keyFor(selector);

@@ -198,7 +198,7 @@ final class OutboundLink implements ReplicaLinks.Link {
     while (!connection.pending.isEmpty() && connection.writing.compareAndSet(false, true)) {
       try {
         if (!writeAll(connection)) {
-          loop.resumeWhenWritable(this, connection);
+          loop.resumeWhenWritable(connection);
           return; // which goes on as the one who writes
         }
       } catch (IOException e) {

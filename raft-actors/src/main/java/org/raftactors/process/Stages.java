@@ -1,8 +1,10 @@
 package org.raftactors.process;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Internal, and not part of the API. Keeps the stages that Pekko returns off the common pool. */
 public final class Stages {
@@ -32,5 +34,12 @@ public final class Stages {
             },
             executor);
     return copy;
+  }
+
+  /** Returns the failure of a stage without the wrapper that a dependent stage puts around it. */
+  public static @Nullable Throwable cause(@Nullable Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
   }
 }

@@ -5,6 +5,7 @@ import java.util.zip.CRC32C;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.util.Hashes;
 
 /**
  * A running hash over everything that a replica has applied: index, term, kind and bytes of each
@@ -68,10 +69,10 @@ public final class AppliedDigest {
       known = false;
       return false;
     }
-    long hash = mix(value ^ entry.index());
-    hash = mix(hash ^ entry.term());
-    hash = mix(hash ^ ((long) entry.kind().code() << 32) ^ payload.length());
-    value = mix(hash ^ (checksum & 0xffffffffL));
+    long hash = Hashes.murmur(value ^ entry.index());
+    hash = Hashes.murmur(hash ^ entry.term());
+    hash = Hashes.murmur(hash ^ ((long) entry.kind().code() << 32) ^ payload.length());
+    value = Hashes.murmur(hash ^ (checksum & 0xffffffffL));
     return true;
   }
 
@@ -82,13 +83,5 @@ public final class AppliedDigest {
    */
   public OptionalLong value() {
     return known ? OptionalLong.of(value) : OptionalLong.empty();
-  }
-
-  /** The finalizer of MurmurHash3: every bit in moves half of the bits out. */
-  private static long mix(long bits) {
-    long h = bits + 0x9e3779b97f4a7c15L; // so that zero does not stay zero
-    h = (h ^ (h >>> 33)) * 0xff51afd7ed558ccdL;
-    h = (h ^ (h >>> 33)) * 0xc4ceb9fe1a85ec53L;
-    return h ^ (h >>> 33);
   }
 }

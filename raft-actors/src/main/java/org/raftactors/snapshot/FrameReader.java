@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
+import org.raftactors.util.Hashes;
 
 /**
  * Reads a snapshot frame by frame and hands out nothing that is not checked. Holds one frame.
@@ -23,7 +24,7 @@ final class FrameReader {
   private final SnapshotHeader header;
   private final int headerCheck;
   private final boolean hosted;
-  private final MessageDigest hash = SnapshotFormat.newHash();
+  private final MessageDigest hash = Hashes.sha256();
   private ByteBuffer data = SnapshotFormat.allocate(0);
   private long position;
   private long chunks;

@@ -5,38 +5,24 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileStore;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.util.PosixFiles;
 
 /** The machine's file system, for one directory. */
 final class RealFiles implements FileOperations {
 
-  private static final boolean POSIX =
-      FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-
   /** Looked up once, since that reads the table of mounts; asking it is a single system call. */
   private volatile @Nullable FileStore fileStore;
-
-  private static FileAttribute<?>[] ownerOnly(String permissions) {
-    if (!POSIX) {
-      return new FileAttribute<?>[0];
-    }
-    Set<PosixFilePermission> set = PosixFilePermissions.fromString(permissions);
-    return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(set)};
-  }
 
   @Override
   public void createDirectories(Path directory) throws IOException {
@@ -48,11 +34,8 @@ final class RealFiles implements FileOperations {
     }
     for (Path each : missing) {
       // Several replicas of a node may do this at once.
-      Files.createDirectories(each, ownerOnly("rwx------"));
-      Path parent = each.getParent();
-      if (parent != null) {
-        syncDirectory(parent);
-      }
+      Files.createDirectories(each, PosixFiles.permissions("rwx------"));
+      PosixFiles.syncDirectory(each.getParent());
     }
   }
 
@@ -77,7 +60,7 @@ final class RealFiles implements FileOperations {
                 StandardOpenOption.WRITE,
                 StandardOpenOption.CREATE,
                 LinkOption.NOFOLLOW_LINKS),
-            ownerOnly("rw-------"));
+            PosixFiles.permissions("rw-------"));
     try {
       if (channel.tryLock() != null) {
         return new Channel(channel);
@@ -119,12 +102,7 @@ final class RealFiles implements FileOperations {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    if (!POSIX) {
-      return; // there, a directory cannot be opened, and names are durable without that
-    }
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    PosixFiles.syncDirectory(directory);
   }
 
   private record Channel(FileChannel channel) implements Handle {

@@ -3,8 +3,6 @@ package org.raftactors.snapshot;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,8 +87,8 @@ final class SnapshotFormat {
     out.putLong(header.base().position().index()).putLong(header.base().position().term());
     out.putLong(header.timestampMillis());
     out.put((byte) (header.digest().isPresent() ? 1 : 0)).putLong(header.digest().orElse(0));
-    putReplicas(out, configuration.voters());
-    putReplicas(out, configuration.learners());
+    ConfigurationFormat.putReplicas(out, configuration.voters());
+    ConfigurationFormat.putReplicas(out, configuration.learners());
     out.put(more);
     out.putInt(check(out, PREAMBLE_BYTES + length));
     return out.flip();
@@ -176,13 +174,6 @@ final class SnapshotFormat {
     return count;
   }
 
-  private static void putReplicas(ByteBuffer out, List<ReplicaId> replicas) {
-    out.putInt(replicas.size());
-    for (ReplicaId replica : replicas) {
-      out.putLong(replica.value());
-    }
-  }
-
   private static List<ReplicaId> readReplicas(ByteBuffer in) {
     int count = count(in, Long.BYTES);
     List<ReplicaId> replicas = new ArrayList<>(count);
@@ -198,13 +189,5 @@ final class SnapshotFormat {
     CRC32C crc = new CRC32C();
     crc.update(place);
     return crc;
-  }
-
-  static MessageDigest newHash() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-256", e);
-    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.util.Hashes;
 
 /**
  * Takes a state and writes it as chunks into a draft. Holds one chunk; what is before it is on its
@@ -23,7 +24,7 @@ final class SnapshotOutput extends OutputStream {
   private final SnapshotStore.Draft draft;
   private final BooleanSupplier cancelled;
   private final int headerCheck;
-  private final MessageDigest hash = SnapshotFormat.newHash();
+  private final MessageDigest hash = Hashes.sha256();
 
   /** A whole frame; the state begins behind the frame's header. */
   private final ByteBuffer frame =

@@ -17,6 +17,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.Stages;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -379,7 +380,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private Behavior<Command> onLooked(Looked looked) {
     SnapshotWork.Found found = looked.found();
     if (found == null) {
-      return onFailure(TakerFailures.causeOf(looked.failure()));
+      return onFailure(Stages.cause(looked.failure()));
     }
     SnapshotInfo info = found.info();
     if (info == null) { // of a state machine with storage of its own, or damaged
@@ -401,7 +402,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     timers.cancel(Watch.INSTANCE);
     SnapshotWork.Written done = written.done();
     if (done == null) {
-      return onFailure(TakerFailures.causeOf(written.failure()));
+      return onFailure(Stages.cause(written.failure()));
     }
     SnapshotInfo info = done.info();
 

@@ -87,10 +87,6 @@ final class Staging implements Closeable {
     return draft.size();
   }
 
-  long sizeBytes() {
-    return sizeBytes;
-  }
-
   void append(byte[] bytes, int offset, int length) throws IOException {
     draft.append(ByteBuffer.wrap(bytes, offset, length));
     if (draft.size() - syncedAt >= SnapshotOutput.SYNC_EVERY_BYTES) {
@@ -125,10 +121,6 @@ final class Staging implements Closeable {
       draft.discard();
       throw e;
     }
-  }
-
-  void discard() throws IOException {
-    draft.discard();
   }
 
   @Override

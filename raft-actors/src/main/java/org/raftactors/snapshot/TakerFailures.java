@@ -2,7 +2,6 @@ package org.raftactors.snapshot;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.util.concurrent.CompletionException;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.LogText;
@@ -15,12 +14,6 @@ public final class TakerFailures {
   private static final int MAX_DEPTH = 20;
 
   private TakerFailures() {}
-
-  static @Nullable Throwable causeOf(@Nullable Throwable failure) {
-    return failure instanceof CompletionException wrapped && wrapped.getCause() != null
-        ? wrapped.getCause()
-        : failure;
-  }
 
   /**
    * Prepares a failure for the log. Errors of the disk keep their messages; those of a view may

@@ -1,4 +1,4 @@
-/** Small value classes that know nothing about Raft, and that several packages use. */
+/** Small classes that know nothing about Raft, and that several packages use. */
 @InternalApi
 @NullMarked
 package org.raftactors.util;

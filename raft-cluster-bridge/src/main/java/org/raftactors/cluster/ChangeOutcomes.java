@@ -9,6 +9,7 @@ import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NotChangedException;
 import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.process.Stages;
 
 /** Answers of the system partition as applications get them. */
 final class ChangeOutcomes {
@@ -37,7 +38,7 @@ final class ChangeOutcomes {
 
   private static ClusterChange failed(Throwable failure) {
     String text = Restoration.reason(failure);
-    return Restoration.cause(failure) instanceof NotChangedException
+    return Stages.cause(failure) instanceof NotChangedException
         ? new ClusterChange.Refused(ClusterChange.Reason.OTHER, text)
         : new ClusterChange.Unknown(text);
   }

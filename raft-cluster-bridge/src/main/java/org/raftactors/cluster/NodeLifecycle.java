@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
@@ -55,6 +54,7 @@ import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -337,10 +337,7 @@ final class NodeLifecycle {
   }
 
   private NodeStartException notStarted(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Objects.requireNonNull(Stages.cause(failure));
     String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     boolean wanted;
     synchronized (this) {

@@ -1,10 +1,9 @@
 package org.raftactors.cluster;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Id;
+import org.raftactors.util.Hashes;
 
 /**
  * The name that a caller gives to one request, such as an {@code Idempotency-Key} or an order
@@ -56,11 +55,7 @@ public final class RequestId {
   }
 
   private static ByteBuffer sha256(byte[] bytes) {
-    try {
-      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return ByteBuffer.wrap(Hashes.sha256().digest(bytes));
   }
 
   Id id() {

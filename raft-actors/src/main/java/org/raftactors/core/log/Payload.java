@@ -44,7 +44,14 @@ public record Payload(byte[] bytes, int offset, int length, int crc32c) {
     return Arrays.copyOfRange(bytes, offset, offset + length);
   }
 
-  private static int checksum(byte[] bytes, int offset, int length) {
+  /**
+   * {@return the CRC32C of a part of an array}
+   *
+   * @param bytes the array
+   * @param offset where the part begins
+   * @param length of the part
+   */
+  public static int checksum(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
     return (int) crc.getValue();

@@ -127,7 +127,13 @@ public final class ConfigurationFormat {
     return need(in, length).slice(in.position(), length);
   }
 
-  private static void putReplicas(ByteBuffer out, List<ReplicaId> replicas) {
+  /**
+   * Writes a count and the ids of the replicas.
+   *
+   * @param out a buffer of either byte order
+   * @param replicas the ids to write
+   */
+  public static void putReplicas(ByteBuffer out, List<ReplicaId> replicas) {
     out.putInt(replicas.size());
     for (ReplicaId replica : replicas) {
       out.putLong(replica.value());

@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -36,8 +37,8 @@ public final class AttachmentFormat {
       ByteBuffer out = begin(SPLIT, split.plan(), split.child(), rest);
       putSpan(out, split.kept());
       putSpan(out, split.moved());
-      putReplicas(out, split.voters());
-      putReplicas(out, split.learners());
+      ConfigurationFormat.putReplicas(out, split.voters());
+      ConfigurationFormat.putReplicas(out, split.learners());
       return out.array();
     } else if (attachment instanceof Attachment.Seal seal) {
       return begin(SEAL, seal.plan(), seal.survivor(), 0).array();
@@ -105,11 +106,6 @@ public final class AttachmentFormat {
 
   private static Span getSpan(ByteBuffer in) {
     return new Span(in.getInt(), in.getLong(), in.getLong());
-  }
-
-  private static void putReplicas(ByteBuffer out, List<ReplicaId> replicas) {
-    out.putInt(replicas.size());
-    replicas.forEach(replica -> out.putLong(replica.value()));
   }
 
   private static List<ReplicaId> getReplicas(ByteBuffer in) {

@@ -14,6 +14,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
@@ -79,7 +80,7 @@ final class Borrowing {
                 CompletableFuture.failedStage(
                     file == null
                         ? failure
-                        : new BrokenOff(Objects.requireNonNull(Restoration.cause(failure)))));
+                        : new BrokenOff(Objects.requireNonNull(Stages.cause(failure)))));
   }
 
   private final class Copy implements Loan.Destination<SnapshotStore.Content> {

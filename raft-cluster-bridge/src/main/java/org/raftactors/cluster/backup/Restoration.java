@@ -2,11 +2,11 @@ package org.raftactors.cluster.backup;
 
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
+import org.raftactors.process.Stages;
 
 /** The backup that was restored beside the store of a node, if any. */
 public interface Restoration {
@@ -35,14 +35,7 @@ public interface Restoration {
 
   /** The failure of a stage in words. */
   static String reason(@Nullable Throwable failure) {
-    Throwable cause = cause(failure);
+    Throwable cause = Stages.cause(failure);
     return cause == null || cause.getMessage() == null ? String.valueOf(cause) : cause.getMessage();
-  }
-
-  /** The failure of a stage without what stages put around it. */
-  static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

@@ -22,6 +22,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.TimerLimit;
@@ -171,7 +172,7 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
   }
 
   private static Lent problem(Throwable failure) {
-    Throwable cause = Restoration.cause(failure);
+    Throwable cause = Stages.cause(failure);
     return Lent.nothing(Restoration.reason(cause), cause instanceof UnsupportedOperationException);
   }
 

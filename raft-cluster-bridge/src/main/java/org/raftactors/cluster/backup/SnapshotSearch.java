@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -114,7 +115,7 @@ final class SnapshotSearch {
             (content, failure) ->
                 content != null
                     ? CompletableFuture.completedStage(content)
-                    : afterFailure(node, Restoration.cause(failure)))
+                    : afterFailure(node, Stages.cause(failure)))
         .thenCompose(stage -> stage);
   }
 

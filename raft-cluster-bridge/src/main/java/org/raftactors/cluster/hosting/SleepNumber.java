@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.core.sleep.Asleep;
+import org.raftactors.util.Hashes;
 
 /**
  * Fingerprint of the sleeps that this process shares with another one, whichever of them leads.
@@ -26,20 +27,16 @@ final class SleepNumber {
 
   /** Adds a sleep, or takes it out again. The hash is part of the protocol between nodes. */
   void toggle(PartitionId partition, Asleep asleep) {
-    long hash = mix(mix(mix(partition.value()) + asleep.term()) + asleep.lastIndex());
+    long hash =
+        Hashes.splitMix(
+            Hashes.splitMix(Hashes.splitMix(partition.value()) + asleep.term())
+                + asleep.lastIndex());
     parts[partOf(partition)] ^= hash;
     whole ^= hash;
   }
 
   static int partOf(PartitionId partition) {
     return Math.floorMod(partition.value(), PARTS);
-  }
-
-  /** The finalizer of SplitMix64. */
-  static long mix(long value) {
-    long bits = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
-    bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
-    return bits ^ (bits >>> 31);
   }
 
   long whole() {

@@ -25,6 +25,7 @@ import org.raftactors.core.sleep.Asleep;
 import org.raftactors.core.sleep.SleepWatch;
 import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.sleep.WakeRules;
+import org.raftactors.util.Hashes;
 
 /**
  * The replicas that sleep on this node, and those of them that have to be woken. Replicas report
@@ -232,11 +233,11 @@ public final class Sleepers {
   /** All survivors choose the same one, and each is chosen for its share of the partitions. */
   private Turn turnToCampaign(Sleeper sleeper) {
     Watch watch = sleeper.watch();
-    long seed = SleepNumber.mix(watch.partition.value());
+    long seed = Hashes.splitMix(watch.partition.value());
     Optional<NodeId> first =
         sleeper.asleep().members().voters().stream()
             .filter(voter -> !voter.equals(sleeper.asleep().leader()) && watch.mayLead(voter))
-            .max(Comparator.comparingLong(voter -> SleepNumber.mix(seed + voter.value())))
+            .max(Comparator.comparingLong(voter -> Hashes.splitMix(seed + voter.value())))
             .map(watch::nodeOf);
     return first.equals(Optional.of(self)) ? Turn.FIRST : Turn.NEXT;
   }

@@ -9,13 +9,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.util.Hashes;
 
 /** Reports and plans as JSON, which operators carry from one machine to another. */
 final class RecoveryFiles {
@@ -76,9 +75,9 @@ final class RecoveryFiles {
   /** Hashes a value's JSON, whatever its white space was. */
   static String digest(Object value) {
     try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(JSON.writeValueAsBytes(value));
+      byte[] hash = Hashes.sha256().digest(JSON.writeValueAsBytes(value));
       return HexFormat.of().formatHex(hash, 0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException | JsonProcessingException e) {
+    } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }
   }

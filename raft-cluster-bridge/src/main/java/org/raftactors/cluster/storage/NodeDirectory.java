@@ -3,19 +3,16 @@ package org.raftactors.cluster.storage;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.backup.BackupFile;
+import org.raftactors.util.PosixFiles;
 
 /**
  * The layout of a node's files. All of them are below one directory, that of the store: the store's
@@ -32,9 +29,6 @@ public record NodeDirectory(Path store) {
 
   /** Stands at the top of a file system of its own; may belong to another user. */
   private static final String OF_THE_FILE_SYSTEM = "lost+found";
-
-  private static final boolean POSIX =
-      FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
   /** Takes any form of the path. */
   public NodeDirectory {
@@ -126,8 +120,8 @@ public record NodeDirectory(Path store) {
       existing = existing.getParent();
     }
     for (Path each : missing) {
-      Files.createDirectories(each, ownerOnly());
-      BackupFile.syncDirectory(each.getParent());
+      Files.createDirectories(each, PosixFiles.permissions("rwx------"));
+      PosixFiles.syncDirectory(each.getParent());
     }
   }
 
@@ -139,13 +133,5 @@ public record NodeDirectory(Path store) {
     return failure instanceof FileSystemException || failure.getMessage() == null
         ? failure.toString()
         : failure.getMessage();
-  }
-
-  private static FileAttribute<?>[] ownerOnly() {
-    return POSIX
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
-        }
-        : new FileAttribute<?>[0];
   }
 }

@@ -2,7 +2,6 @@ package org.raftactors.admin.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.security.TextFile;
+import org.raftactors.util.Hashes;
 
 /** The tokens of a file. Errors never quote it, since any word of it may be a secret. Immutable. */
 final class Tokens {
@@ -63,10 +63,6 @@ final class Tokens {
   }
 
   private static byte[] digest(String token) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return Hashes.sha256().digest(token.getBytes(StandardCharsets.UTF_8));
   }
 }

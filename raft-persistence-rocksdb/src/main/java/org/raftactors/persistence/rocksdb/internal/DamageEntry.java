@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.zip.CRC32C;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 
@@ -25,7 +24,9 @@ final class DamageEntry {
     ByteBuffer buffer = ByteBuffer.allocate(DETAIL_AT + detail.length);
     buffer.put(VERSION).putInt(0).putLong(damage.sequenceNr());
     buffer.putLong(damage.found().toEpochMilli()).put(detail);
-    return buffer.putInt(1, checksum(key, buffer.array())).array();
+    return buffer
+        .putInt(1, Checksums.of(key, buffer.array(), CHECKED_AT, buffer.capacity()))
+        .array();
   }
 
   static JournalDamage decode(byte[] key, byte[] value) throws DamagedRecordException {
@@ -36,7 +37,8 @@ final class DamageEntry {
               .formatted(value.length == 0 ? "missing" : Byte.toString(value[0]), VERSION));
     }
     ByteBuffer buffer = ByteBuffer.wrap(value);
-    if (value.length < DETAIL_AT || buffer.getInt(1) != checksum(key, value)) {
+    if (value.length < DETAIL_AT
+        || buffer.getInt(1) != Checksums.of(key, value, CHECKED_AT, value.length)) {
       throw new DamagedRecordException(
           Reason.CORRUPTED, "the checksum of a note of damage does not match");
     }
@@ -48,12 +50,5 @@ final class DamageEntry {
         sequenceNr,
         new String(value, DETAIL_AT, value.length - DETAIL_AT, UTF_8),
         found);
-  }
-
-  private static int checksum(byte[] key, byte[] value) {
-    CRC32C crc = new CRC32C();
-    crc.update(key, 0, key.length);
-    crc.update(value, CHECKED_AT, value.length - CHECKED_AT);
-    return (int) crc.getValue();
   }
 }

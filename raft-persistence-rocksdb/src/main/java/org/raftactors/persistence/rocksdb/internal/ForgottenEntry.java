@@ -2,7 +2,6 @@ package org.raftactors.persistence.rocksdb.internal;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.zip.CRC32C;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 
 /**
@@ -22,7 +21,9 @@ final class ForgottenEntry {
   static byte[] encode(byte[] key, Instant at) {
     ByteBuffer buffer = ByteBuffer.allocate(LENGTH);
     buffer.put(VERSION).putInt(0).putLong(at.toEpochMilli());
-    return buffer.putInt(1, checksum(key, buffer.array())).array();
+    return buffer
+        .putInt(1, Checksums.of(key, buffer.array(), CHECKED_AT, buffer.capacity()))
+        .array();
   }
 
   static Instant decode(String persistenceId, byte[] key, byte[] value)
@@ -34,17 +35,11 @@ final class ForgottenEntry {
               .formatted(value.length == 0 ? "missing" : Byte.toString(value[0]), VERSION));
     }
     ByteBuffer buffer = ByteBuffer.wrap(value);
-    if (value.length < LENGTH || buffer.getInt(1) != checksum(key, value)) {
+    if (value.length < LENGTH
+        || buffer.getInt(1) != Checksums.of(key, value, CHECKED_AT, value.length)) {
       throw DamagedRecordException.of(
           persistenceId, 0, "the checksum of the note that it was forgotten does not match");
     }
     return Instant.ofEpochMilli(buffer.getLong(CHECKED_AT));
-  }
-
-  private static int checksum(byte[] key, byte[] value) {
-    CRC32C crc = new CRC32C();
-    crc.update(key, 0, key.length);
-    crc.update(value, CHECKED_AT, value.length - CHECKED_AT);
-    return (int) crc.getValue();
   }
 }

@@ -1,7 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 
 /**
@@ -27,7 +26,7 @@ record HistoryEntry(StorePosition position, long marks, StorePosition marked) {
     ByteBuffer buffer = ByteBuffer.allocate(LENGTH);
     buffer.put(VERSION).putLong(position.batch()).putLong(position.hash());
     buffer.putLong(marks).putLong(marked.batch()).putLong(marked.hash());
-    return buffer.putInt(checksum(buffer.array(), 0)).array();
+    return buffer.putInt(Checksums.of(buffer.array(), 0, CHECKED_LENGTH)).array();
   }
 
   static HistoryEntry decode(byte[] value) throws DamagedRecordException {
@@ -38,7 +37,8 @@ record HistoryEntry(StorePosition position, long marks, StorePosition marked) {
               .formatted(value.length == 0 ? "missing" : Byte.toString(value[0]), VERSION));
     }
     ByteBuffer buffer = ByteBuffer.wrap(value);
-    if (value.length < LENGTH || buffer.getInt(CHECKED_LENGTH) != checksum(value, 0)) {
+    if (value.length < LENGTH
+        || buffer.getInt(CHECKED_LENGTH) != Checksums.of(value, 0, CHECKED_LENGTH)) {
       throw new DamagedRecordException(
           Reason.CORRUPTED, "the checksum of its history does not match");
     }
@@ -58,12 +58,8 @@ record HistoryEntry(StorePosition position, long marks, StorePosition marked) {
       return 0;
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    return buffer.getInt(at + CHECKED_LENGTH) == checksum(bytes, at) ? buffer.getLong(at + 1) : 0;
-  }
-
-  private static int checksum(byte[] bytes, int at) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, at, CHECKED_LENGTH);
-    return (int) crc.getValue();
+    return buffer.getInt(at + CHECKED_LENGTH) == Checksums.of(bytes, at, CHECKED_LENGTH)
+        ? buffer.getLong(at + 1)
+        : 0;
   }
 }

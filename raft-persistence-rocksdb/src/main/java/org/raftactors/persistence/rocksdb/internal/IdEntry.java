@@ -1,7 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 
 /**
@@ -27,7 +26,7 @@ record IdEntry(long id, boolean journaled, long deletedTo, long highest, int anc
     ByteBuffer buffer = ByteBuffer.allocate(CHECKED_LENGTH + Integer.BYTES);
     buffer.put(VERSION).putLong(id).put((byte) (journaled ? FLAG_JOURNALED : 0));
     buffer.putLong(deletedTo).putLong(highest).putInt(anchor);
-    buffer.putInt(checksum(key, buffer.array()));
+    buffer.putInt(Checksums.of(key, buffer.array(), 0, CHECKED_LENGTH));
     return buffer.array();
   }
 
@@ -40,7 +39,7 @@ record IdEntry(long id, boolean journaled, long deletedTo, long highest, int anc
     }
     ByteBuffer buffer = ByteBuffer.wrap(value);
     if (value.length < CHECKED_LENGTH + Integer.BYTES
-        || buffer.getInt(CHECKED_LENGTH) != checksum(key, value)) {
+        || buffer.getInt(CHECKED_LENGTH) != Checksums.of(key, value, 0, CHECKED_LENGTH)) {
       throw DamagedRecordException.of(
           StoreKeys.persistenceId(key), 0, "the checksum of its position does not match");
     }
@@ -48,12 +47,5 @@ record IdEntry(long id, boolean journaled, long deletedTo, long highest, int anc
     long id = buffer.getLong();
     boolean journaled = (buffer.get() & FLAG_JOURNALED) != 0;
     return new IdEntry(id, journaled, buffer.getLong(), buffer.getLong(), buffer.getInt());
-  }
-
-  private static int checksum(byte[] key, byte[] value) {
-    CRC32C crc = new CRC32C();
-    crc.update(key, 0, key.length);
-    crc.update(value, 0, CHECKED_LENGTH);
-    return (int) crc.getValue();
   }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,7 +95,7 @@ final class MarkFile implements AutoCloseable {
     slot.put(VERSION).put((byte) (mark.clean() ? FLAG_CLEAN : 0)).putLong(mark.count());
     slot.putLong(storeId.getMostSignificantBits()).putLong(storeId.getLeastSignificantBits());
     slot.putLong(mark.position().batch()).putLong(mark.position().hash());
-    slot.putInt(checksum(slot.array())).flip();
+    slot.putInt(Checksums.of(slot.array(), 0, CHECKED_LENGTH)).flip();
     writeFully(channel, slot, mark.count() % 2 * SLOT_DISTANCE);
   }
 
@@ -116,7 +115,8 @@ final class MarkFile implements AutoCloseable {
     while (slot.hasRemaining() && channel.read(slot, position + slot.position()) > 0) {
       // Reads on until the slot or the file ends.
     }
-    if (slot.hasRemaining() || slot.getInt(CHECKED_LENGTH) != checksum(slot.array())) {
+    if (slot.hasRemaining()
+        || slot.getInt(CHECKED_LENGTH) != Checksums.of(slot.array(), 0, CHECKED_LENGTH)) {
       return new Slot(null, 0);
     }
     slot.flip();
@@ -129,12 +129,6 @@ final class MarkFile implements AutoCloseable {
     UUID storeId = new UUID(slot.getLong(), slot.getLong());
     return new Slot(
         new Mark(count, clean, storeId, new StorePosition(slot.getLong(), slot.getLong())), 0);
-  }
-
-  private static int checksum(byte[] slot) {
-    CRC32C crc = new CRC32C();
-    crc.update(slot, 0, CHECKED_LENGTH);
-    return (int) crc.getValue();
   }
 
   @Override

@@ -166,9 +166,7 @@ final class RecordCodec {
             .putInt(preceding)
             .putInt(bodyChecksum)
             .array();
-    CRC32C crc = new CRC32C();
-    crc.update(sealed, 0, SEALED_LENGTH);
-    return (int) crc.getValue();
+    return Checksums.of(sealed, 0, SEALED_LENGTH);
   }
 
   private static byte[] text(String text) {
