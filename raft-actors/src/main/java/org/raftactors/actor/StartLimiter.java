@@ -241,13 +241,9 @@ public final class StartLimiter implements Extension {
    * Asks for leave to read a journal.
    *
    * @param onTurn runs once if it has to wait, on any thread; only tells somebody
+   * @param deferred true if the start of the replica was deferred
    * @return its turn may be at once; to be ended in any case
    */
-  Start request(Consumer<Start> onTurn) {
-    return request(onTurn, false);
-  }
-
-  /** The same for a replica whose start may have been deferred. */
   Start request(Consumer<Start> onTurn, boolean deferred) {
     Start start = new Start(onTurn, deferred);
     synchronized (this) {

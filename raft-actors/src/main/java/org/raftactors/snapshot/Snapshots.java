@@ -322,11 +322,6 @@ public final class Snapshots implements Closeable {
     return store.open(info.name());
   }
 
-  /** Opens the state in a snapshot; the content is the caller's to close. */
-  static SnapshotInput input(SnapshotInfo info, SnapshotStore.Content content) throws IOException {
-    return new SnapshotInput(new FrameReader(info.name(), content), bytes -> {}, () -> false);
-  }
-
   /**
    * Takes up receiving a snapshot, where it was left if that was this very one. What was received
    * of another is removed.

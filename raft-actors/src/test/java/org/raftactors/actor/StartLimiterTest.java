@@ -55,7 +55,7 @@ class StartLimiterTest {
   private List<StartLimiter.Start> request(StartLimiter starts, int count) {
     List<StartLimiter.Start> requested = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      requested.add(starts.request(turns::add));
+      requested.add(starts.request(turns::add, false));
     }
     return requested;
   }

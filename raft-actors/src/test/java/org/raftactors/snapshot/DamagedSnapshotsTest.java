@@ -53,7 +53,7 @@ class DamagedSnapshotsTest {
     assertThatThrownBy(
             () -> {
               try (SnapshotStore.Content content = snapshots.content(info)) {
-                Snapshots.input(info, content).transferTo(got);
+                Fixtures.input(info, content).transferTo(got);
               }
             })
         .as(what)

@@ -66,7 +66,7 @@ final class Fixtures {
   /** The whole state, if the whole snapshot is good. */
   static byte[] read(Snapshots snapshots, SnapshotInfo info) throws IOException {
     try (SnapshotStore.Content content = snapshots.content(info)) {
-      return Snapshots.input(info, content).readAllBytes();
+      return input(info, content).readAllBytes();
     }
   }
 
@@ -88,5 +88,10 @@ final class Fixtures {
       byte[] bytes = Arrays.copyOfRange(raw, from, Math.min(raw.length, from + part));
       staging.append(bytes, 0, bytes.length);
     }
+  }
+
+  /** Opens the state in a snapshot. The caller closes the content. */
+  static SnapshotInput input(SnapshotInfo info, SnapshotStore.Content content) throws IOException {
+    return new SnapshotInput(new FrameReader(info.name(), content), bytes -> {}, () -> false);
   }
 }

@@ -71,7 +71,7 @@ class LargeStateTest {
       }
       CRC32C read = new CRC32C();
       try (SnapshotStore.Content content = two.content(info)) {
-        InputStream in = Snapshots.input(info, content);
+        InputStream in = Fixtures.input(info, content);
         byte[] buffer = new byte[10_000];
         for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
           read.update(buffer, 0, length);

@@ -100,7 +100,8 @@ class ClusterRequestsTest {
                 1,
                 false,
                 new Greeting(from, store, FIRST, 2, Optional.empty(), true, false, ""),
-                new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0)));
+                new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0),
+                Optional.empty()));
   }
 
   @Test

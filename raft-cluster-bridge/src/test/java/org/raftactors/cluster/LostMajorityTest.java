@@ -233,7 +233,8 @@ class LostMajorityTest {
             to.system().address().getPort().orElseThrow(),
             1,
             "",
-            Optional.of(oldId)));
+            Optional.of(oldId),
+            Optional.empty()));
   }
 
   private void growBackAndLoseAgain(TestCluster cluster) throws IOException {

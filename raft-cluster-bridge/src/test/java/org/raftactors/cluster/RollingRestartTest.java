@@ -106,6 +106,7 @@ class RollingRestartTest {
                 System.nanoTime(),
                 true,
                 greeting,
-                new PekkoCluster(to.system()).view(0)));
+                new PekkoCluster(to.system()).view(0),
+                Optional.empty()));
   }
 }

@@ -24,13 +24,13 @@ class SessionBeyondTheBoundTest implements Listener<String> {
     for (int i = 1; i < HostedTable.MAX_LANES; i++) {
       log.open(100);
     }
-    lane.submit("early", 0, body("a"));
+    lane.submit("early", new HostedEntry.Plain(0, body("a")));
     exchange();
     assertThat(ends).containsExactly("early REFUSED");
     assertThat(lane.next()).isNull();
 
     log.apply(new Close(first));
-    lane.submit("late", 0, body("b"));
+    lane.submit("late", new HostedEntry.Plain(0, body("b")));
     exchange();
     exchange();
     assertThat(ends).containsExactly("early REFUSED", "late RESULT");

@@ -27,26 +27,6 @@ public record NodeIdentity(
     String originProblem,
     ExpectedCluster expected) {
 
-  /** A node that may create a cluster, and belong to any. */
-  public NodeIdentity(
-      String node,
-      List<String> nodes,
-      int partitions,
-      String store,
-      String place,
-      String origin,
-      String originProblem) {
-    this(
-        node,
-        nodes,
-        partitions,
-        store,
-        place,
-        origin,
-        originProblem,
-        new ExpectedCluster(true, ""));
-  }
-
   boolean isCoordinator() {
     return nodes.get(0).equals(node);
   }

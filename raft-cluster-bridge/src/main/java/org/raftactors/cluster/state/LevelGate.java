@@ -189,11 +189,6 @@ public final class LevelGate implements HostedGate {
    * The next command towards the level; empty if it is reached, or a node stands in the way. The
    * level of a node that said hello and went down before it wrote to the map is written for it.
    */
-  Optional<SystemCommand> next(ClusterMap map) {
-    return next(map, LEVEL);
-  }
-
-  /** The same for any level. */
   public Optional<SystemCommand> next(ClusterMap map, int level) {
     if (map.level() >= level || older(map, level).findAny().isPresent()) {
       return Optional.empty();

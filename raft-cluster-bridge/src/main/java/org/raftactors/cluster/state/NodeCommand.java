@@ -92,18 +92,6 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty());
     }
-
-    /** As the version before said it. */
-    public Hello(
-        int version,
-        String to,
-        long run,
-        long number,
-        boolean answer,
-        Greeting greeting,
-        ClusterView sight) {
-      this(version, to, run, number, answer, greeting, sight, Optional.empty());
-    }
   }
 
   /**
@@ -130,27 +118,7 @@ public sealed interface NodeCommand {
       String replaces,
       Optional<String> cluster,
       Optional<String> zone)
-      implements NodeCommand, NodeMessage {
-
-    /** Makes the request of a node that belongs to no cluster. */
-    public JoinRequest(
-        int version, String node, String store, String host, int port, int level, String replaces) {
-      this(version, node, store, host, port, level, replaces, Optional.empty());
-    }
-
-    /** Makes the request of a node without a zone. */
-    public JoinRequest(
-        int version,
-        String node,
-        String store,
-        String host,
-        int port,
-        int level,
-        String replaces,
-        Optional<String> cluster) {
-      this(version, node, store, host, port, level, replaces, cluster, Optional.empty());
-    }
-  }
+      implements NodeCommand, NodeMessage {}
 
   /**
    * The cluster has decided about a node that wants to join, or nobody has answered.

@@ -32,14 +32,6 @@ public final class RocksDbLogStore implements LogStore {
   private final BooleanSupplier mayPromise;
   private final boolean usesReserve;
 
-  RocksDbLogStore(ActorSystem<?> system) {
-    this(
-        system,
-        persistenceId -> Optional.empty(),
-        new MissedEnd(Set::of, Runnable::run),
-        () -> true);
-  }
-
   /**
    * In the store of a system.
    *

@@ -115,25 +115,6 @@ public record ClusterMap(
         Optional.empty());
   }
 
-  /** A map of which no plan, no setting and no new format was ever made. */
-  public ClusterMap(
-      long version,
-      int initialPartitions,
-      List<MappedNode> nodes,
-      PartitionTable partitions,
-      long lastPartition) {
-    this(
-        version,
-        initialPartitions,
-        0,
-        nodes,
-        InitialMap.system(nodes),
-        partitions,
-        lastPartition,
-        0,
-        Map.of());
-  }
-
   /**
    * The map that a cluster begins with.
    *

@@ -21,12 +21,6 @@ import org.raftactors.cluster.settings.RosterNode;
 public record Whereabouts(
     long version, List<MappedNode> nodes, MappedPartition system, List<NodeId> holders, int level) {
 
-  /** Those of a cluster at level 0. */
-  public Whereabouts(
-      long version, List<MappedNode> nodes, MappedPartition system, List<NodeId> holders) {
-    this(version, nodes, system, holders, 0);
-  }
-
   /** Copies the lists. */
   public Whereabouts {
     nodes = List.copyOf(nodes);

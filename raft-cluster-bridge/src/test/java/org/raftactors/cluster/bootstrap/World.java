@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.settings.ExpectedCluster;
 
 /** Nodes with disks and a network, all in the hands of a test. Each action is one step. */
 final class World {
@@ -90,7 +91,14 @@ final class World {
     Disk disk = disk(id);
     NodeIdentity identity =
         new NodeIdentity(
-            id, configured, partitions, disk.store, "/data/" + id, disk.origin, disk.originProblem);
+            id,
+            configured,
+            partitions,
+            disk.store,
+            "/data/" + id,
+            disk.origin,
+            disk.originProblem,
+            new ExpectedCluster(true, ""));
     Node node =
         new Node(id, disk, new BootstrapProtocol(identity, PRESENCE, () -> "cluster-" + ++minted));
     nodes.put(id, node);

@@ -44,6 +44,7 @@ import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
@@ -81,7 +82,7 @@ class ClientEngineTest {
 
   private static ClusterMap map(long version, MappedPartition... partitions) {
     PartitionTable table = PartitionTable.of(List.of(partitions));
-    return new ClusterMap(version, 1, List.of(), table, partitions.length);
+    return PlainMaps.of(version, 1, List.of(), table, partitions.length);
   }
 
   private static MappedPartition partition(long id, long first, long last, ReplicaId... replicas) {

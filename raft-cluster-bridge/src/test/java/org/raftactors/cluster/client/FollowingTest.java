@@ -38,6 +38,7 @@ import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.hosted.Body;
@@ -65,7 +66,7 @@ class FollowingTest implements Routes, HostedGate {
   private final TestProbe<RaftPartition.Command> first = KIT.createTestProbe();
   private final TestProbe<RaftPartition.Command> second = KIT.createTestProbe();
   private volatile ClusterMap map =
-      new ClusterMap(0, 1, List.of(), PartitionTable.of(List.of(WHOLE)), 1);
+      PlainMaps.of(0, 1, List.of(), PartitionTable.of(List.of(WHOLE)), 1);
   private ClientEngine client = client(EVER);
 
   @AfterEach
@@ -306,8 +307,7 @@ class FollowingTest implements Routes, HostedGate {
   }
 
   private void publish(MappedPartition... partitions) {
-    map =
-        new ClusterMap(map.version() + 1, 1, List.of(), PartitionTable.of(List.of(partitions)), 2);
+    map = PlainMaps.of(map.version() + 1, 1, List.of(), PartitionTable.of(List.of(partitions)), 2);
     client.mapChanged();
   }
 

@@ -21,6 +21,7 @@ import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.log.Payload;
@@ -88,7 +89,7 @@ class RoundSenderTest {
             (proxy, method, arguments) -> Cancellable.alreadyCancelled());
     return new ClientEnvironment(
         new ClientSettings(LONG, 100, 1 << 20, LONG, LONG, LONG, LONG, LONG, LONG),
-        new NoReplicas(new ClusterMap(0, 1, List.of(), PartitionTable.of(PARTITIONS), 2)),
+        new NoReplicas(PlainMaps.of(0, 1, List.of(), PartitionTable.of(PARTITIONS), 2)),
         100,
         null,
         null,

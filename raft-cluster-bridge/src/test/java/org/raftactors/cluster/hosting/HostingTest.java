@@ -48,6 +48,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.Configuration;
@@ -226,7 +227,7 @@ class HostingTest {
   }
 
   private static ClusterMap map(long version, long lastPartition, MappedPartition... partitions) {
-    return new ClusterMap(
+    return PlainMaps.of(
         version,
         2,
         List.of(mapped("n1"), mapped("n2")),

@@ -21,7 +21,16 @@ import org.raftactors.cluster.system.SystemCommand;
 class AdmissionsTest {
 
   private static final NodeCommand.JoinRequest REQUEST =
-      new NodeCommand.JoinRequest(1, "n4", "s4", "h4", 4, ClusterMap.NEWEST_LEVEL, "n2");
+      new NodeCommand.JoinRequest(
+          1,
+          "n4",
+          "s4",
+          "h4",
+          4,
+          ClusterMap.NEWEST_LEVEL,
+          "n2",
+          Optional.empty(),
+          Optional.empty());
 
   /** A cluster of which node n2 has never run this release. */
   private static ClusterMap upgradedWithoutN2() {

@@ -28,6 +28,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,7 +106,7 @@ class HellosTest {
             node("n1", NodeStanding.UP),
             node("n2", NodeStanding.GONE),
             node("n3", NodeStanding.JOINING));
-    state.follow(new ClusterMap(1, 1, nodes, before.partitions(), before.lastPartition()));
+    state.follow(PlainMaps.of(1, 1, nodes, before.partitions(), before.lastPartition()));
 
     assertThat(hellos.knows("n3")).isTrue();
     assertThat(hellos.knows("n2")).isFalse();
@@ -119,7 +120,7 @@ class HellosTest {
   void configuredNode_isNotBlamedForItsStore_whileTheMapLacksIt() {
     ClusterMap before = state.map();
     List<MappedNode> nodes = List.of(node("n1", NodeStanding.UP), node("n3", NodeStanding.UP));
-    state.follow(new ClusterMap(1, 1, nodes, before.partitions(), before.lastPartition()));
+    state.follow(PlainMaps.of(1, 1, nodes, before.partitions(), before.lastPartition()));
 
     List<String> errors = new ArrayList<>();
     Hellos own =
@@ -137,7 +138,7 @@ class HellosTest {
   void initialNode_isAbsent_whileItComesWithAnotherStore() {
     ClusterMap before = state.map();
     List<MappedNode> nodes = List.of(node("n1", NodeStanding.UP), node("n2", NodeStanding.UP));
-    state.follow(new ClusterMap(1, 1, nodes, before.partitions(), before.lastPartition()));
+    state.follow(PlainMaps.of(1, 1, nodes, before.partitions(), before.lastPartition()));
     for (int i = 0; i < 100; i++) {
       state.presence().tick();
     }

@@ -28,6 +28,7 @@ import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.PartitionTable;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -92,12 +93,16 @@ class NodeActorTest {
     TestNode node = new TestNode("n1", Ports.roster("n1"), directory);
     running.add(node);
     TestNode.await(node.state.started());
-    node.tell(new NodeCommand.JoinRequest(1, "n4", "s4", "h4", 4, 1, "n 2"));
-    node.tell(new NodeCommand.JoinRequest(1, "no id", "s4", "h4", 4, 1, ""));
+    node.tell(
+        new NodeCommand.JoinRequest(
+            1, "n4", "s4", "h4", 4, 1, "n 2", Optional.empty(), Optional.empty()));
+    node.tell(
+        new NodeCommand.JoinRequest(
+            1, "no id", "s4", "h4", 4, 1, "", Optional.empty(), Optional.empty()));
     Greeting greeting =
         new Greeting("no id", "s", List.of("n1"), 1, Optional.empty(), false, false, "");
     ClusterView view = new ClusterView(ClusterView.Standing.NONE, "x", List.of(), 0);
-    node.tell(new NodeCommand.Hello(1, "n1", 1, 1, false, greeting, view));
+    node.tell(new NodeCommand.Hello(1, "n1", 1, 1, false, greeting, view, Optional.empty()));
     long asked = node.asked.get();
     await().atMost(LONG).until(() -> node.asked.get() > asked + 4);
     assertThat(node.state.stopped()).isNotDone();
@@ -122,7 +127,7 @@ class NodeActorTest {
     List<MappedPartition> all = new ArrayList<>(before.partitions().all());
     all.add(jobs);
 
-    node.state.follow(new ClusterMap(9, 2, before.nodes(), PartitionTable.of(all), 3));
+    node.state.follow(PlainMaps.of(9, 2, before.nodes(), PartitionTable.of(all), 3));
 
     await().atMost(LONG).until(() -> node.state.partitions().containsKey(jobs.id()));
   }

@@ -52,6 +52,7 @@ public final class NodeParts {
             node.port(),
             node.level(),
             node.replaces().map(NodeId::value).orElse(""),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -54,7 +54,8 @@ class ReleasedNodeMessagesTest {
               true,
               new Greeting(
                   "a", "store-a", List.of("a", "b"), 8, Optional.of(RECORD), true, false, ""),
-              new ClusterView(ClusterView.Standing.MEMBER, "a@1#7", List.of("a@1#7", "b@2#8"), 12)),
+              new ClusterView(ClusterView.Standing.MEMBER, "a@1#7", List.of("a@1#7", "b@2#8"), 12),
+              Optional.empty()),
           new NodeCommand.Hello(
               1,
               "a",
@@ -63,7 +64,8 @@ class ReleasedNodeMessagesTest {
               false,
               new Greeting(
                   "b", "store-b", List.of("a", "b"), 1, Optional.empty(), false, false, "o"),
-              new ClusterView(ClusterView.Standing.NONE, "b@2#8", List.of(), 0)),
+              new ClusterView(ClusterView.Standing.NONE, "b@2#8", List.of(), 0),
+              Optional.empty()),
           new RecordEvent.Prepared(1, "a", RECORD),
           new RecordEvent.Activated(1, "cluster-1"),
           new RecordEvent.Restored(

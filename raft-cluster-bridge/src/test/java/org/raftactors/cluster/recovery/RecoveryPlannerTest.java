@@ -21,6 +21,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
@@ -134,7 +135,7 @@ class RecoveryPlannerTest {
         MAP.nodes().stream()
             .map(node -> node.id().value().equals("n2") ? node.as(NodeStanding.GONE) : node)
             .toList();
-    ClusterMap later = new ClusterMap(5, 1, nodes, MAP.partitions(), MAP.lastPartition());
+    ClusterMap later = PlainMaps.of(5, 1, nodes, MAP.partitions(), MAP.lastPartition());
     SurvivingLog system = log("c", 0, 1, 9, 1, List.of(THREE));
 
     Plan plan =

@@ -41,7 +41,8 @@ class GhostNodesTest {
             9,
             six,
             ClusterMap.initial(record, Roster.parse("nodes", roster)).system(),
-            List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")));
+            List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")),
+            0);
     machines.up.values().forEach(each -> each.memory.follow(known));
     machines.round();
     machines.round();

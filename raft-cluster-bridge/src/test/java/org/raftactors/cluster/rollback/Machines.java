@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.rollback.StoreNews.OtherRun;
+import org.raftactors.cluster.settings.ExpectedCluster;
 
 /**
  * Disks that are copied and put back, and the processes on them, in the hands of a test. A running
@@ -60,7 +61,8 @@ final class Machines {
       this.run = new OtherRun(++runs, address);
       this.memory =
           new StoreMemory(
-              new NodeIdentity(node, ids, 1, disk.store, "/data/" + node, "", ""),
+              new NodeIdentity(
+                  node, ids, 1, disk.store, "/data/" + node, "", "", new ExpectedCluster(true, "")),
               run,
               PATIENCE,
               PRESENCE,

@@ -17,6 +17,7 @@ import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
@@ -33,7 +34,7 @@ class QuorumsTest {
   private static ClusterMap withReplicaOnN4(ReplicaRole role) {
     List<MappedNode> nodes = new ArrayList<>(THREE.nodes());
     nodes.add(new MappedNode(N4, "s4", "d", 1, "", 1, true, NodeStanding.UP));
-    ClusterMap four = new ClusterMap(5, 1, nodes, THREE.partitions(), THREE.lastPartition());
+    ClusterMap four = PlainMaps.of(5, 1, nodes, THREE.partitions(), THREE.lastPartition());
     ClusterMap moving =
         Planner.after(
             four,
@@ -73,7 +74,7 @@ class QuorumsTest {
   void onlyVoter_listensToTheOtherNodes_withoutNeedingThem() {
     Quorums quorums =
         Quorums.of(
-            "n1", new Whereabouts(1, THREE.nodes(), THREE.system(), List.of(new NodeId("n1"))));
+            "n1", new Whereabouts(1, THREE.nodes(), THREE.system(), List.of(new NodeId("n1")), 0));
 
     assertThat(quorums.awaited()).containsExactly("n2", "n3");
     assertThat(quorums.isMajority(Set.of())).isTrue();

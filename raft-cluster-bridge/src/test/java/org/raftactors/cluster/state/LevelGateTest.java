@@ -38,7 +38,9 @@ class LevelGateTest {
   private void helloOfTheFirstRelease() {
     Greeting greeting = new Greeting("n2", "s2", List.of(), 2, Optional.empty(), true, true, "");
     ClusterView view = new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0);
-    releases.heard(new NodeId("n2"), new NodeCommand.Hello(1, "n1", 1, 1, false, greeting, view));
+    releases.heard(
+        new NodeId("n2"),
+        new NodeCommand.Hello(1, "n1", 1, 1, false, greeting, view, Optional.empty()));
   }
 
   @BeforeEach
@@ -72,7 +74,8 @@ class LevelGateTest {
 
   private int raise() {
     for (int step = 0; step < 5; step++) {
-      gate.next(map).ifPresent(command -> map = Planner.after(map, command));
+      gate.next(map, ClusterMap.HOSTED_LEVEL)
+          .ifPresent(command -> map = Planner.after(map, command));
     }
     return map.level();
   }
@@ -106,7 +109,8 @@ class LevelGateTest {
     raise();
     Whereabouts kept = Whereabouts.of(map);
     assertThat(initial.with(kept).level()).isEqualTo(ClusterMap.HOSTED_LEVEL);
-    assertThat(kept.saysAsMuchAs(new Whereabouts(1, kept.nodes(), kept.system(), kept.holders())))
+    assertThat(
+            kept.saysAsMuchAs(new Whereabouts(1, kept.nodes(), kept.system(), kept.holders(), 0)))
         .isFalse();
   }
 

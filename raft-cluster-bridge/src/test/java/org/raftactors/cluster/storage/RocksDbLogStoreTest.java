@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -139,7 +141,7 @@ class RocksDbLogStoreTest {
 
   @Test
   void soundStore_hasRoomAndReportsNothing() {
-    LogStore logStore = new RocksDbLogStore(system);
+    LogStore logStore = logStore(system);
     write(writer("one"), "an event");
     List<String> told = new ArrayList<>();
     Runnable end = logStore.watchDamage(system, "one", told::add);
@@ -154,7 +156,7 @@ class RocksDbLogStoreTest {
   @Test
   void damage_isReportedToItsOwner_onceItIsFound() throws Exception {
     damageOne();
-    LogStore logStore = new RocksDbLogStore(system);
+    LogStore logStore = logStore(system);
     Queue<String> one = new ConcurrentLinkedQueue<>();
     Queue<String> ended = new ConcurrentLinkedQueue<>();
     Queue<String> two = new ConcurrentLinkedQueue<>();
@@ -178,7 +180,7 @@ class RocksDbLogStoreTest {
     start();
     store();
     Queue<String> later = new ConcurrentLinkedQueue<>();
-    new RocksDbLogStore(system).watchDamage(system, "one", later::add);
+    logStore(system).watchDamage(system, "one", later::add);
     assertThat(later).hasSize(1);
   }
 
@@ -189,14 +191,14 @@ class RocksDbLogStoreTest {
     stop();
     start();
     Queue<String> told = new ConcurrentLinkedQueue<>();
-    new RocksDbLogStore(system).watchDamage(system, "one", told::add);
+    logStore(system).watchDamage(system, "one", told::add);
     await().atMost(LONG).until(() -> told.size() == 1);
   }
 
   @Test
   void recovery_failsAndReports_whenItMeetsDamage() throws Exception {
     damageOne();
-    LogStore logStore = new RocksDbLogStore(system);
+    LogStore logStore = logStore(system);
     Queue<String> told = new ConcurrentLinkedQueue<>();
     logStore.watchDamage(system, "one", told::add);
     writer("one");
@@ -219,7 +221,7 @@ class RocksDbLogStoreTest {
     stop();
     Files.writeString(directory.resolve("n1").resolve("DAMAGED"), "by a test");
     start();
-    LogStore logStore = new RocksDbLogStore(system);
+    LogStore logStore = logStore(system);
     Queue<String> told = new ConcurrentLinkedQueue<>();
     logStore.watchDamage(system, "two", told::add);
 
@@ -241,7 +243,7 @@ class RocksDbLogStoreTest {
     }
     PartitionSettings settings = StorageSettings.partitionSettings(system.settings().config());
 
-    done(new RocksDbLogStore(system).delete(system, settings, "one", 3, 0));
+    done(logStore(system).delete(system, settings, "one", 3, 0));
 
     assertThat(done(store().scrub("one")).records()).isEqualTo(2);
   }
@@ -253,7 +255,7 @@ class RocksDbLogStoreTest {
       write(writer, "event " + i);
     }
     PartitionSettings settings = StorageSettings.partitionSettings(system.settings().config());
-    LogStore logStore = new RocksDbLogStore(system);
+    LogStore logStore = logStore(system);
 
     done(logStore.destroy(system, settings, "one"));
     assertThat(done(store().scrub("one")).records()).isEqualTo(1);
@@ -266,17 +268,25 @@ class RocksDbLogStoreTest {
   void damagedJournal_canBeDestroyed() throws Exception {
     damageOne();
     PartitionSettings settings = StorageSettings.partitionSettings(system.settings().config());
-    done(new RocksDbLogStore(system).destroy(system, settings, "one"));
+    done(logStore(system).destroy(system, settings, "one"));
     assertThat(done(store().scrub("one")).records()).isEqualTo(1);
   }
 
   @Test
   void tags_markVotesAndPermitTheReserve() {
-    LogStore logStore = new RocksDbLogStore(system);
+    LogStore logStore = logStore(system);
     assertThat(logStore.tags(true, true)).containsExactly(RocksDbWriteHints.MARKED);
     assertThat(logStore.tags(true, false))
         .containsExactlyInAnyOrder(RocksDbWriteHints.MARKED, RocksDbWriteHints.RESERVED);
     assertThat(logStore.tags(false, false)).containsExactly(RocksDbWriteHints.RESERVED);
     assertThat(logStore.tags(false, true)).isEmpty();
+  }
+
+  private static RocksDbLogStore logStore(ActorSystem<?> system) {
+    return new RocksDbLogStore(
+        system,
+        persistenceId -> Optional.empty(),
+        new MissedEnd(Set::of, Runnable::run),
+        () -> true);
   }
 }

@@ -75,18 +75,6 @@ public final class Lane<T> implements Channel<T> {
     this.listener = listener;
   }
 
-  /**
-   * Adds a request behind all others. After expiry it ends at once.
-   *
-   * @param tag the caller's tag of the request
-   * @param position position of the key
-   * @param body the commands
-   * @return the request, by which it can be given up
-   */
-  public Request<T> submit(T tag, long position, Body body) {
-    return submit(tag, new HostedEntry.Plain(position, body));
-  }
-
   @Override
   public void adopt(Request<T> request) {
     if (request.question != null) {
