@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -16,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.LogStreamException;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
+import org.raftactors.testkit.simulation.time.EventQueue;
 
 /** Real cursors and feeds in virtual time, on a network that loses, repeats and delays. */
 final class StreamWorld {
@@ -33,17 +31,13 @@ final class StreamWorld {
                 throw new UnsupportedOperationException(method.getName());
               });
 
-  private record Event(long at, long order, Runnable action) {}
-
   final Random random;
   final List<ModelReplica> replicas = new ArrayList<>();
   long now;
   long committed;
   boolean faulty;
   private final List<Follower> followers = new ArrayList<>();
-  private final Queue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
-  private long scheduled;
+  private final EventQueue<Runnable> events = new EventQueue<>();
 
   /** A consumer, which checks each entry that it gets. */
   final class Follower implements LogCursor.Transport<ModelReplica> {
@@ -77,7 +71,7 @@ final class StreamWorld {
       }
       if (timerAt != cursor.deadline()) {
         timerAt = cursor.deadline();
-        at(timerAt, () -> step(null));
+        events.add(timerAt, () -> step(null));
       }
     }
 
@@ -173,19 +167,14 @@ final class StreamWorld {
   }
 
   void later(Runnable action) {
-    at(now + (fails() ? random.nextLong(30 * SECOND) : SECOND / 1000), action);
-  }
-
-  private void at(long time, Runnable action) {
-    events.add(new Event(time, scheduled++, action));
+    events.add(now + (fails() ? random.nextLong(30 * SECOND) : SECOND / 1000), action);
   }
 
   void run(long seconds) {
     long end = now + seconds * SECOND;
-    while (!events.isEmpty() && events.element().at() <= end) {
-      Event event = events.remove();
-      now = event.at();
-      event.action().run();
+    for (var next = events.takeDue(end); next != null; next = events.takeDue(end)) {
+      now = next.time();
+      next.event().run();
     }
     now = end;
   }

@@ -95,7 +95,7 @@ final class Client {
   }
 
   private void schedule(long at) {
-    world.queue().add(at, Event.Kind.CLIENT, index, 0, turn, null);
+    world.schedule(at, Event.Kind.CLIENT, index, 0, turn, null);
   }
 
   /** Its time has come, unless that was cancelled. */
@@ -150,7 +150,7 @@ final class Client {
       world.trace("c" + index + " asks r" + (believedLeader + 1) + ": " + request);
     }
     if (!isLost()) {
-      world.queue().add(arrival(), Event.Kind.REQUEST, believedLeader, 0, 0, request);
+      world.schedule(arrival(), Event.Kind.REQUEST, believedLeader, 0, 0, request);
     }
     turn++;
     schedule(deadline);
@@ -167,7 +167,7 @@ final class Client {
   /** A replica has answered; the answer is on its way. */
   void answered(Request request) {
     if (!isLost()) {
-      world.queue().add(arrival(), Event.Kind.ANSWER, index, 0, 0, request);
+      world.schedule(arrival(), Event.Kind.ANSWER, index, 0, 0, request);
     }
   }
 

@@ -157,12 +157,12 @@ final class Compounds {
 
   private void later(long at, Fault.Kind kind, int node, long duration, SplittableRandom random) {
     Fault fault = new Fault(at, kind, node, duration, random.nextLong());
-    world.queue().add(at, Event.Kind.FAULT, node, 0, 0, fault);
+    world.schedule(at, Event.Kind.FAULT, node, 0, 0, fault);
   }
 
   private void later(long at, Question question) {
     long time = Math.max(at, world.now());
-    world.queue().add(time, Event.Kind.FAULT_END, 0, 0, 0, question);
+    world.schedule(time, Event.Kind.FAULT_END, 0, 0, 0, question);
   }
 
   /** Its outcome is nobody's knowledge. */
@@ -177,6 +177,6 @@ final class Compounds {
         question.node() == Fault.LEADER
             ? faults.latestLeader(question.key()).index()
             : question.node();
-    world.queue().add(world.now(), Event.Kind.REQUEST, node, 0, 0, request);
+    world.schedule(world.now(), Event.Kind.REQUEST, node, 0, 0, request);
   }
 }

@@ -108,7 +108,7 @@ final class Controllers {
             step.run();
           }
         };
-    world.queue().add(world.now() + wait, Event.Kind.CONTROL, 0, 0, 0, unlessOver);
+    world.schedule(world.now() + wait, Event.Kind.CONTROL, 0, 0, 0, unlessOver);
   }
 
   private boolean isOdd() {
@@ -157,7 +157,7 @@ final class Controllers {
 
   private void ask(Node node, Ask ask) {
     for (int copies = isOdd() ? random.nextInt(4) : 1; copies > 0; copies--) {
-      world.queue().add(world.now() + span(), Event.Kind.MEMBERS, node.index(), 0, 0, ask);
+      world.schedule(world.now() + span(), Event.Kind.MEMBERS, node.index(), 0, 0, ask);
     }
   }
 
@@ -177,7 +177,7 @@ final class Controllers {
       return true;
     }
     Ask ask = new Ask(hint, view.next(), phase);
-    world.queue().add(world.now(), Event.Kind.MEMBERS, leader.index(), 0, 0, ask);
+    world.schedule(world.now(), Event.Kind.MEMBERS, leader.index(), 0, 0, ask);
     return false;
   }
 
@@ -269,7 +269,7 @@ final class Controllers {
       // A controller that hears of a new leader asks at once, perhaps before that can change them.
       Ask ask = new Ask(configurations.latestIndex(), view().next(), phase);
       long at = world.now() + (random.nextLong(timeout) >> random.nextInt(20));
-      world.queue().add(at, Event.Kind.MEMBERS, node.index(), 0, 0, ask);
+      world.schedule(at, Event.Kind.MEMBERS, node.index(), 0, 0, ask);
     }
     long last = configurations.latestIndex();
     long counts = configurations.inForceSince(node.core().commitIndex());
@@ -282,7 +282,7 @@ final class Controllers {
       long at = world.now() + (random.nextLong(timeout) >> random.nextInt(20));
       long duration = 1 + (random.nextLong(8 * timeout) >> random.nextInt(5));
       Fault fault = new Fault(at, kind, hit.index(), duration, random.nextLong());
-      world.queue().add(at, Event.Kind.FAULT, hit.index(), 0, 0, fault);
+      world.schedule(at, Event.Kind.FAULT, hit.index(), 0, 0, fault);
     }
   }
 }

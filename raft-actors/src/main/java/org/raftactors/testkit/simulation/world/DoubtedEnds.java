@@ -63,7 +63,7 @@ final class DoubtedEnds {
     aimed++;
     long down = 1 + losses.nextLong(world.plan().parameters().settings().electionTimeoutMin());
     Fault crash = new Fault(world.now(), Fault.Kind.CRASH, node.index(), down, losses.nextLong());
-    world.queue().add(world.now(), Event.Kind.FAULT, node.index(), 0, 0, crash);
+    world.schedule(world.now(), Event.Kind.FAULT, node.index(), 0, 0, crash);
   }
 
   /** Perhaps loses the last durable write of a replica, above all if its leader's disk lags. */

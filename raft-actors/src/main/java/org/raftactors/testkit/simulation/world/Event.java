@@ -2,7 +2,7 @@ package org.raftactors.testkit.simulation.world;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that will happen. Used again and again, so that the queue makes no garbage. */
+/** Something that will happen. */
 final class Event {
 
   /** Kinds of events. */
@@ -47,16 +47,22 @@ final class Event {
     FAULT_END
   }
 
-  long time;
-  long sequence;
-  Kind kind = Kind.TICK;
-  int node;
+  final Kind kind;
+  final int node;
 
   /** Sender of a message, or incarnation of the replica that the event is for. */
-  int from;
+  final int from;
 
   /** Number of a timer, a write or a client's turn, or the index that was applied. */
-  long number;
+  final long number;
 
-  @Nullable Object payload;
+  final @Nullable Object payload;
+
+  Event(Kind kind, int node, int from, long number, @Nullable Object payload) {
+    this.kind = kind;
+    this.node = node;
+    this.from = from;
+    this.number = number;
+    this.payload = payload;
+  }
 }

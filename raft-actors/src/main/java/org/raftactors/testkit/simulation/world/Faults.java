@@ -76,7 +76,7 @@ final class Faults {
     }
     boolean ends = !active.links.isEmpty() || fault.kind() == Fault.Kind.HANG;
     if (ends) {
-      world.queue().add(until, Event.Kind.FAULT_END, node.index(), 0, 0, active);
+      world.schedule(until, Event.Kind.FAULT_END, node.index(), 0, 0, active);
     }
   }
 

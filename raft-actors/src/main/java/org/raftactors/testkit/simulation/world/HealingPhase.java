@@ -337,7 +337,7 @@ final class HealingPhase {
     if (open == null || open.isAnswered()) {
       Node leader = anyLeader();
       handOver = world.requests().create(Request.Kind.TRANSFER, -1, successor.index(), 0, 0, 0);
-      world.queue().add(world.now(), Event.Kind.REQUEST, leader.index(), 0, 0, handOver);
+      world.schedule(world.now(), Event.Kind.REQUEST, leader.index(), 0, 0, handOver);
     }
     return false;
   }

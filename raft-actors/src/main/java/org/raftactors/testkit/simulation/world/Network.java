@@ -11,16 +11,17 @@ import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.testkit.simulation.plan.Parameters;
 import org.raftactors.testkit.simulation.plan.Seeds;
+import org.raftactors.testkit.simulation.time.EventQueue;
 
 /** The links between all replicas. What is cut loses what is sent, not what is under way. */
 final class Network {
 
-  private final EventQueue queue;
+  private final EventQueue<Event> queue;
   private final Link[][] links;
   private long sent;
   private long timeoutNowHeldUntil;
 
-  Network(Parameters parameters, int size, Seeds seeds, EventQueue queue) {
+  Network(Parameters parameters, int size, Seeds seeds, EventQueue<Event> queue) {
     this.queue = queue;
     links = new Link[size][size];
     for (int from = 0; from < size; from++) {
@@ -63,13 +64,13 @@ final class Network {
       return false;
     }
     if (message instanceof TimeoutNow && now < timeoutNowHeldUntil) {
-      queue.add(timeoutNowHeldUntil, kind, to, from, 0, message);
+      queue.add(timeoutNowHeldUntil, new Event(kind, to, from, 0, message));
       return true;
     }
-    queue.add(link.arrival(now, isAnswer), kind, to, from, 0, message);
+    queue.add(link.arrival(now, isAnswer), new Event(kind, to, from, 0, message));
     long again = link.secondArrival(now);
     if (again >= 0) {
-      queue.add(again, kind, to, from, 1, message);
+      queue.add(again, new Event(kind, to, from, 1, message));
     }
     return true;
   }

@@ -189,7 +189,7 @@ final class Node implements ReplicaView {
     if (failsNow(parameters.snapshots().crashes())) {
       Fault fault =
           new Fault(world.now(), Fault.Kind.CRASH, index, span(parameters.host().restartSpan()), 0);
-      world.queue().add(world.now(), Event.Kind.FAULT, index, 0, 0, fault);
+      world.schedule(world.now(), Event.Kind.FAULT, index, 0, 0, fault);
     }
   }
 
@@ -259,16 +259,14 @@ final class Node implements ReplicaView {
     disk.lose();
     shell = null;
     incarnation++;
-    while (!mailbox.isEmpty()) {
-      world.queue().recycle(mailbox.remove());
-    }
+    mailbox.clear();
   }
 
   /** The process does not run until then, but whatever comes waits for it. */
   void pause(long until) {
     if (until > pausedUntil) {
       pausedUntil = until;
-      world.queue().add(until, Event.Kind.RESUME, index, 0, 0, null);
+      world.schedule(until, Event.Kind.RESUME, index, 0, 0, null);
     }
   }
 
@@ -278,9 +276,7 @@ final class Node implements ReplicaView {
     }
     int waiting = mailbox.size();
     for (int i = 0; i < waiting && !mailbox.isEmpty(); i++) {
-      Event event = mailbox.remove();
-      handle(event);
-      world.queue().recycle(event);
+      handle(mailbox.remove());
     }
   }
 
@@ -349,14 +345,14 @@ final class Node implements ReplicaView {
     return Math.max(world.now() + wait, machineStuckUntil);
   }
 
-  /** Takes one event of its own; returns whether it may be used again at once. */
-  boolean take(Event event) {
+  /** Takes one event of its own. */
+  void take(Event event) {
     Shell running = shell;
     if (running == null) {
       if (event.payload instanceof Request request) {
         world.clients().refused(request);
       }
-      return true;
+      return;
     }
     switch (event.kind) {
       case MESSAGE, POST, MEMBERS -> {}
@@ -364,7 +360,7 @@ final class Node implements ReplicaView {
         if (event.from == incarnation && event.payload instanceof Runnable step) {
           step.run();
         }
-        return true;
+        return;
       }
       case REQUEST -> {
         if (event.payload instanceof Request request) {
@@ -373,32 +369,29 @@ final class Node implements ReplicaView {
       }
       case TICK -> {
         if (event.from != incarnation || !running.isDue(event)) {
-          return true; // cancelled
+          return; // cancelled
         }
         if (world.now() < timersHeldUntil) {
-          world
-              .queue()
-              .add(timersHeldUntil, Event.Kind.TICK, index, incarnation, event.number, null);
-          return true;
+          world.schedule(timersHeldUntil, Event.Kind.TICK, index, incarnation, event.number, null);
+          return;
         }
       }
       case WRITE_DONE -> {
         if (!writeDone(event)) {
-          return true;
+          return;
         }
       }
       default -> {
         if (event.from != incarnation) {
-          return true; // meant for a former life
+          return; // meant for a former life
         }
       }
     }
     if (isPaused()) {
       mailbox.add(event);
-      return false;
+    } else {
+      handle(event);
     }
-    handle(event);
-    return true;
   }
 
   private void handle(Event event) {
@@ -417,7 +410,7 @@ final class Node implements ReplicaView {
 
   private void scheduleWriteDone(PendingWrite write) {
     long at = world.now() + disk.latency(world.now());
-    world.queue().add(at, Event.Kind.WRITE_DONE, index, incarnation, write.number(), null);
+    world.schedule(at, Event.Kind.WRITE_DONE, index, incarnation, write.number(), null);
   }
 
   /** The disk answers again: what hung is done soon. */
@@ -478,13 +471,13 @@ final class Node implements ReplicaView {
   }
 
   void tellSelf(Event.Kind kind, long at, long number, @Nullable Object payload) {
-    world.queue().add(at, kind, index, incarnation, number, payload);
+    world.schedule(at, kind, index, incarnation, number, payload);
   }
 
   void setTimer(long deadline, long number) {
     long span = parameters.host().timerSpan();
     long late = healthy || span == 0 ? 0 : random.nextLong(span);
     long at = Math.max(world.now(), clock.world(deadline)) + late;
-    world.queue().add(at, Event.Kind.TICK, index, incarnation, number, null);
+    world.schedule(at, Event.Kind.TICK, index, incarnation, number, null);
   }
 }

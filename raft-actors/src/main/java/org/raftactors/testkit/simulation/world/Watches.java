@@ -96,7 +96,7 @@ final class Watches {
           watches.forEach(Watch::look);
           lookLater();
         };
-    world.queue().add(world.now() + interval, Event.Kind.CONTROL, 0, 0, 0, look);
+    world.schedule(world.now() + interval, Event.Kind.CONTROL, 0, 0, 0, look);
   }
 
   private static int index(ReplicaId replica) {

@@ -18,6 +18,7 @@ import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Parameters;
 import org.raftactors.testkit.simulation.plan.Plan;
 import org.raftactors.testkit.simulation.plan.Seeds;
+import org.raftactors.testkit.simulation.time.EventQueue;
 
 /**
  * One schedule: a cluster in one thread and in virtual time, all of whose chances come from the
@@ -34,7 +35,7 @@ public final class World {
   private final Plan plan;
   private final Seeds seeds;
   private final @Nullable Trace trace;
-  private final EventQueue queue = new EventQueue();
+  private final EventQueue<Event> queue = new EventQueue<>();
   private final Network network;
   private final List<Node> nodes = new ArrayList<>();
   private final Requests requests = new Requests();
@@ -107,7 +108,7 @@ public final class World {
     }
     for (int i = 0; i < plan.faults().size(); i++) {
       Fault fault = plan.faults().get(i);
-      queue.add(fault.at(), Event.Kind.FAULT, fault.target(), 0, 0, fault);
+      schedule(fault.at(), Event.Kind.FAULT, fault.target(), 0, 0, fault);
     }
     clients.begin();
     runUntil(plan.parameters().length());
@@ -115,8 +116,8 @@ public final class World {
   }
 
   private void runUntil(long end) {
-    while (!queue.isEmpty() && queue.nextTime() <= end) {
-      step();
+    for (var next = queue.takeDue(end); next != null; next = queue.takeDue(end)) {
+      step(next);
     }
     now = Math.max(now, end);
   }
@@ -140,21 +141,19 @@ public final class World {
     return true;
   }
 
-  private void step() {
+  private void step(EventQueue.Entry<Event> next) {
     if (++taken > EVENTS_MAX) {
       throw new Violation(Property.LIVENESS, "events without end: " + taken);
     }
-    Event event = queue.take();
-    now = event.time;
+    Event event = next.event();
+    now = next.time();
     fingerprint =
-        (fingerprint ^ now * 31 + event.sequence * 127 + 64L * event.node) * 0x9E3779B97F4A7C15L;
-    if (dispatch(event)) {
-      queue.recycle(event);
-    }
+        (fingerprint ^ now * 31 + next.sequence() * 127 + 64L * event.node) * 0x9E3779B97F4A7C15L;
+    dispatch(event);
     doubtedEnds.watch();
   }
 
-  private boolean dispatch(Event event) {
+  private void dispatch(Event event) {
     if (trace != null) {
       traceEvent(event);
     }
@@ -174,11 +173,8 @@ public final class World {
           step.run();
         }
       }
-      default -> {
-        return nodes.get(event.node).take(event);
-      }
+      default -> nodes.get(event.node).take(event);
     }
-    return true;
   }
 
   private void traceEvent(Event event) {
@@ -200,7 +196,7 @@ public final class World {
 
   /** Starts a replica later. */
   void restart(Node node, long at) {
-    queue.add(at, Event.Kind.START, node.index(), 0, startEpoch, null);
+    schedule(at, Event.Kind.START, node.index(), 0, startEpoch, null);
   }
 
   /** Cancels the restarts that earlier faults have planned. */
@@ -309,8 +305,9 @@ public final class World {
     return seeds;
   }
 
-  EventQueue queue() {
-    return queue;
+  void schedule(
+      long at, Event.Kind kind, int node, int from, long number, @Nullable Object payload) {
+    queue.add(at, new Event(kind, node, from, number, payload));
   }
 
   Network network() {

@@ -1,19 +1,17 @@
 package org.raftactors.core.hosted.simulation;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
+import org.raftactors.testkit.simulation.time.EventQueue;
 
 /** Real time, and the messages that are under way between callers and replicas. */
 final class Post {
-  private record Message(long sentAt, long dueAt, Runnable arrival) {}
+  private record Message(long sentAt, Runnable arrival) {}
 
   private final RandomGenerator random;
   private final List<Message> messages = new ArrayList<>();
-  private final PriorityQueue<Message> held =
-      new PriorityQueue<>(Comparator.comparingLong(Message::dueAt));
+  private final EventQueue<Message> held = new EventQueue<>();
   private int faultPercent;
   private long now;
   private long aheadMillis = 1_000_000;
@@ -29,10 +27,14 @@ final class Post {
 
   void pass(long millis) {
     now += millis;
-    while (!held.isEmpty() && held.element().dueAt() <= now) {
-      messages.add(held.remove());
-    }
+    release(now);
     messages.removeIf(message -> now - message.sentAt() > HostedSimulation.LIFE_MILLIS);
+  }
+
+  private void release(long until) {
+    for (var due = held.takeDue(until); due != null; due = held.takeDue(until)) {
+      messages.add(due.event());
+    }
   }
 
   /** Time of the logs. */
@@ -50,15 +52,14 @@ final class Post {
 
   void heal() {
     faultPercent = 0;
-    messages.addAll(held);
-    held.clear();
+    release(Long.MAX_VALUE);
   }
 
   void send(Runnable arrival) {
     if (drawFault()) {
-      held.add(new Message(now, now + random.nextLong(HostedSimulation.LIFE_MILLIS), arrival));
+      held.add(now + random.nextLong(HostedSimulation.LIFE_MILLIS), new Message(now, arrival));
     } else if (!drawFault()) {
-      messages.add(new Message(now, now, arrival));
+      messages.add(new Message(now, arrival));
     }
   }
 
