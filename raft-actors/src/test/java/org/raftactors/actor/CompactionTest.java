@@ -63,7 +63,7 @@ class CompactionTest {
     List<String> all = commit(partition, "a", 2_000);
     for (ReplicaId id : partition.ids()) {
       TestPartition.await(() -> snapshots(partition, id).baseIndex() > 1_500);
-      TestPartition.await(() -> partition.store(id).events().get(0).sequenceNumber() > 1);
+      TestPartition.await(() -> partition.store(id).events().get(0).sequenceNr() > 1);
     }
     assertThat(partition.awaitConverged()).isEqualTo(all);
     partition.stopAll();

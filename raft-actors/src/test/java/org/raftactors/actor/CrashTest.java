@@ -27,6 +27,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
+import org.raftactors.testkit.actors.JournalStore;
 
 /** Crashes that a restart cures, crashes that stay, and what the clients are told. */
 class CrashTest {
@@ -324,7 +325,7 @@ class CrashTest {
     var serializer =
         SerializationExtension.get(Adapter.toClassic(kit.system())).serializerFor(Written.class);
     store.forge(
-        new TestStore.Stored(
+        new JournalStore.Event(
             store.highest() + 1, serializer.identifier(), "w", serializer.toBinary(event)));
 
     partition.start(ONE);

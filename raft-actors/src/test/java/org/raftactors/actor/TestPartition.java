@@ -83,7 +83,7 @@ final class TestPartition {
         class = "org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin"
         plugin-dispatcher = "pekko.actor.default-dispatcher"
       }
-      test-read-journal.class = "org.raftactors.actor.TestReadJournal$Provider"
+      test-read-journal.class = "org.raftactors.actor.TestJournal$Reads"
       raft-actors.partition {
         read-journal-plugin-id = "test-read-journal"
         snapshot-store = "org.raftactors.testkit.InMemorySnapshots"
@@ -470,7 +470,7 @@ final class TestPartition {
   List<Written> events(ReplicaId id) {
     var serialization = SerializationExtension.get(Adapter.toClassic(kit.system()));
     return store(id).events().stream()
-        .map(stored -> (Written) TestJournal.fromStored(serialization, stored))
+        .map(stored -> (Written) stored.payload(serialization))
         .toList();
   }
 

@@ -9,19 +9,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.testkit.actors.JournalStore;
 
 /**
  * One persistent actor's events in memory, as bytes, with an order in which operations happen: each
  * waits for the one before it, and all of them while the store is held. Like the real journal, it
  * refuses a write that does not follow on the last one.
  */
-final class TestStore {
+final class TestStore implements JournalStore {
 
   private static final Map<String, TestStore> STORES = new ConcurrentHashMap<>();
-
-  /** An event as it stands in the store. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Stored(long sequenceNumber, int serializerId, String manifest, byte[] bytes) {}
 
   /** Failure of a journal that checks its records, and finds one damaged. */
   static final class BadRecord extends RuntimeException {
@@ -32,7 +29,7 @@ final class TestStore {
     }
   }
 
-  private final List<Stored> events = new ArrayList<>();
+  private final List<Event> events = new ArrayList<>();
   private final Map<Long, RuntimeException> unreadable = new ConcurrentHashMap<>();
   private CompletableFuture<?> tail = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
@@ -75,7 +72,7 @@ final class TestStore {
     writesThoughFailing = writes;
   }
 
-  synchronized List<Stored> events() {
+  synchronized List<Event> events() {
     return List.copyOf(events);
   }
 
@@ -92,9 +89,9 @@ final class TestStore {
     unreadable.clear();
   }
 
-  /** Called before an event is given out. */
-  void check(Stored event) {
-    RuntimeException why = unreadable.get(event.sequenceNumber());
+  @Override
+  public void check(Event event) {
+    RuntimeException why = unreadable.get(event.sequenceNr());
     if (why != null) {
       refusals.incrementAndGet();
       throw why;
@@ -106,12 +103,12 @@ final class TestStore {
     return refusals.get();
   }
 
-  synchronized void forge(Stored event) {
+  synchronized void forge(Event event) {
     events.add(event);
   }
 
   synchronized long highest() {
-    return events.isEmpty() ? highestLost : events.get(events.size() - 1).sequenceNumber();
+    return events.isEmpty() ? highestLost : events.get(events.size() - 1).sequenceNr();
   }
 
   /** Loses all events, but not the number of the last one. */
@@ -126,17 +123,17 @@ final class TestStore {
   }
 
   /** Appends what follows on the last event, in its turn. */
-  CompletableFuture<@Nullable Void> write(List<Stored> batch) {
+  @Override
+  public CompletableFuture<@Nullable Void> write(List<Event> batch, String writerUuid) {
     return inTurn(
         () -> {
           boolean fails = failuresToCome > 0;
           if (fails) {
             failuresToCome--;
           }
-          if (batch.get(0).sequenceNumber() != highest() + 1) {
+          if (batch.get(0).sequenceNr() != highest() + 1) {
             return CompletableFuture.failedFuture(
-                new IOException(
-                    "write of " + batch.get(0).sequenceNumber() + " behind " + highest()));
+                new IOException("write of " + batch.get(0).sequenceNr() + " behind " + highest()));
           }
           if (!fails || writesThoughFailing) {
             events.addAll(batch);
@@ -148,17 +145,33 @@ final class TestStore {
   }
 
   /** Deletes the oldest events, in its turn; never the newest one. */
-  CompletableFuture<@Nullable Void> deleteTo(long sequenceNumber) {
+  @Override
+  public CompletableFuture<@Nullable Void> delete(long sequenceNumber) {
     return inTurn(
         () -> {
           long to = Math.min(sequenceNumber, highest() - 1);
-          events.removeIf(event -> event.sequenceNumber() <= to);
+          events.removeIf(event -> event.sequenceNr() <= to);
           return CompletableFuture.completedFuture(null);
         });
   }
 
+  @Override
+  public CompletableFuture<Long> beginRecovery() {
+    return inTurn(() -> CompletableFuture.completedFuture(highest()));
+  }
+
+  @Override
+  public CompletableFuture<List<Event>> read() {
+    return inTurn(() -> CompletableFuture.completedFuture(events()));
+  }
+
+  @Override
+  public List<Event> query() {
+    return events();
+  }
+
   /** Does something behind everything that came before. */
-  synchronized <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> operation) {
+  private synchronized <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> operation) {
     heldOperations++;
     CompletableFuture<Void> open = gate;
     CompletableFuture<T> result =

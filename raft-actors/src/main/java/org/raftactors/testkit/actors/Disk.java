@@ -18,11 +18,7 @@ import org.jspecify.annotations.Nullable;
  * answered whether it is there, with no hole between; one that fails may be there, too. A write has
  * to follow the last event and must not come from a writer that a recovery has replaced.
  */
-final class Disk {
-
-  /** An event as it stands on the disk. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Event(long sequenceNr, int serializerId, String manifest, byte[] bytes) {}
+final class Disk implements JournalStore {
 
   /** A snapshot as it stands on the disk. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -67,8 +63,16 @@ final class Disk {
     return List.copyOf(events);
   }
 
-  /** Appends events, all or none. */
-  CompletableFuture<@Nullable Void> write(List<Event> batch, String writerUuid) {
+  @Override
+  public List<Event> query() {
+    if (disks.failsRead()) {
+      throw new SimulatedReadJournal.ReadFailure();
+    }
+    return events();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> write(List<Event> batch, String writerUuid) {
     long first = batch.get(0).sequenceNr();
     return enqueue(
         true,
@@ -101,7 +105,8 @@ final class Disk {
   }
 
   /** Deletes the oldest events, all or none; the numbers of what comes go on. */
-  CompletableFuture<@Nullable Void> delete(long upTo) {
+  @Override
+  public CompletableFuture<@Nullable Void> delete(long upTo) {
     return enqueue(
         true,
         "delete up to " + upTo,
@@ -119,7 +124,8 @@ final class Disk {
   }
 
   /** A recovery begins: whoever wrote so far writes no more. */
-  CompletableFuture<Long> beginRecovery() {
+  @Override
+  public CompletableFuture<Long> beginRecovery() {
     return enqueue(
         false,
         "recover",
@@ -133,8 +139,8 @@ final class Disk {
         });
   }
 
-  /** Reads in turn. */
-  CompletableFuture<List<Event>> read() {
+  @Override
+  public CompletableFuture<List<Event>> read() {
     return enqueue(
         false,
         "read",

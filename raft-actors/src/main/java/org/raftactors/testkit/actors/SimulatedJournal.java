@@ -18,11 +18,15 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The journal plugin over {@link Disks}. */
-public final class SimulatedJournal extends AsyncWriteJournal {
+/** The journal plugin over a {@link JournalStore} for each persistence id. */
+public class SimulatedJournal extends AsyncWriteJournal {
 
   private final Serialization serialization = SerializationExtension.get(context().system());
-  private final Disks disks = ((VirtualScheduler) context().system().scheduler()).disks();
+
+  /** Returns the simulated disk of a persistence id. Tests in real time supply another store. */
+  protected JournalStore storeOf(String persistenceId) {
+    return ((VirtualScheduler) context().system().scheduler()).disks().of(persistenceId);
+  }
 
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
@@ -30,8 +34,8 @@ public final class SimulatedJournal extends AsyncWriteJournal {
     List<CompletableFuture<@Nullable Void>> writes = new ArrayList<>();
     for (AtomicWrite write : messages) {
       List<PersistentRepr> reprs = CollectionConverters.asJava(write.payload());
-      List<Disk.Event> batch = reprs.stream().map(this::toEvent).toList();
-      writes.add(disks.of(write.persistenceId()).write(batch, reprs.get(0).writerUuid()));
+      List<JournalStore.Event> batch = reprs.stream().map(this::toEvent).toList();
+      writes.add(storeOf(write.persistenceId()).write(batch, reprs.get(0).writerUuid()));
     }
     CompletableFuture<Iterable<Optional<Exception>>> all =
         CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
@@ -39,23 +43,19 @@ public final class SimulatedJournal extends AsyncWriteJournal {
     return FutureConverters.asScala(all);
   }
 
-  private Disk.Event toEvent(PersistentRepr repr) {
+  private JournalStore.Event toEvent(PersistentRepr repr) {
     Object event = repr.payload();
     Serializer serializer = serialization.findSerializerFor(event);
-    return new Disk.Event(
+    return new JournalStore.Event(
         repr.sequenceNr(),
         serializer.identifier(),
         Serializers.manifestFor(serializer, event),
         serializer.toBinary(event));
   }
 
-  static Object fromEvent(Serialization serialization, Disk.Event event) {
-    return serialization.deserialize(event.bytes(), event.serializerId(), event.manifest()).get();
-  }
-
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return FutureConverters.asScala(disks.of(persistenceId).delete(toSequenceNr));
+    return FutureConverters.asScala(storeOf(persistenceId).delete(toSequenceNr));
   }
 
   @Override
@@ -65,9 +65,9 @@ public final class SimulatedJournal extends AsyncWriteJournal {
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> replayCallback) {
+    JournalStore store = storeOf(persistenceId);
     CompletableFuture<Void> replay =
-        disks
-            .of(persistenceId)
+        store
             .read()
             .thenAccept(
                 events ->
@@ -75,13 +75,15 @@ public final class SimulatedJournal extends AsyncWriteJournal {
                         .filter(e -> e.sequenceNr() >= fromSequenceNr)
                         .filter(e -> e.sequenceNr() <= toSequenceNr)
                         .limit(max)
-                        .forEach(e -> replayCallback.accept(toRepr(persistenceId, e))));
+                        .forEach(e -> replayCallback.accept(toRepr(persistenceId, store, e))));
     return FutureConverters.asScala(replay);
   }
 
-  private PersistentRepr toRepr(String persistenceId, Disk.Event event) {
+  private PersistentRepr toRepr(
+      String persistenceId, JournalStore store, JournalStore.Event event) {
+    store.check(event);
     return new PersistentImpl(
-        fromEvent(serialization, event),
+        event.payload(serialization),
         event.sequenceNr(),
         persistenceId,
         "",
@@ -94,6 +96,6 @@ public final class SimulatedJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    return FutureConverters.asScala(disks.of(persistenceId).beginRecovery());
+    return FutureConverters.asScala(storeOf(persistenceId).beginRecovery());
   }
 }

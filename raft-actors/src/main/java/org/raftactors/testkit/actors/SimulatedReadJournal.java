@@ -1,6 +1,8 @@
 package org.raftactors.testkit.actors;
 
 import com.typesafe.config.Config;
+import java.util.List;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -13,11 +15,11 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.NullUnmarked;
 
-/** The read journal over {@link Disks}; a read sees what is on the disk when it begins. */
+/** The read journal over {@link JournalStore}s. A query sees what is stored when it begins. */
 public final class SimulatedReadJournal implements ReadJournal, CurrentEventsByPersistenceIdQuery {
 
   /** Made by Pekko, to make the journal. */
-  public static final class Provider implements ReadJournalProvider {
+  public static class Provider implements ReadJournalProvider {
     private final SimulatedReadJournal journal;
 
     /**
@@ -27,7 +29,12 @@ public final class SimulatedReadJournal implements ReadJournal, CurrentEventsByP
      * @param config of the plugin
      */
     public Provider(ExtendedActorSystem system, Config config) {
-      this.journal = new SimulatedReadJournal(system);
+      this(system, ((VirtualScheduler) system.scheduler()).disks()::of);
+    }
+
+    /** Reads from other stores than the simulated disks. */
+    protected Provider(ExtendedActorSystem system, Function<String, JournalStore> stores) {
+      this.journal = new SimulatedReadJournal(system, stores);
     }
 
     @Override
@@ -43,11 +50,11 @@ public final class SimulatedReadJournal implements ReadJournal, CurrentEventsByP
   }
 
   private final ExtendedActorSystem system;
-  private final Disks disks;
+  private final Function<String, JournalStore> stores;
 
-  private SimulatedReadJournal(ExtendedActorSystem system) {
+  private SimulatedReadJournal(ExtendedActorSystem system, Function<String, JournalStore> stores) {
     this.system = system;
-    this.disks = ((VirtualScheduler) system.scheduler()).disks();
+    this.stores = stores;
   }
 
   /** A read fails because the simulation wants it to. */
@@ -62,19 +69,22 @@ public final class SimulatedReadJournal implements ReadJournal, CurrentEventsByP
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
       String persistenceId, long fromSequenceNr, long toSequenceNr) {
-    if (disks.failsRead()) {
-      return Source.failed(new ReadFailure());
+    JournalStore store = stores.apply(persistenceId);
+    List<JournalStore.Event> events;
+    try {
+      events = store.query();
+    } catch (ReadFailure e) {
+      return Source.failed(e);
     }
     Serialization serialization = SerializationExtension.get(system);
-    return Source.from(disks.of(persistenceId).events())
+    return Source.from(events)
         .filter(e -> e.sequenceNr() >= fromSequenceNr && e.sequenceNr() <= toSequenceNr)
         .map(
-            e ->
-                new EventEnvelope(
-                    Offset.sequence(e.sequenceNr()),
-                    persistenceId,
-                    e.sequenceNr(),
-                    SimulatedJournal.fromEvent(serialization, e),
-                    0));
+            e -> {
+              store.check(e);
+              long number = e.sequenceNr();
+              return new EventEnvelope(
+                  Offset.sequence(number), persistenceId, number, e.payload(serialization), 0);
+            });
   }
 }

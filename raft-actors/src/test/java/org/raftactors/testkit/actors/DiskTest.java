@@ -33,8 +33,8 @@ class DiskTest {
     loop.runUntil(() -> false, loop.now() + SECOND);
   }
 
-  private static List<Disk.Event> event(long sequenceNr) {
-    return List.of(new Disk.Event(sequenceNr, 1, "", new byte[0]));
+  private static List<JournalStore.Event> event(long sequenceNr) {
+    return List.of(new JournalStore.Event(sequenceNr, 1, "", new byte[0]));
   }
 
   @Test
@@ -138,7 +138,7 @@ class DiskTest {
     settle();
     assertThat(writes).isCompleted();
     assertThat(deletion).isCompleted();
-    assertThat(disk.events()).extracting(Disk.Event::sequenceNr).containsExactly(3L);
+    assertThat(disk.events()).extracting(JournalStore.Event::sequenceNr).containsExactly(3L);
 
     CompletableFuture<?> all = disk.delete(Long.MAX_VALUE);
     CompletableFuture<Long> highest = disk.beginRecovery();
