@@ -54,7 +54,7 @@ enum Code {
   DISK_SLOW,
   /** The node's store has found damaged records. */
   DATA_DAMAGED,
-  /** Replicas have applied the same log with different results. */
+  /** Replicas have applied different log entries up to the same index. */
   STATES_DIFFER,
   /**
    * The node's budget for request ids, tickets, timers and sessions is used up, or a partition has

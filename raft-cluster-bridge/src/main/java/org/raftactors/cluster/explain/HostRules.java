@@ -78,12 +78,11 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       found(
               Severity.CRITICAL,
               Code.STATES_DIFFER,
-              "has seen, since its start, replicas that applied the same log with different"
-                  + " results")
+              "has seen, since its start, replicas that applied different log entries")
           .figure("differences", life.stateDifferences())
           .remedy(
-              "Keep the files, and the log, which names the replica. Most likely the state machine"
-                  + " is not deterministic.");
+              "Keep the files, and the log, which names the replica. This is a bug of Raft Actors,"
+                  + " or damage that no other check has found.");
     }
     if (life.mapVersion() > Math.max(0, survey.map().version())
         && !node.id().equals(survey.self())) {
