@@ -35,6 +35,12 @@
     <!-- JVMs with tests are short-lived and share few processors: the second compiler and the verifier cost more than they gain. Huge pages exist on Linux only. -->
     <test.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
 
+    <!-- What the quick tier leaves out. The profile "long" adds all of it. -->
+    <surefire.excluded.tag>long</surefire.excluded.tag>
+    <failsafe.excluded.tag>long</failsafe.excluded.tag>
+    <errorprone.exclusion>-XepExcludedPaths:.*/src/test/java/.*</errorprone.exclusion>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+
     <!-- Every version of a dependency or plugin stands here and nowhere else. -->
     <scala.version>2.13.18</scala.version>
     <scala.binary.version>2.13</scala.binary.version>
@@ -339,7 +345,7 @@
               <!-- Joining strings by generated classes makes each start slower. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</arg>
+              <arg>-Xplugin:ErrorProne ${errorprone.exclusion} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -359,6 +365,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
+            <excludedGroups>${surefire.excluded.tag}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           </configuration>
@@ -367,6 +374,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
+            <excludedGroups>${failsafe.excluded.tag}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           </configuration>
@@ -538,4 +546,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Adds the tests with the tag "long", Error Prone on the tests' sources, and the Javadoc jars. -->
+      <id>long</id>
+      <properties>
+        <surefire.excluded.tag/>
+        <failsafe.excluded.tag/>
+        <errorprone.exclusion/>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+    </profile>
+    <!-- A test that -Dtest or -Dit.test names runs whatever its tag is. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.excluded.tag/>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-process-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <failsafe.excluded.tag/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -165,6 +165,9 @@
     <profile>
       <!-- Plants every bug of src/test/resources/planted-bugs, and writes the table of src/test/resources/PLANTED-BUGS.md. -->
       <id>planted-bugs</id>
+      <properties>
+        <surefire.excluded.tag/>
+      </properties>
       <build>
         <plugins>
           <plugin>

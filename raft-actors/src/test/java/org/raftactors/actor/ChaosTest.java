@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ProposalResult;
@@ -17,6 +18,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Replicas crash, stop and start under load. Every proposal gets exactly one answer, what was
  * committed stays, what was rejected never happens.
  */
+@Tag("long")
 class ChaosTest {
 
   private static final int ROUNDS = 24;

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -121,6 +122,7 @@ class BackupFileTest {
   }
 
   @Test
+  @Tag("long")
   void backup_isRefused_withAnyBitFlipped() throws IOException {
     byte[] whole = bytes(source(LENGTHS));
     for (int at = 0; at < whole.length; at++) {
@@ -397,6 +399,7 @@ class BackupFileTest {
   }
 
   @Test
+  @Tag("long")
   void largeSnapshot_passesThroughTheReadersBuffer() throws IOException {
     long size = (2L << 30) + 12_345; // more than an int can count
     BackupSource large =

@@ -17,6 +17,7 @@ import java.util.Random;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import org.raftactors.security.FirstBytes;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.TestCa;
 
+@Tag("long")
 class FuzzedLinkPortTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

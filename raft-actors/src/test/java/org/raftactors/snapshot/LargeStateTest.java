@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state eight times as large as the heap is written, sent, received and loaded. */
+@Tag("long")
 class LargeStateTest {
 
   private static final int PART = 1 << 20;

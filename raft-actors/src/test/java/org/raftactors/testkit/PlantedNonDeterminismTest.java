@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -133,6 +134,7 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsStatesThatDiffer_withoutADifferentResult() {
     SimulationFailure failure = failureOf(PlantedNonDeterminismTest::divergent, false, true);
     assertThat(failure.check()).isEqualTo("replicasAgree");
@@ -142,6 +144,7 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void digests_showStatesThatNoQueryShows() {
     SimulationFailure failure =
         catchThrowableOfType(
@@ -161,6 +164,7 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void timeAndRandomnessOfTheContext_areTheSameEverywhere() {
     StateMachineSimulation.of(
             KeyValues.CODECS,

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -38,6 +39,7 @@ class PlantedSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsAViewThatShowsLaterCommands() {
     StateMachineSimulation<String, String, String, LeakyValues> simulation =
         StateMachineSimulation.of(KeyValues.CODECS, LeakyValues::new, KeyValues::load);
@@ -78,6 +80,7 @@ class PlantedSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void finalStates_showAForgottenField() {
     SimulationFailure failure =
         failureOf(
@@ -127,6 +130,7 @@ class PlantedSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsSnapshotsThatThrow() {
     Map<String, StateMachineSimulation<String, String, String, ? extends KeyValues>> planted =
         new TreeMap<>();
@@ -240,6 +244,7 @@ class PlantedSnapshotsTest {
 
   /** Only the restores of the replicas show it: a fresh instance has nothing to be added to. */
   @Test
+  @Tag("long")
   void simulation_findsARestoreThatAddsToTheOldState() {
     SimulationFailure failure =
         failureOf(

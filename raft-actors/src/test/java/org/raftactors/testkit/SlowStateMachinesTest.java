@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Calls that block, over crashes and restarts, and one that never returns. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class SlowStateMachinesTest {
 
   @Test

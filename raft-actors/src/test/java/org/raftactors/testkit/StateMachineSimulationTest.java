@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -24,6 +25,7 @@ class StateMachineSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void correctStateMachine_passesEveryCheck() {
     SimulationReport report =
         of(KeyValues::new)
@@ -48,6 +50,7 @@ class StateMachineSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void otherClusterSizes_pass() {
     for (int replicas : new int[] {1, 2, 5}) {
       SimulationReport report =
@@ -84,6 +87,7 @@ class StateMachineSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void wrongStateMachine_isFoundByItsModelAndAgainByTheSeed() {
     StateMachineSimulation<String, String, String, ForgetfulValues> simulation =
         of(ForgetfulValues::new).deterministicApply().replicasAgree();
@@ -145,6 +149,7 @@ class StateMachineSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsSnapshotsOfLessOrMoreThanTheState() {
     for (Supplier<KeyValues> machines :
         List.<Supplier<KeyValues>>of(LeakyValues::new, HalfValues::new)) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -70,6 +71,7 @@ class StoredStateTest {
   }
 
   @Test
+  @Tag("long")
   void storedCommands_areNotAppliedAgain() {
     SimulationReport report = of(Stored::new).run();
 
@@ -78,6 +80,7 @@ class StoredStateTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsAStateNewerThanItsIndex() {
     SimulationFailure failure =
         catchThrowableOfType(

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -141,6 +142,7 @@ class BackupAndRestoreTest {
   }
 
   @Test
+  @Tag("long")
   void cluster_doesNotStart_untilAllNodesAreRestored() throws Exception {
     restore("n1");
     restore("n2");
@@ -181,6 +183,7 @@ class BackupAndRestoreTest {
   }
 
   @Test
+  @Tag("long")
   void backupRestoredByVersionOne_isFoundBesideTheDirectory() throws Exception {
     TestCluster alone = new TestCluster(directory, "n1");
     try (alone) {
@@ -196,6 +199,7 @@ class BackupAndRestoreTest {
   }
 
   @Test
+  @Tag("long")
   void damagedBackup_keepsTheNodeFromStarting_untilItIsReplaced() throws Exception {
     TestCluster alone = new TestCluster(directory, "n1");
     try (alone) {
@@ -218,6 +222,7 @@ class BackupAndRestoreTest {
   }
 
   @Test
+  @Tag("long")
   void leftoverBackup_isIgnored_onceItWasTakenOver() throws Exception {
     TestCluster alone = new TestCluster(directory, "n1");
     try (alone) {
@@ -283,6 +288,7 @@ class BackupAndRestoreTest {
   }
 
   @Test
+  @Tag("long")
   void backup_isGivenUpWithTheReason_withoutALeader() throws Exception {
     cluster.up("n1");
     assertThatThrownBy(() -> cluster.get("n1").node().backup(LONG))

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -26,6 +27,7 @@ import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.system.MappedPartition;
 
 /** More nodes than replicas: no node holds all partitions, and each can make a backup. */
+@Tag("long")
 class BackupOfMovedReplicasTest {
 
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -33,6 +34,7 @@ class BalancedLeadersTest {
       """;
 
   @Test
+  @Tag("long")
   void leaders_avoidADrainedNodeAndReturnToItUnderLoad(@TempDir Path directory) {
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
       Stream.of("a", "b", "c").forEach(id -> cluster.up(id, SETTINGS));

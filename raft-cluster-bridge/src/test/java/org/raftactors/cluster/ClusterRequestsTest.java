@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.NodeProgress.Stage;
@@ -53,6 +54,7 @@ class ClusterRequestsTest {
 
   @Test
   @DisplayName("S-6: a joining node is told its stages, or why it is refused")
+  @Tag("long")
   void joinDrainAndLeave_reportTheirStages() {
     cluster.join("n5", "n9", "n1");
     assertThatThrownBy(() -> done(at("n5").whenJoined(stage -> {})))

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -35,6 +36,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.rocksdb.RocksDBException;
 
 /** Nodes with a bit changed in one record of a journal: its replica fails, and nothing is lost. */
+@Tag("long")
 class DamagedJournalTest {
 
   /** Entries soon leave memory, and a restart soon begins behind them. */

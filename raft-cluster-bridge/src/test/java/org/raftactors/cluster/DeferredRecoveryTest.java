@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -19,6 +20,7 @@ import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.inspect.ReplicaData;
 
 /** A restored replica that has not been started has a snapshot, and no journal. */
+@Tag("long")
 class DeferredRecoveryTest {
   private static final String PARTITIONS = "raft-actors.node.partitions = 16";
   private static final String DEFERRED =

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node's peers do not wait for its replicas to be there before they send. Artery may learn the
  * addresses then, as those of nobody: what it learned must not count once the replicas are there.
  */
+@Tag("long")
 class EarlyMessagesTest {
 
   @TempDir Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -228,6 +229,7 @@ class ExplainedFaultsTest {
   }
 
   @Test
+  @Tag("long")
   void oneWayCut_isNamedWithItsDirection() {
     firewallOfN2.blockUntil(repaired);
 
@@ -253,6 +255,7 @@ class ExplainedFaultsTest {
   }
 
   @Test
+  @Tag("long")
   void stateMachine_isSlowThenHung() {
     lead("n1");
     Semaphore steps = new Semaphore(0);
@@ -290,6 +293,7 @@ class ExplainedFaultsTest {
   }
 
   @Test
+  @Tag("long")
   void failedReplicaAndDeadNode_explainTheMissingLeader() {
     lead("n1");
     beforeApply.put(
@@ -320,6 +324,7 @@ class ExplainedFaultsTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("long")
   void fullDiskOlderReleaseAndLostDisk_areNamed() throws IOException {
     cluster.awaitIntroduced();
     done(at("n1").replicate(4));

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -85,6 +86,7 @@ class ForgottenDataTest {
   }
 
   @Test
+  @Tag("long")
   void nodeWithAnOlderCopyOfItsDisk_isRefusedAndTheOthersContinue() throws Exception {
     cluster.down("n2");
     copy(directory.resolve("n2"), directory.resolve("night"));
@@ -115,6 +117,7 @@ class ForgottenDataTest {
   }
 
   @Test
+  @Tag("long")
   void replicaWithAForgottenJournal_neverVotes() throws Exception {
     acknowledge250_then(
         () -> withTheStoreOfN2(cleanup -> done(cleanup.forget(clusterId + "|1|2"))));
@@ -136,6 +139,7 @@ class ForgottenDataTest {
 
   /** n1 has moved to another machine with a copy of its disk, and the old one is started again. */
   @Test
+  @Tag("long")
   void oneOfTwoCopies_serves_whileTheAddressOfTheNodeChanges() throws Exception {
     List<String> moved = new ArrayList<>(cluster.roster);
     moved.set(0, Ports.roster("n1").get(0));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -27,6 +28,7 @@ import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.system.ClusterMap;
 
 /** Request ids and tickets in a cluster that was promoted from a standby's backup, or recovered. */
+@Tag("long")
 class HostedDisastersTest {
   private static final String KEY = "key";
   private static final List<String> REQUESTS = List.of("in a snapshot", "in the log");

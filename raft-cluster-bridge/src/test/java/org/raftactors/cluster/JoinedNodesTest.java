@@ -18,6 +18,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -83,6 +84,7 @@ class JoinedNodesTest {
 
   /** Pekko would wait for the lost one, and neither take in the new one nor let others out. */
   @Test
+  @Tag("long")
   void lostNode_leavesThePekkoCluster_whenAnotherOneReplacesIt() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
@@ -117,6 +119,7 @@ class JoinedNodesTest {
   }
 
   @Test
+  @Tag("long")
   void nodeThatJoins_goesOn_afterItWasKilledAnywhere() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
@@ -169,6 +172,7 @@ class JoinedNodesTest {
   }
 
   @Test
+  @Tag("long")
   void learner_servesReads_withoutAVote() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -34,6 +35,7 @@ import org.raftactors.core.Role;
  * again without any other node to help it, and must have all that it ever acknowledged, and a state
  * that was once everybody's; with the others, it must become equal to them.
  */
+@Tag("long")
 class KilledAtNamedPointsTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

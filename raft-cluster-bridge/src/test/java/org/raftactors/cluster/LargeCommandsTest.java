@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -14,6 +15,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
 
 /** Commands, results and queries far beyond a frame of remoting, with just one key set. */
+@Tag("long")
 class LargeCommandsTest {
 
   private static final int MAX = 8 << 20;

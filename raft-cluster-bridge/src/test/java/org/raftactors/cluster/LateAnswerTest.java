@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Remoting takes up to five seconds to reconnect to a node that was away for a while. Until then a
  * node with an older copy of its disk is told nothing, and must not run its replicas.
  */
+@Tag("long")
 class LateAnswerTest {
 
   /** As shipped. */

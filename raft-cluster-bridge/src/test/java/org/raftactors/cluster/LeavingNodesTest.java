@@ -8,6 +8,7 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -52,6 +53,7 @@ class LeavingNodesTest {
   }
 
   @Test
+  @Tag("long")
   void drainedNode_leadsNothing_untilItMayAgain() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
       FIRST.forEach(cluster::up);

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Describe;
@@ -31,6 +32,7 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Each partition has one replica. Node n1 leads the system partition, and n2 is asked. */
+@Tag("long")
 class LoneReplicasTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");

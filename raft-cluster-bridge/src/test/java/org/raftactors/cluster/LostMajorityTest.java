@@ -23,6 +23,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.KeySpace;
@@ -127,6 +128,7 @@ class LostMajorityTest {
   }
 
   @Test
+  @Tag("long")
   void oneOfThree_fencesTheOthersAndGrowsBack() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
@@ -260,6 +262,7 @@ class LostMajorityTest {
   }
 
   @Test
+  @Tag("long")
   void twoOfFive_keepTheBestLogOfEachPartition() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       List.of("n1", "n2", "n3", "n4", "n5").forEach(cluster::up);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -29,6 +30,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 
 /** Recovery of a node that has copied the sources of merges, whose only replicas are lost. */
+@Tag("long")
 class LostMergeSourceTest {
   private static final List<String> KEYS = IntStream.range(0, 48).mapToObj(i -> "key" + i).toList();
   private static final PartitionId P1 = new PartitionId(1);

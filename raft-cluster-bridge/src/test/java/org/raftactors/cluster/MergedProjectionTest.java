@@ -17,11 +17,13 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.Materializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 
 /** A lagging projection runs as the leader's work of a partition that is merged away. */
+@Tag("long")
 class MergedProjectionTest {
   private static final PartitionId SURVIVOR = new PartitionId(1);
   private static final PartitionId SOURCE = new PartitionId(2);

@@ -8,11 +8,13 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 
 /** An operator's mistakes while one of three nodes is gone for good. */
+@Tag("long")
 class MistakesAfterALossTest {
 
   private static final NodeId N1 = new NodeId("n1");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -23,6 +24,7 @@ class NearlyFullDiskTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void cluster_startsAgain_whileOnlyTheReserveIsLeft() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
       IDS.forEach(id -> cluster.up(id, ONE));
@@ -73,6 +75,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
+  @Tag("long")
   void newNode_takesOverTheData_whileWritesAreRejected() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
       restartAlone(cluster, belowTheFloor());
@@ -86,6 +89,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
+  @Tag("long")
   void namedPartition_isRemovedButNotCreated_whileWritesAreRejected() {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       restartAlone(cluster, belowTheFloor());
@@ -100,6 +104,7 @@ class NearlyFullDiskTest {
   }
 
   @Test
+  @Tag("long")
   void changeOfTheCluster_isRefusedForTheDisk_whileOnlyTheReserveIsLeft() {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       restartAlone(cluster, onlyTheReserve());

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -37,6 +38,7 @@ class NewAddressesTest {
   }
 
   @Test
+  @Tag("long")
   void grownCluster_serves_afterAllNodesHaveMoved() throws Exception {
     try (TestCluster before = new TestCluster(directory, "n1", "n2", "n3")) {
       startAroundTheFirst(before);
@@ -67,6 +69,7 @@ class NewAddressesTest {
   }
 
   @Test
+  @Tag("long")
   void copyOfACluster_leavesTheOriginalAlone_ifItsSettingsHaveOnlyNewAddresses() throws Exception {
     try (TestCluster original = new TestCluster(directory.resolve("original"), "n1", "n2");
         TestCluster copy = new TestCluster(directory.resolve("copy"), "n1", "n2")) {

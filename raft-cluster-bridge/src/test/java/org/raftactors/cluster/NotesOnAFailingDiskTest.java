@@ -7,11 +7,13 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.internal.FailingDisk;
 
 /** A disk that fails for a while: replicas come back by themselves, and so do a node's notes. */
+@Tag("long")
 class NotesOnAFailingDiskTest {
 
   private static final String ONE = "raft-actors.node.partitions = 1";

@@ -8,6 +8,7 @@ import static org.raftactors.cluster.TestCluster.done;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -40,6 +41,7 @@ class OtherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void otherCluster_isReportedAndServesNoRequest() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
         TestCluster other =
@@ -68,6 +70,7 @@ class OtherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void restartedNode_waitsForItsOwnCluster_whenAnotherAnswersForADeadNode() {
     try (TestCluster cluster = new TestCluster(directory.resolve("own"), "n1", "n2");
         TestCluster other =
@@ -121,6 +124,7 @@ class OtherClusterTest {
   }
 
   @Test
+  @Tag("long")
   void nodeAtTheAddressOfADeadNode_isExplainedWithLeave() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
         TestCluster next =

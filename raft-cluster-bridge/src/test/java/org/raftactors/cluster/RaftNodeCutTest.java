@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -61,6 +62,7 @@ class RaftNodeCutTest {
   }
 
   @Test
+  @Tag("long")
   void isolatedNodeWithData_formsNoClusterAndTheOthersServe() {
     List.of("n1", "n2", "n3").forEach(cluster::up);
     cluster.awaitReady();
@@ -83,6 +85,7 @@ class RaftNodeCutTest {
   }
 
   @Test
+  @Tag("long")
   void isolatedLeader_refusesWritesAndComesBack() {
     List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, Cut.ENABLED));
     cluster.awaitReady();

@@ -23,6 +23,7 @@ import org.apache.pekko.remote.artery.Association;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -111,6 +112,7 @@ class RaftNodeDowningTest {
 
   @Test
   @DisplayName("80: unreachable and reachable again changes no quorum")
+  @Tag("long")
   void unreachableNode_comesBack_ifNobodyDownsIt() {
     Cut cut = cutOffTheLeader(Cut.ENABLED, SOON);
     othersServe("2");
@@ -128,6 +130,7 @@ class RaftNodeDowningTest {
 
   @Test
   @DisplayName("80: downing changes no quorum")
+  @Tag("long")
   void downedNode_takesPartAgain_inItsNextRun() {
     cutOffTheLeader(Cut.ENABLED, SOON, RESOLVER);
     CompletionStage<ProposalResult<String>> underWay =
@@ -141,6 +144,7 @@ class RaftNodeDowningTest {
 
   /** Without a resolver, it takes a message of those that have removed the node to tell it. */
   @Test
+  @Tag("long")
   void nodeDownedByAnOperator_ends_whenTheNetworkHeals() {
     Cut cut = cutOffTheLeader(Cut.ENABLED);
     await().atMost(LONG).until(() -> others.stream().noneMatch(id -> seenBy(id).reachable()));
@@ -156,6 +160,7 @@ class RaftNodeDowningTest {
 
   /** Each side drops all messages of the other, also those that would tell it so. */
   @Test
+  @Tag("long")
   void splitBrain_endsAsOneCluster_afterEachSideDownedTheOther() {
     cutOffTheLeader(Cut.ENABLED);
     Cluster minority = Cluster.get(cluster.get(cutOff).system());
@@ -198,6 +203,7 @@ class RaftNodeDowningTest {
 
   /** Remoting forgets a stopped node after an hour, and references from before stay dead. */
   @Test
+  @Tag("long")
   void stoppedNode_takesPartAgain_afterRemotingHasForgottenIt() {
     ALL.forEach(
         id ->

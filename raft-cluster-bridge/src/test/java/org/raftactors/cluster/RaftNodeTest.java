@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -143,6 +144,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void twoNodes_serve_afterARestartWithoutTheThird() {
     start();
     cluster.put("n1", "a", "1");
@@ -206,6 +208,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void node_refusesWrites_inAMinority() {
     start();
     cluster.put("n1", "a", "1");
@@ -247,6 +250,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void nodeOfAnotherCluster_shutsDownForTheMajority() {
     start();
     List.of("n1", "n2", "n3").forEach(cluster::down);

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes with a node that cannot start, and what their supervisor learns. */
+@Tag("long")
 class RefusedStartTest {
 
   private static final String INCLUDE = "include classpath(\"raft-node.conf\")\n";

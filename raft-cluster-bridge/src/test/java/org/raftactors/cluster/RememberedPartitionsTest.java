@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -14,6 +15,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 
 /** A cluster whose settings name another number of partitions than it was created with. */
+@Tag("long")
 class RememberedPartitionsTest {
 
   private static final int KEYS = 20;

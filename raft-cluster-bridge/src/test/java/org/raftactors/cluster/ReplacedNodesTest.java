@@ -7,11 +7,13 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** A cluster of which no first node is left. */
+@Tag("long")
 class ReplacedNodesTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -36,6 +37,7 @@ import org.raftactors.cluster.system.PlanStep;
  * Stops a split, a merge and a move at each of their steps, each in partitions of its own, and then
  * crashes all nodes. With {@code -Dreshape.victims=n1} only that node crashes.
  */
+@Tag("long")
 class ReshapeCrashesTest {
 
   private static final List<String> VICTIMS =

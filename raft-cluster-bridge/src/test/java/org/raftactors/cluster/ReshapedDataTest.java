@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.KeyRange;
@@ -36,6 +37,7 @@ import org.raftactors.inspect.ReplicaData;
 /**
  * Backup, restore, inspection and recovery of partitions that were split, merged, named and moved.
  */
+@Tag("long")
 class ReshapedDataTest {
 
   private static final int INITIAL = 4;

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -64,6 +65,7 @@ class ReshapedNodesTest {
   }
 
   @Test
+  @Tag("long")
   void merge_copiesTheSource_fromOtherNodes() {
     // Two voters, so the merge cannot do without n4, which has no replica of the source.
     keepVoters(p(2), 2);
@@ -79,6 +81,7 @@ class ReshapedNodesTest {
   }
 
   @Test
+  @Tag("long")
   void merge_addsVotersToItsSurvivor_beforeItBegins() {
     PartitionId child = cluster.complete(map -> map.split(p(1)));
     keepVoters(p(1), 1);
@@ -102,6 +105,7 @@ class ReshapedNodesTest {
   /** No plan begins without all its replicas. So n3 lags at first, and is down for their ends. */
   @Test
   @DisplayName("108, 112: a node that was down gets its children, and deletes what has gone")
+  @Tag("long")
   void node_catchesUp_afterItMissedSeveralReshapes() {
     Stream.of(p(4), p(5), p(6)).forEach(id -> cluster.gates("n3").close(id, Gate.SEED));
     cluster.gates("n3").close(p(8), Gate.RESTORE);

@@ -8,6 +8,7 @@ import static org.raftactors.cluster.TestCluster.done;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -47,6 +48,7 @@ class ReturningNodesTest {
   }
 
   @Test
+  @Tag("long")
   void nodeThatWasDown_comesBack_afterTheOthersWereExchanged() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
@@ -81,6 +83,7 @@ class ReturningNodesTest {
 
   /** n1 does not know n4, and n4 cannot start without n1. */
   @Test
+  @Tag("long")
   void majority_starts_whenOneOfItsNodesMissedTheOthersJoin() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -22,6 +23,7 @@ import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.SurvivorReport;
 
 /** Each node is stopped, copied and started, one after the other. Then all disks are lost. */
+@Tag("long")
 class RollingCopiesTest {
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -26,6 +27,7 @@ import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
 /** Damage that no recovery meets: a scrub finds it, and the replica that it concerns stops. */
+@Tag("long")
 class ScrubbedNodeTest {
 
   /** A restart soon begins behind the first entries, and snapshots replace none of them. */

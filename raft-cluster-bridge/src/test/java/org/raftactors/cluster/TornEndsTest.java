@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -26,6 +27,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStores;
  * A power cut of all nodes after which two of the three disks have lost the end of the last write,
  * which was acknowledged: files as they are on disks, cut in the middle of a record.
  */
+@Tag("long")
 class TornEndsTest {
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");

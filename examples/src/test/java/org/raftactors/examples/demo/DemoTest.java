@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.FreePorts;
 
 /** The whole demonstration, twice over the same logs: every replica comes to the same entries. */
+@Tag("long")
 class DemoTest {
 
   private static final Pattern APPLIED =

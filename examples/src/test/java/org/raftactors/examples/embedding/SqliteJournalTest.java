@@ -25,6 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Connect;
@@ -242,6 +243,7 @@ class SqliteJournalTest {
   }
 
   @Test
+  @Tag("long")
   void replicas_recover_withoutTheEventsThatSnapshotsReplace() throws Exception {
     createTables(url);
     VOTERS.forEach(this::spawn);
@@ -311,6 +313,7 @@ class SqliteJournalTest {
   }
 
   @Test
+  @Tag("long")
   void foreignFile_countsAsDamage() throws Exception {
     Files.writeString(file, "no database".repeat(1_000));
     spawn(VOTERS.get(0));

@@ -24,6 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Token;
@@ -32,6 +33,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.process.FreePorts;
 
 /** An operator reshapes two nodes of the service, which run in this JVM, with {@code kv-admin}. */
+@Tag("long")
 class ElasticServiceTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class KvNodeTest {
   }
 
   @Test
+  @Tag("long")
   void orderlyStop_leavesNoNativeLibraryBehind() throws Exception {
     int port = freePort();
     int httpPort = freePort();

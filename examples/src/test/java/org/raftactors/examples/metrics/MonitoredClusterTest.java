@@ -28,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -99,6 +100,7 @@ class MonitoredClusterTest {
   }
 
   @Test
+  @Tag("long")
   void alerts_fire_whenTheirConditionLasts() throws Exception {
     assertThat(Prometheus.promtool("", "test", "rules", "alerts-test.yml")).contains("SUCCESS");
     assertThat(matches("Raft[A-Z]\\w+", read("alerts-test.yml")))

@@ -14,12 +14,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
 
 /** A cluster is backed up while it is written to, and another one begins with that. */
+@Tag("long")
 class BackupRestoreIT {
 
   private static final Path ADMIN = Path.of("bin", "kv-admin").toAbsolutePath();

@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.examples.ThrowAwayCa;
 
 /** A node with a small heap keeps serving while useless connections crowd all its ports at once. */
+@Tag("long")
 class CrowdedPortsIT {
 
   private static final String HEAP = "-Xmx80m";

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that stand still (SIGSTOP) or are not there, seen from those that run. */
+@Tag("long")
 class CutOffNodesIT {
 
   @RegisterExtension final TestCluster cluster = new TestCluster();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two nodes know each other by names, which a hosts file of the test resolves. Each write needs
  * both of them.
  */
+@Tag("long")
 class DnsNamesIT {
 
   @RegisterExtension final TestCluster cluster = new TestCluster();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A split brain resolver that downs a node which stands still (SIGSTOP) for too long. {@link
  * CutOffNodesIT} shows nodes that nobody downs.
  */
+@Tag("long")
 class DownedNodesIT {
 
   @RegisterExtension

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * {@code kill -9} under load, each kind a few times: nothing that was acknowledged is lost, doubled
  * or moved. {@link RandomKillsIT} and chaos do it again and again.
  */
+@Tag("long")
 class KilledNodesIT {
 
   @RegisterExtension final TestCluster cluster = new TestCluster();

@@ -8,15 +8,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Nodes killed, terminated and paused at random under load, for as long as {@code -Dkills.seconds}
- * says; {@code -Dkills.seed} repeats a schedule. Not part of every build: {@link KilledNodesIT} is.
+ * says; {@code -Dkills.seed} repeats a schedule. It runs only on request, whereas {@link
+ * KilledNodesIT} runs with {@code -Plong}.
  */
 @EnabledIfSystemProperty(named = "kills.seconds", matches = "[0-9]+")
+@Tag("long")
 class RandomKillsIT {
 
   private enum Blow {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.cluster.Restore;
@@ -29,6 +30,7 @@ import org.raftactors.cluster.Restore;
  * splits, a merge, and the join and leave of a fourth node. It has a named partition and 48 request
  * ids.
  */
+@Tag("long")
 class ReleasedClusterIT {
 
   private static final Path RELEASED = Path.of("src/test/resources/released");

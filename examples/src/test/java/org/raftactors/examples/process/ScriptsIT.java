@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.raftactors.examples.released.Released;
@@ -79,6 +80,7 @@ class ScriptsIT {
   }
 
   @Test
+  @Tag("long")
   void kvNode_loadsItsClassesFromTheArchiveOfTheBuild_unlessItIsToWriteOne() throws Exception {
     assertThat(run(Map.of("JAVA_OPTS", "-Xlog:class+load"), "kv-node", "--help").output())
         .contains("kv.KvNode source: shared objects file");

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dheap.mebibytes=256 -Dheap.log-mebibytes=1024} is the full size, with the library's defaults;
  * the buffers of smaller heaps are smaller in proportion. Prints what it measured.
  */
+@Tag("long")
 class SmallHeapIT {
 
   private static final int FULL_HEAP = 256;

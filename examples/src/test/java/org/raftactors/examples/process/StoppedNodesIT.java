@@ -3,10 +3,12 @@ package org.raftactors.examples.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** SIGTERM: a node hands over what it leads, ends by itself, and is there again after a start. */
+@Tag("long")
 class StoppedNodesIT {
 
   /**

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.admin.cli.AdminTool;
@@ -25,6 +26,7 @@ import org.raftactors.admin.cli.AdminTool;
  * back. With {@code -Dupgrade.orders=all}, each node is upgraded and taken back beside every
  * combination of releases on the other two.
  */
+@Tag("long")
 class UpgradeIT {
 
   private static final Path NEW = Path.of("bin", "kv-node");

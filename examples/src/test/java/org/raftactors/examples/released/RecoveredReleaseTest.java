@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.admin.cli.AdminTool;
@@ -19,6 +20,7 @@ import org.raftactors.admin.cli.AdminTool;
  * The command {@code recover}, on data of the first release: it has no map, and its snapshots lie
  * beside its store.
  */
+@Tag("long")
 class RecoveredReleaseTest {
 
   @TempDir private Path directory = Path.of("");

@@ -3,6 +3,7 @@ package org.raftactors.examples.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.testkit.Operation;
@@ -10,6 +11,7 @@ import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.StateMachineSimulation;
 
 @ExtendWith(QuietReplicas.class)
+@Tag("long")
 class AuctionSimulationTest {
 
   @Test

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,9 +18,10 @@ import org.raftactors.core.script.SafetyNet;
 
 /**
  * Every planted bug is found by the scripts, the rule tests or the random schedules. A few are
- * planted in each build; {@code -Pplanted-bugs} plants all, tries every net on each of them, and
- * writes the table of {@code src/test/resources/PLANTED-BUGS.md}.
+ * planted with {@code -Plong}; {@code -Pplanted-bugs} plants all, tries every net on each of them,
+ * and writes the table of {@code src/test/resources/PLANTED-BUGS.md}.
  */
+@Tag("long")
 class PlantedBugsTest {
 
   private static final boolean ALL = Boolean.getBoolean("planted.all");

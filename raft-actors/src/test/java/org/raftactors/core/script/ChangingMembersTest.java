@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.MembersAnswer;
 import org.raftactors.core.Role;
@@ -17,6 +18,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Members that change at random while messages are lost and replicas crash: the cluster's checker,
  * which judges every step, finds nothing, and the last wanted members are there in the end.
  */
+@Tag("long")
 class ChangingMembersTest {
 
   private static final int SEEDS = Integer.getInteger("members.seeds", 500);

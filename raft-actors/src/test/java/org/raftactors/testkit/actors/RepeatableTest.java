@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -23,6 +24,7 @@ import org.raftactors.testkit.QuietLogs;
 
 /** The run of a seed depends on nothing else: not on the actor system, nor on the runs before. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class RepeatableTest {
 
   private static final int SEEDS = 15;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Violation;
@@ -53,6 +54,7 @@ class MisbehaviourTest {
 
   @Test
   @DisplayName("F2: a write that was synced and is lost is found by what it breaks")
+  @Tag("long")
   void lostWrite_isFound() {
     assertThat(found(Misbehaviour.LOSE_LAST))
         .contains(
@@ -83,6 +85,7 @@ class MisbehaviourTest {
   }
 
   @Test
+  @Tag("long")
   void explain_findsASmallerFailureOfTheSameProperty() {
     Plan failing = firstFailing();
     SimulationFailure failure = Simulation.explain(failing, Misbehaviour.FORGET_VOTE);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.testkit.simulation.check.Request;
 import org.raftactors.testkit.simulation.plan.Fault;
@@ -28,10 +29,12 @@ class SimulationTest {
 
   private static final long SERIES = Long.getLong("simulation.series", 20261121);
   private static final int SCHEDULES = Integer.getInteger("simulation.schedules", 2_000);
+  private static final int QUICK_SCHEDULES = 200;
   private static final int ENOUGH_FOR_EVERYTHING = 1_000;
 
   @Test
   @DisplayName("35, 51: random schedules keep every property and come to rest")
+  @Tag("long")
   void randomSchedules_areSafeAndComeToRest() {
     Set<Fault.Kind> faults = EnumSet.noneOf(Fault.Kind.class);
     Set<Request.Kind> requests = EnumSet.of(Request.Kind.TRANSFER); // planned as a fault
@@ -59,6 +62,15 @@ class SimulationTest {
     }
   }
 
+  @Test
+  void firstSchedules_areSafeAndComeToRest() {
+    long committed = 0;
+    for (int i = 0; i < QUICK_SCHEDULES; i++) {
+      committed += holds(Simulation.seed(SERIES, i)).committed();
+    }
+    assertThat(committed).as("committed in all schedules").isGreaterThan(20L * QUICK_SCHEDULES);
+  }
+
   private static SimulationResult holds(long seed) {
     SimulationResult result = Simulation.run(seed);
     if (result.violation() != null) {
@@ -77,6 +89,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void seed_repeatsItsSchedule() {
     for (int i = 0; i < 100; i++) {
       Plan plan = Plan.draw(Simulation.seed(SERIES, i));

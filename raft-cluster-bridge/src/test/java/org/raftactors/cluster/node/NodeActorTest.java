@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -210,6 +211,7 @@ class NodeActorTest {
   }
 
   @Test
+  @Tag("long")
   void isolatedNode_formsNoClusterAndTheOthersJoinTheLeader() {
     TestNode n1 = up("n1");
     n1.leads.set(1);
@@ -256,6 +258,7 @@ class NodeActorTest {
   }
 
   @Test
+  @Tag("long")
   void smallerPekkoCluster_givesWay_despiteItsLeader() {
     TestNode n1 = up("n1");
     TestNode n2 = up("n2", "raft-actors.node.form-cluster = off");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.rollback.Machines.Disk;
 import org.raftactors.cluster.rollback.Machines.Incarnation;
@@ -297,6 +298,7 @@ class StoreMemoryTest {
    * node stays up. The machines check that nobody ever promises with less than it had.
    */
   @Test
+  @Tag("long")
   void node_neverPromisesWithLessThanItPromisedBefore() {
     int refused = 0;
     int started = 0;

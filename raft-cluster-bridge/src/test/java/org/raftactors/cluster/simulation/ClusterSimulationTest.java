@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,12 +19,23 @@ class ClusterSimulationTest {
 
   private static final long FIRST = Long.getLong("cluster.seed", 1);
   private static final int SCHEDULES = Integer.getInteger("cluster.schedules", 20);
+  private static final int QUICK_SCHEDULES = 3;
 
   @Test
   @DisplayName("113: ranges tile the key space, and all other promises hold")
+  @Tag("long")
   void cluster_keepsItsPromises_inRandomSchedules() throws IOException {
+    assertThat(failuresOfTheFirst(SCHEDULES)).isEmpty();
+  }
+
+  @Test
+  void cluster_keepsItsPromises_inTheFirstSchedules() throws IOException {
+    assertThat(failuresOfTheFirst(QUICK_SCHEDULES)).isEmpty();
+  }
+
+  private static List<AssertionError> failuresOfTheFirst(int schedules) throws IOException {
     List<AssertionError> failures = new ArrayList<>();
-    for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {
+    for (long seed = FIRST; seed < FIRST + schedules; seed++) {
       Schedule schedule = new Schedule(seed);
       try {
         schedule.play();
@@ -33,7 +45,7 @@ class ClusterSimulationTest {
         failures.add(new AssertionError("seed " + seed + ", see " + trace, e));
       }
     }
-    assertThat(failures).isEmpty();
+    return failures;
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * plants one of each; {@code -Dplanted.all=true} plants all, and {@code -Dplanted.only=REGEX} those
  * named.
  */
+@Tag("long")
 class PlantedClusterBugsTest {
 
   private static final int MOST_SCHEDULES = Integer.getInteger("planted.schedules", 1_000);

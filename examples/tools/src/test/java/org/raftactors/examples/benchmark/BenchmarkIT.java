@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.raftactors.examples.process.SharedClasses;
  * tests count operations within a second or two and need an idle machine, so they run only with
  * {@code -Dbenchmark.scenarios=all}.
  */
+@Tag("long")
 class BenchmarkIT {
 
   /** JVMs that are quickly there and small. */

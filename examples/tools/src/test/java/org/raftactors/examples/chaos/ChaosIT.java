@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * snapshots are taken and sent all the time; {@code -Dchaos.seed} draws another one. Longer runs,
  * with all kinds of faults, are for the command line: {@code bin/chaos}.
  */
+@Tag("long")
 class ChaosIT {
 
   @Test

@@ -26,6 +26,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +176,7 @@ class StatusPageTest {
   }
 
   @Test
+  @Tag("long")
   void page_marksItsDataAsStale_untilTheNodeAnswersAgain() throws IOException {
     browser.get(address);
     shows("#freshness", "Live");

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.TestSystems;
 
 /** Logs that are no longer needed: when their space is given back. */
+@Tag("long")
 class GradualDeletionTest {
 
   private static final long MIB = 1 << 20;
