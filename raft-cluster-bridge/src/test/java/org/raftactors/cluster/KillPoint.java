@@ -50,6 +50,11 @@ public enum KillPoint {
     return compareTo(RECEIVING_HALF_A_CHUNK) >= 0;
   }
 
+  /** Tells whether the process may end here before it has any snapshot. */
+  boolean mayPrecedeTheFirstSnapshot() {
+    return compareTo(TAKING_NOT_RENAMED) <= 0;
+  }
+
   static void arm(KillPoint point) {
     ARMED.set(point);
   }

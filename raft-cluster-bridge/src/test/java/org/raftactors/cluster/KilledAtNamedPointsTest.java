@@ -86,9 +86,15 @@ class KilledAtNamedPointsTest {
       assertThat(Long.parseLong(restored[0]))
           .as("%s: its log", point)
           .isGreaterThanOrEqualTo(durable);
-      assertThat(past.get(Chronicle.indexIn(restored[1])))
-          .as("%s: its state, alone", point)
-          .isEqualTo(restored[1]);
+      // Without a snapshot, a node that is alone applies only what its log names as committed.
+      // That can be nothing, because the commit index is stored only with a later write.
+      boolean rightlyEmpty =
+          point.mayPrecedeTheFirstSnapshot() && restored[1].equals(new Chronicle().summary());
+      if (!rightlyEmpty) {
+        assertThat(past.get(Chronicle.indexIn(restored[1])))
+            .as("%s: its state, alone", point)
+            .isEqualTo(restored[1]);
+      }
       child.tell("join");
       write();
       awaitEqual(child, point);
