@@ -50,6 +50,8 @@ class ReleasedSettingsTest {
     TicketOffice office =
         new TicketOffice(
             own.withFallback(ConfigFactory.parseString(Released.text(file(release))))
+                .withFallback(
+                    ConfigFactory.parseString(Released.text("bindings-" + release + ".conf")))
                 .withFallback(ConfigFactory.load())
                 .resolve());
     assertThat(office.take("meat").toCompletableFuture().get(60, TimeUnit.SECONDS))
