@@ -69,6 +69,10 @@ public final class LocalSnapshotStore implements SnapshotStore {
       throws IOException {
     LocalSnapshotStore store = at(process, root, spec, files, minFreeDisk);
     files.createDirectories(store.directory);
+    if (!store.names().isEmpty()) {
+      // A killed process may have left a name unsynced, and the log may soon rely on that snapshot.
+      files.syncDirectory(store.directory);
+    }
     return store;
   }
 

@@ -32,6 +32,10 @@ final class RealFiles implements FileOperations {
       missing.push(existing);
       existing = existing.getParent();
     }
+    // If the directory has content, an earlier process has got past the sync of its name.
+    if (existing != null && (!missing.isEmpty() || list(existing).isEmpty())) {
+      PosixFiles.syncNameOfExisting(existing);
+    }
     for (Path each : missing) {
       // Several replicas of a node may do this at once.
       Files.createDirectories(each, PosixFiles.permissions("rwx------"));

@@ -7,10 +7,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on files that only POSIX systems have. Elsewhere they do nothing. */
 public final class PosixFiles {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PosixFiles.class);
 
   private static final boolean POSIX =
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
@@ -32,6 +36,20 @@ public final class PosixFiles {
       try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
         channel.force(true);
       }
+    }
+  }
+
+  /**
+   * Makes the name of an existing directory durable, since a process may have been killed between
+   * creating the directory and syncing its parent. Call this for the lowest directory that exists
+   * before you rely on it or create directories below it.
+   */
+  public static void syncNameOfExisting(Path directory) {
+    try {
+      syncDirectory(directory.getParent());
+    } catch (IOException e) {
+      // The parent may be read-only or closed to this user, and then holds nothing that we created.
+      LOG.debug("The name of {} cannot be synced.", directory, e);
     }
   }
 }

@@ -112,6 +112,27 @@ class CrashedSnapshotsTest {
   }
 
   @Test
+  void snapshotThatARestartHasFound_survivesAPowerCut() throws IOException {
+    for (int after = 0; ; after++) {
+      ModelFiles files = new ModelFiles();
+      Snapshots killed = open(files);
+      files.crashAfter(after);
+      try {
+        Fixtures.write(killed, 10, OLD);
+        return;
+      } catch (ModelFiles.Crashed e) {
+        files.restartProcess();
+      }
+      List<SnapshotInfo> found = open(files).list().usable();
+      for (long seed = 0; seed < ENDINGS; seed++) {
+        assertThat(open(files.afterCrash(seed)).list().usable())
+            .as("killed after %d operations, ending %d", after, seed)
+            .isEqualTo(found);
+      }
+    }
+  }
+
+  @Test
   void keptSnapshots_stay_afterACrashWhileDeleting() throws IOException {
     crashEverywhere(
         snapshots -> {

@@ -46,6 +46,12 @@ final class ModelFiles implements FileOperations {
     crashAt = operations + more;
   }
 
+  /** Only the process has crashed: the next process sees all changes, synced or not. */
+  void restartProcess() {
+    crashAt = Integer.MAX_VALUE;
+    names.values().forEach(node -> node.open = false);
+  }
+
   /** No more than so many bytes fit in any more. */
   void fullAfter(long bytes) {
     room = bytes;

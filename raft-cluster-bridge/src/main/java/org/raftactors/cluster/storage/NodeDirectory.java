@@ -119,6 +119,9 @@ public record NodeDirectory(Path store) {
       missing.push(existing);
       existing = existing.getParent();
     }
+    if (existing != null) {
+      PosixFiles.syncNameOfExisting(existing);
+    }
     for (Path each : missing) {
       Files.createDirectories(each, PosixFiles.permissions("rwx------"));
       PosixFiles.syncDirectory(each.getParent());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.raftactors.SnapshotSettings;
+import org.raftactors.util.PosixFiles;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.ForeignSnapshot;
@@ -84,6 +85,7 @@ public final class StagedFiles {
     if (!store().names().contains(copy.name())) {
       return Optional.empty();
     }
+    PosixFiles.syncDirectory(directory); // A killed process may have left the name unsynced.
     try (SnapshotStore.Content content = store().open(copy.name())) {
       return Optional.of(verified(copy, clusterId, content));
     } catch (UnusableSnapshotException e) {

@@ -30,6 +30,7 @@ final class Directories {
   static void create(Path directory) throws IOException {
     Path path = directory.toAbsolutePath();
     if (Files.isDirectory(path)) {
+      syncNameOfExisting(path);
       return;
     }
     Path parent = path.getParent();
@@ -38,6 +39,16 @@ final class Directories {
     }
     Files.createDirectories(path, ownerOnly());
     sync(parent);
+  }
+
+  /** A process may have been killed between the creation of a directory and the sync. */
+  private static void syncNameOfExisting(Path directory) {
+    try {
+      sync(directory.getParent());
+    } catch (IOException e) {
+      // The parent may be on a read-only file system, where no store has created anything.
+      LOG.debug("The name of {} cannot be synced.", directory, e);
+    }
   }
 
   /**

@@ -66,6 +66,10 @@ final class HighWaterMark implements AutoCloseable {
         if (content.otherDamaged()) {
           LOG.warn("One slot of {} cannot be read; the other one agrees with the store.", path);
         }
+        // A killed process may have left the mark or its name unsynced. The next batch will refer
+        // to this mark, so a power cut must not take it back.
+        file.sync();
+        Directories.sync(markDirectory);
         HighWaterMark mark = new HighWaterMark(file, store, newest);
         mark.write(history.position(), false);
         return mark;
