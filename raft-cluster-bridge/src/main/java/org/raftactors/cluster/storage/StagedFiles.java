@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.raftactors.SnapshotSettings;
-import org.raftactors.util.PosixFiles;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.ForeignSnapshot;
@@ -16,6 +15,7 @@ import org.raftactors.snapshot.LocalSnapshotStore;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.UnusableSnapshotException;
+import org.raftactors.util.PosixFiles;
 
 /**
  * A node's copies of the sources of merges, in a directory that is made with the first of them. A
