@@ -33,31 +33,6 @@ public record ReplicaEnvironment(
     ReplicaLookup lookup) {
 
   /**
-   * For a replica in this JVM, outside of any simulation.
-   *
-   * @param clock the time
-   * @param electionRandom makes the generator of election timeouts
-   * @param ends told of each crash
-   * @param limits gives the limits that the snapshots of all replicas in a process share
-   * @param links the ways beside remoting
-   */
-  public ReplicaEnvironment(
-      ReplicaClock clock,
-      Supplier<RandomGenerator> electionRandom,
-      EndListener ends,
-      Function<ActorSystem<?>, SnapshotLimits> limits,
-      Function<ActorSystem<?>, ReplicaLinks> links) {
-    this(
-        clock,
-        electionRandom,
-        ends,
-        limits,
-        links,
-        Tenancies.of(ProcessEnvironment.real()),
-        ReplicaLookup.NONE);
-  }
-
-  /**
    * The same with another lookup.
    *
    * @param other finds the other replicas

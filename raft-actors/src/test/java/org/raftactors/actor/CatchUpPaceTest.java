@@ -87,8 +87,7 @@ class CatchUpPaceTest {
             return 0;
           }
         };
-    ReplicaEnvironment environment =
-        new ReplicaEnvironment(still, null, null, system -> limits, null);
+    ReplicaEnvironment environment = RealEnvironments.of(still, null, null, system -> limits, null);
     CompletableFuture<ActorContext<?>> context = new CompletableFuture<>();
     kit.spawn(
         Behaviors.setup(

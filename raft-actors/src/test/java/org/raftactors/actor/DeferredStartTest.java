@@ -113,7 +113,7 @@ class DeferredStartTest {
 
   private void spawn(ReplicaId id) {
     ReplicaEnvironment environment =
-        new ReplicaEnvironment(
+        RealEnvironments.of(
             new LeapingClock(),
             Random::new,
             cause -> {},

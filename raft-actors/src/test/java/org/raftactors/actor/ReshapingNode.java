@@ -83,7 +83,7 @@ final class ReshapingNode {
   private void start(long partition, @Nullable Birth birth) {
     boolean hurries = birth == null && id.value() == 1;
     ReplicaEnvironment environment =
-        new ReplicaEnvironment(
+        RealEnvironments.of(
             ReplicaClock.of(ProcessEnvironment.real()),
             () ->
                 birth != null && cluster.childrenAreLate

@@ -104,7 +104,7 @@ class TableBudgetTest {
           }
         };
     ReplicaEnvironment environment =
-        new ReplicaEnvironment(
+        RealEnvironments.of(
             clock,
             SplittableRandom::new,
             cause -> {},

@@ -288,7 +288,7 @@ final class TestPartition {
   private ReplicaBlueprint<String, String, String> blueprint(ReplicaSpec spec) {
     ReplicaId id = spec.self();
     ReplicaEnvironment environment =
-        new ReplicaEnvironment(
+        RealEnvironments.of(
             ReplicaClock.of(ProcessEnvironment.real()),
             () -> electionRandom(id),
             cause -> crashes.add(Objects.requireNonNull(cause)),

@@ -48,13 +48,4 @@ public final class HybridClock {
   public static long millis(long stamp) {
     return stamp >>> COUNTER_BITS;
   }
-
-  /**
-   * {@return the logical part of a stamp}
-   *
-   * @param stamp a stamp
-   */
-  public static int counter(long stamp) {
-    return (int) (stamp & ((1 << COUNTER_BITS) - 1));
-  }
 }

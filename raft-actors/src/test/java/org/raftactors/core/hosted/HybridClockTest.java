@@ -13,7 +13,7 @@ class HybridClockTest {
   void stamps_countOn_whileTheWallClockIsBehind() {
     List<Long> stamps = Stream.of(100L, 100L, 50L, 101L).map(clock::next).toList();
     assertThat(stamps).map(HybridClock::millis).containsExactly(100L, 100L, 100L, 101L);
-    assertThat(stamps).map(HybridClock::counter).containsExactly(0, 1, 2, 0);
+    assertThat(stamps).map(stamp -> (int) (stamp & 0xfffff)).containsExactly(0, 1, 2, 0);
   }
 
   @Test
