@@ -142,20 +142,11 @@ public abstract class ProcessEnvironment implements Extension {
   /** Blocks the calling thread until the future is done, whether or not it has failed. */
   protected abstract void block(CompletableFuture<?> future) throws InterruptedException;
 
-  /** Runs a task that may block on a new thread. */
-  public abstract void startThread(String name, boolean daemon, Runnable task);
-
   /** Converts text to a path of the file system of this process, as {@link Path#of} does. */
   public abstract Path path(String path);
 
-  /** Returns the existing directory in which temporary files are created by default. */
-  public abstract Path temporaryDirectory();
-
   /** Returns the largest size that the heap can have, in bytes. */
   public abstract long maxHeapBytes();
-
-  /** Returns the number of available processors. */
-  public abstract int processors();
 
   /** Starts a further actor system without user actors, which has this environment. */
   public abstract ActorSystem<Void> newActorSystem(String name, Config config);
@@ -275,17 +266,7 @@ public abstract class ProcessEnvironment implements Extension {
     return future.join();
   }
 
-  /** Blocks until the stage is done, and returns or throws as {@link CompletableFuture#get()}. */
-  public final <T extends @Nullable Object> T get(CompletionStage<T> stage)
-      throws InterruptedException, ExecutionException {
-    CompletableFuture<T> future = stage.toCompletableFuture();
-    if (!future.isDone()) {
-      block(future);
-    }
-    return future.get();
-  }
-
-  /** Blocks as {@link #get(CompletionStage)} does, but no longer than the timeout. */
+  /** Blocks until the stage is done, as {@link CompletableFuture#get(long, TimeUnit)} does. */
   public final <T extends @Nullable Object> T get(CompletionStage<T> stage, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException {
     CompletableFuture<T> future = stage.toCompletableFuture();

@@ -83,20 +83,8 @@ final class RealProcess extends ProcessEnvironment {
   }
 
   @Override
-  public void startThread(String name, boolean daemon, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(daemon);
-    thread.start();
-  }
-
-  @Override
   public Path path(String path) {
     return Path.of(path);
-  }
-
-  @Override
-  public Path temporaryDirectory() {
-    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   @Override
@@ -117,11 +105,6 @@ final class RealProcess extends ProcessEnvironment {
   @Override
   public long maxHeapBytes() {
     return Runtime.getRuntime().maxMemory();
-  }
-
-  @Override
-  public int processors() {
-    return Runtime.getRuntime().availableProcessors();
   }
 
   @Override

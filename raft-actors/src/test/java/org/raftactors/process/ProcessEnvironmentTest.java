@@ -164,28 +164,13 @@ class ProcessEnvironmentTest {
     }
 
     @Override
-    public void startThread(String name, boolean daemon, Runnable task) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
     public Path path(String path) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Path temporaryDirectory() {
       throw new UnsupportedOperationException();
     }
 
     @Override
     public long maxHeapBytes() {
       return 1 << 30;
-    }
-
-    @Override
-    public int processors() {
-      return 1;
     }
 
     @Override

@@ -26,6 +26,7 @@ import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.moves.ReportPolls;
@@ -122,8 +123,12 @@ public final class RaftNode implements Extension {
   public static final class NotStarted implements CoordinatedShutdown.Reason {
     private final String text;
 
-    NotStarted(String text) {
+    /** True if the next start may succeed without a change. */
+    final boolean passing;
+
+    NotStarted(String text, boolean passing) {
       this.text = text;
+      this.passing = passing;
     }
 
     @Override
@@ -395,7 +400,8 @@ public final class RaftNode implements Extension {
    * @return in the order of their ids
    */
   public List<NodeStatus> nodes() {
-    return new PekkoCluster(system).nodes(addresses.nodes(map()), addresses::of);
+    return new PekkoCluster(NodeEnvironment.membership(system))
+        .nodes(addresses.nodes(map()), addresses::of);
   }
 
   /**
@@ -467,18 +473,9 @@ public final class RaftNode implements Extension {
    * @return never fails
    */
   public CompletionStage<NodeHealth> health() {
-    if (state.stopped().isDone()) {
-      String refusal = state.refused().getNow("");
-      String problem =
-          refusal.isEmpty() ? "the node has stopped" : "the node was refused: " + refusal;
-      return CompletableFuture.completedStage(new NodeHealth(false, false, List.of(problem)));
-    }
-    if (!state.started().isDone()) {
-      String wait = Health.beforeTheStart(system, state);
-      String reason = wait.isEmpty() ? "" : ": " + wait;
-      return CompletableFuture.completedStage(
-          new NodeHealth(
-              true, false, List.of("the node has not started its replicas yet" + reason)));
+    Optional<NodeHealth> notRunning = Health.unlessRunning(system, state);
+    if (notRunning.isPresent()) {
+      return CompletableFuture.completedStage(notRunning.get());
     }
     return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
         .handle(

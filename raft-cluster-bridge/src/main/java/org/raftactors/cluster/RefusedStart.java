@@ -67,7 +67,7 @@ final class RefusedStart {
       // Not a daemon: else the process could end before it, with 0.
       new Thread(() -> exit(system, code, made), THREAD).start();
     }
-    var unused = shutdown.runAll(new RaftNode.NotStarted(reason));
+    var unused = shutdown.runAll(new RaftNode.NotStarted(reason, passing));
   }
 
   private static Config exit(Config config) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeCommand;
@@ -106,7 +107,7 @@ class RollingRestartTest {
                 System.nanoTime(),
                 true,
                 greeting,
-                new PekkoCluster(to.system()).view(0),
+                new PekkoCluster(Membership.of(to.system())).view(0),
                 Optional.empty()));
   }
 }

@@ -1,17 +1,18 @@
 package org.raftactors.testkit.actors;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.testkit.simulation.time.EventQueue;
 
 /**
  * The only place where anything runs: what dispatchers want executed waits here until the thread of
@@ -20,48 +21,39 @@ import org.jspecify.annotations.Nullable;
  * <p>States: open, while the actor system starts or stops, which both wait for actors: then a
  * thread of this object's runs the tasks, and no time passes; owned by the thread of a run, when a
  * task from any other thread means that the run cannot be repeated; closed.
+ *
+ * <p>Internal: it is public only for the simulation of whole nodes.
  */
-final class EventLoop {
+public final class EventLoop {
 
   /** Something to happen at a time; may be called off. */
-  static final class Timer implements Comparable<Timer> {
-    private final long due;
-    private final long number;
+  public static final class Timer {
     private final Runnable action;
     private boolean over;
 
-    private Timer(long due, long number, Runnable action) {
-      this.due = due;
-      this.number = number;
+    private Timer(Runnable action) {
       this.action = action;
     }
 
     /** Tells if it was still to happen, and now is not. */
-    boolean cancel() {
+    public boolean cancel() {
       boolean cancelled = !over;
       over = true;
       return cancelled;
     }
 
-    boolean isOver() {
+    public boolean isOver() {
       return over;
-    }
-
-    @Override
-    public int compareTo(Timer other) {
-      int byTime = Long.compare(due, other.due);
-      return byTime != 0 ? byTime : Long.compare(number, other.number);
     }
   }
 
   private record Task(String lane, Runnable runnable) {}
 
-  private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+  private EventQueue<Timer> timers = new EventQueue<>();
   private final List<Task> runnable = new ArrayList<>();
   private final Map<String, List<Task>> held = new HashMap<>();
   private final Set<String> paused = new HashSet<>();
   private long now;
-  private long timerNumber;
   private long executed;
   private RandomGenerator order = new SplittableRandom(0);
   private long maxTaskNanos;
@@ -80,6 +72,18 @@ final class EventLoop {
     Thread thread = threads.newThread(this::runWhileOpen);
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /**
+   * Creates a loop for a single run, which the calling thread owns from the start.
+   *
+   * @param scheduling decides which task runs next
+   * @param taskNanos the most virtual time that a task takes
+   */
+  public EventLoop(RandomGenerator scheduling, long taskNanos) {
+    order = scheduling;
+    maxTaskNanos = taskNanos;
+    owner = Thread.currentThread();
   }
 
   private void runWhileOpen() {
@@ -106,12 +110,12 @@ final class EventLoop {
   }
 
   /** Virtual nanoseconds since the start of the run. */
-  synchronized long now() {
+  public synchronized long now() {
     return now;
   }
 
   /** The number of tasks and timers of the run that have been executed. */
-  long executed() {
+  public long executed() {
     return executed;
   }
 
@@ -121,7 +125,7 @@ final class EventLoop {
   }
 
   /** Which thread has disturbed the run, null if none. */
-  synchronized @Nullable String intruder() {
+  public synchronized @Nullable String intruder() {
     return intruder;
   }
 
@@ -139,10 +143,9 @@ final class EventLoop {
       throw new IllegalStateException(
           "the run before left " + runnable.size() + " tasks and the lanes " + held.keySet());
     }
-    timers.clear();
+    timers = new EventQueue<>();
     paused.clear();
     now = 0;
-    timerNumber = 0;
     executed = 0;
     order = scheduling;
     maxTaskNanos = taskNanos;
@@ -163,11 +166,8 @@ final class EventLoop {
   }
 
   /** Hands in a task of a dispatcher. */
-  synchronized void execute(String lane, Runnable task) {
-    Thread thread = Thread.currentThread();
-    if (owner != null && owner != thread && guest != thread && intruder == null) {
-      intruder = thread.getName();
-    }
+  public synchronized void execute(String lane, Runnable task) {
+    noteIntruder();
     if (paused.contains(lane)) {
       held.computeIfAbsent(lane, l -> new ArrayList<>()).add(new Task(lane, task));
     } else {
@@ -175,6 +175,13 @@ final class EventLoop {
     }
     if (owner == null) {
       notifyAll();
+    }
+  }
+
+  private void noteIntruder() {
+    Thread thread = Thread.currentThread();
+    if (owner != null && owner != thread && guest != thread && intruder == null) {
+      intruder = thread.getName() + " at " + Arrays.toString(thread.getStackTrace());
     }
   }
 
@@ -207,9 +214,10 @@ final class EventLoop {
   }
 
   /** Lets something happen on the simulation's thread. */
-  synchronized Timer after(long nanos, Runnable action) {
-    Timer timer = new Timer(Math.addExact(now, Math.max(0, nanos)), timerNumber++, action);
-    timers.add(timer);
+  public synchronized Timer after(long nanos, Runnable action) {
+    noteIntruder();
+    Timer timer = new Timer(action);
+    timers.add(Math.addExact(now, Math.max(0, nanos)), timer);
     return timer;
   }
 
@@ -219,7 +227,7 @@ final class EventLoop {
    * @param untilNanos the virtual time at which to give up
    * @return true if it holds
    */
-  boolean runUntil(BooleanSupplier condition, long untilNanos) {
+  public boolean runUntil(BooleanSupplier condition, long untilNanos) {
     while (!condition.getAsBoolean()) {
       if (now() > untilNanos || !step()) {
         return false;
@@ -243,7 +251,7 @@ final class EventLoop {
       run(task);
       return true;
     }
-    return fireNext();
+    return fireNext(Long.MAX_VALUE);
   }
 
   private synchronized @Nullable Runnable takeTask() {
@@ -268,46 +276,31 @@ final class EventLoop {
         now += order.nextLong(maxTaskNanos + 1);
       }
     }
-    Timer due = takeDue();
-    while (due != null) {
-      due.action.run();
-      executed++;
-      due = takeDue();
+    boolean fired = true;
+    while (fired) {
+      fired = fireNext(now());
     }
   }
 
-  private boolean fireNext() {
-    Timer timer;
-    synchronized (this) {
-      timer = takeTimer();
-      if (timer == null) {
-        return false;
-      }
-      now = Math.max(now, timer.due);
+  /** Fires the next timer that is due by a time, and returns whether there was such a timer. */
+  private boolean fireNext(long until) {
+    Timer timer = takeTimer(until);
+    if (timer == null) {
+      return false;
     }
     timer.action.run();
     executed++;
     return true;
   }
 
-  private synchronized @Nullable Timer takeDue() {
-    dropCancelled();
-    Timer next = timers.peek();
-    return next != null && next.due <= now ? takeTimer() : null;
-  }
-
-  private synchronized @Nullable Timer takeTimer() {
-    dropCancelled();
-    Timer next = timers.poll();
-    if (next != null) {
-      next.over = true;
+  /** Skips cancelled timers, and moves the time to the timer that it returns. */
+  private synchronized @Nullable Timer takeTimer(long until) {
+    for (var next = timers.takeDue(until); next != null; next = timers.takeDue(until)) {
+      if (next.event().cancel()) {
+        now = Math.max(now, next.time());
+        return next.event();
+      }
     }
-    return next;
-  }
-
-  private void dropCancelled() {
-    while (!timers.isEmpty() && timers.peek().over) {
-      timers.remove();
-    }
+    return null;
   }
 }

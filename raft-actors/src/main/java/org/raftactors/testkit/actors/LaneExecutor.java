@@ -13,8 +13,10 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 /**
  * Replaces the threads of a dispatcher of the simulated system: its tasks wait in the event loop,
  * on a lane that has the dispatcher's name and can be paused.
+ *
+ * <p>Internal: it is public only for the simulation of whole nodes.
  */
-final class LaneExecutor extends AbstractExecutorService {
+public final class LaneExecutor extends AbstractExecutorService {
 
   /** Made by Pekko, to make the executor. */
   public static final class Configurator extends ExecutorServiceConfigurator {
@@ -40,7 +42,8 @@ final class LaneExecutor extends AbstractExecutorService {
   private final Executor lane;
   private boolean shutdown;
 
-  LaneExecutor(Executor lane) {
+  /** Creates an executor that passes its tasks to a lane. */
+  public LaneExecutor(Executor lane) {
     this.lane = lane;
   }
 

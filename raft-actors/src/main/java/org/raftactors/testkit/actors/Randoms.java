@@ -5,17 +5,20 @@ import java.util.random.RandomGenerator;
 
 /**
  * One generator for each concern of a run, so that a change in one leaves the others as they are.
+ *
+ * <p>Internal: it is public only for the simulation of whole nodes.
  */
-final class Randoms {
+public final class Randoms {
 
   private final long seed;
 
-  Randoms(long seed) {
+  /** Derives all generators from one seed. */
+  public Randoms(long seed) {
     this.seed = seed;
   }
 
   /** The generator of a concern; each call gives a fresh one. */
-  RandomGenerator of(String concern) {
+  public RandomGenerator of(String concern) {
     long name = 0;
     for (int i = 0; i < concern.length(); i++) {
       name = name * 1_000_003 + concern.charAt(i);
@@ -25,17 +28,18 @@ final class Randoms {
   }
 
   /** A number between two, both included. */
-  static long between(RandomGenerator random, long low, long high) {
+  public static long between(RandomGenerator random, long low, long high) {
     return low >= high ? low : random.nextLong(low, high + 1);
   }
 
   /** Mostly small numbers, rarely large ones: how delays are spread. */
-  static long skewed(RandomGenerator random, long low, long high) {
+  public static long skewed(RandomGenerator random, long low, long high) {
     double drawn = random.nextDouble();
     return low + (long) ((high - low) * drawn * drawn * drawn);
   }
 
-  static boolean chance(RandomGenerator random, double probability) {
+  /** Returns true with a probability. */
+  public static boolean chance(RandomGenerator random, double probability) {
     return probability > 0 && random.nextDouble() < probability;
   }
 }

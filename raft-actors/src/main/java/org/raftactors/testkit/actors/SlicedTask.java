@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>States: running; pausing, until it is told to {@linkplain #goOn go on}; over. One whose
  * process was killed stays where it is until the end of the run, and is unwound then.
+ *
+ * <p>Internal: it is public only for the simulation of whole nodes.
  */
-final class SlicedTask {
+public final class SlicedTask {
 
   /** Unwinds a task whose process is gone. Nobody sees what that does. */
   private static final class Killed extends Error {
@@ -53,7 +55,7 @@ final class SlicedTask {
    * @param thread runs what follows a pause, unless the process is gone
    * @param onPause has it go on later
    */
-  SlicedTask(EventLoop loop, Runnable task, Executor thread, Consumer<SlicedTask> onPause) {
+  public SlicedTask(EventLoop loop, Runnable task, Executor thread, Consumer<SlicedTask> onPause) {
     this.loop = loop;
     this.task = task;
     this.thread = thread;
@@ -61,7 +63,7 @@ final class SlicedTask {
   }
 
   /** The task that this thread runs, null if it cannot pause, or will not any more. */
-  static @Nullable SlicedTask current() {
+  public static @Nullable SlicedTask current() {
     SlicedTask current = CURRENT.get();
     return current == null || current.killed ? null : current;
   }
@@ -72,7 +74,7 @@ final class SlicedTask {
   }
 
   /** The same until somebody else has it {@linkplain #goOnLater go on}. */
-  void pause(Consumer<SlicedTask> until) {
+  public void pause(Consumer<SlicedTask> until) {
     until.accept(this);
     loopMayRun.release();
     awaitTurn();
@@ -86,17 +88,18 @@ final class SlicedTask {
     loop.lendTo(Thread.currentThread());
   }
 
-  boolean isOver() {
+  /** Tells whether the task has ended. */
+  public boolean isOver() {
     return over;
   }
 
   /** Goes on when its turn comes. */
-  void goOnLater() {
+  public void goOnLater() {
     thread.execute(this::goOn);
   }
 
   /** Runs until it pauses or ends. On the thread of the simulation. */
-  void goOn() {
+  public void goOn() {
     if (!begun) {
       begun = true;
       THREADS.execute(this::run);
@@ -128,7 +131,7 @@ final class SlicedTask {
   }
 
   /** The run is over, and nobody looks any more. */
-  void unwind() {
+  public void unwind() {
     if (!over) {
       killed = true;
       goOn();

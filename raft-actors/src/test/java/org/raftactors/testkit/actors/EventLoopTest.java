@@ -71,7 +71,7 @@ class EventLoopTest {
     own(1);
     other.start();
     other.join();
-    assertThat(loop.intruder()).isEqualTo("the other thread");
+    assertThat(loop.intruder()).startsWith("the other thread at ");
     loop.drain();
 
     Thread welcome = new Thread(() -> loop.execute("lane", () -> {}), "between");

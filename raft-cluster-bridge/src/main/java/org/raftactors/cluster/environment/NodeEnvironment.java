@@ -1,7 +1,10 @@
 package org.raftactors.cluster.environment;
 
+import java.util.function.Function;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.formation.Membership;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -13,12 +16,14 @@ import org.raftactors.process.ProcessEnvironment;
  */
 public final class NodeEnvironment extends Setup {
 
-  private static final NodeEnvironment REAL = new NodeEnvironment(new RealStores());
+  private static final NodeEnvironment REAL = new NodeEnvironment(new RealStores(), Membership::of);
 
   private final NodeStores stores;
+  private final Function<ActorSystem<?>, Membership> membership;
 
-  private NodeEnvironment(NodeStores stores) {
+  private NodeEnvironment(NodeStores stores, Function<ActorSystem<?>, Membership> membership) {
     this.stores = stores;
+    this.membership = membership;
   }
 
   /**
@@ -62,7 +67,7 @@ public final class NodeEnvironment extends Setup {
    * @return the copy
    */
   public NodeEnvironment withStores(NodeStores replacement) {
-    return new NodeEnvironment(replacement);
+    return new NodeEnvironment(replacement, membership);
   }
 
   /**
@@ -72,5 +77,15 @@ public final class NodeEnvironment extends Setup {
    */
   public NodeStores stores() {
     return stores;
+  }
+
+  /** Returns a copy of this environment with a model in place of Pekko Cluster. */
+  public NodeEnvironment withMembership(Membership replacement) {
+    return new NodeEnvironment(stores, system -> replacement);
+  }
+
+  /** Returns the membership of an actor system in its Pekko cluster. */
+  public static Membership membership(ActorSystem<?> system) {
+    return of(system).membership.apply(system);
   }
 }

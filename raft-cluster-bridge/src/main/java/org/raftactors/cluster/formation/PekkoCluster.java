@@ -6,25 +6,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Down;
-import org.apache.pekko.cluster.typed.Join;
 import org.raftactors.cluster.NodeStatus;
 import org.raftactors.cluster.settings.RosterNode;
 
 /** The part of Pekko's cluster extension that the formation needs. */
 public final class PekkoCluster {
 
-  private final Cluster cluster;
+  private final Membership cluster;
   private boolean wasMember;
 
-  /** The cluster extension of a system, whose provider must be "cluster". */
-  public PekkoCluster(ActorSystem<?> system) {
-    this.cluster = Cluster.get(system);
+  /** Views the membership of one process. */
+  public PekkoCluster(Membership cluster) {
+    this.cluster = cluster;
   }
 
   /**
@@ -44,13 +40,13 @@ public final class PekkoCluster {
       return new ClusterView(ClusterView.Standing.NONE, incarnation, List.of(), leads);
     }
     List<String> members = new ArrayList<>();
-    cluster.state().getMembers().forEach(each -> members.add(text(each.uniqueAddress())));
+    cluster.members().forEach(each -> members.add(text(each.uniqueAddress())));
     return new ClusterView(ClusterView.Standing.MEMBER, incarnation, members, leads);
   }
 
   /** Joins the cluster that the node at an address is in; its own address forms a new one. */
   public void join(Address address) {
-    cluster.manager().tell(Join.create(address));
+    cluster.join(address);
   }
 
   private static boolean stays(Member member) {
@@ -62,13 +58,13 @@ public final class PekkoCluster {
 
   /** Members that cannot be reached. */
   public List<UniqueAddress> unreachable() {
-    return cluster.state().getUnreachable().stream().map(Member::uniqueAddress).toList();
+    return cluster.unreachable().stream().map(Member::uniqueAddress).toList();
   }
 
   /** Incarnations of the members that are neither unreachable nor on their way out. */
   public Set<String> reachable() {
     Set<String> reachable = new HashSet<>();
-    for (Member member : cluster.state().getMembers()) {
+    for (Member member : cluster.members()) {
       if (stays(member)) {
         reachable.add(text(member.uniqueAddress()));
       }
@@ -79,7 +75,7 @@ public final class PekkoCluster {
 
   /** Removes a member for good. Without that, Pekko waits for it, and lets nobody in or out. */
   public void remove(Address member) {
-    cluster.manager().tell(new Down(member));
+    cluster.down(member);
   }
 
   /** This node's address. */
@@ -94,9 +90,9 @@ public final class PekkoCluster {
    */
   public List<NodeStatus> nodes(List<RosterNode> nodes, Function<RosterNode, Address> addresses) {
     Set<Address> members = new HashSet<>();
-    cluster.state().getMembers().forEach(each -> members.add(each.address()));
+    cluster.members().forEach(each -> members.add(each.address()));
     Set<Address> unreachable = new HashSet<>();
-    cluster.state().getUnreachable().forEach(each -> unreachable.add(each.address()));
+    cluster.unreachable().forEach(each -> unreachable.add(each.address()));
     return nodes.stream()
         .map(
             node -> {

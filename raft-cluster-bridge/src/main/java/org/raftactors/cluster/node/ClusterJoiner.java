@@ -10,8 +10,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Subscribe;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
@@ -20,9 +18,11 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.NodeStatus;
 import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.formation.FormationPolicy;
 import org.raftactors.cluster.formation.Incarnations;
+import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
@@ -59,20 +59,17 @@ final class ClusterJoiner {
     this.addresses = setup.addresses();
     this.state = setup.state();
     this.restart = setup.quarantined();
-    this.cluster = new PekkoCluster(context.getSystem());
+    Membership membership = NodeEnvironment.membership(context.getSystem());
+    this.cluster = new PekkoCluster(membership);
     this.policy =
         new FormationPolicy(
             () -> state.holders().size() / 2 + 1,
             presence,
             JOIN_PATIENCE,
             settings.splitGrace().toNanos());
-    Cluster.get(context.getSystem())
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.ReachabilityEvent.class, NodeCommand.Reachability::new),
-                ClusterEvent.ReachabilityEvent.class));
+    membership.subscribe(
+        context.messageAdapter(
+            ClusterEvent.ReachabilityEvent.class, NodeCommand.Reachability::new));
     subscribe(ThisActorSystemQuarantinedEvent.class, NodeCommand.Quarantined::new);
     subscribe(QuarantinedEvent.class, NodeCommand.OtherQuarantined::new);
   }

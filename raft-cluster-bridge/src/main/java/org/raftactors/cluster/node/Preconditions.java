@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.Cluster;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.Roster;
@@ -94,7 +94,7 @@ public final class Preconditions {
 
   private static void checkProvider(ActorSystem<?> system) {
     try {
-      Cluster.get(system);
+      NodeEnvironment.membership(system);
     } catch (ConfigurationException e) {
       throw new IllegalArgumentException(
           "pekko.actor.provider = "

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.StartProgress;
+import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.state.NodeState;
@@ -203,6 +204,23 @@ public final class Health {
     if (!status.caughtUp()) {
       return Optional.of(
           status.partition() + " has applied up to " + status.appliedIndex() + " and catches up");
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the health of a node that has not started or has stopped, and else nothing. */
+  public static Optional<NodeHealth> unlessRunning(ActorSystem<?> system, NodeState state) {
+    if (state.stopped().isDone()) {
+      String refusal = state.refused().getNow("");
+      String problem =
+          refusal.isEmpty() ? "the node has stopped" : "the node was refused: " + refusal;
+      return Optional.of(new NodeHealth(false, false, List.of(problem)));
+    }
+    if (!state.started().isDone()) {
+      String wait = beforeTheStart(system, state);
+      String reason = wait.isEmpty() ? "" : ": " + wait;
+      String problem = "the node has not started its replicas yet" + reason;
+      return Optional.of(new NodeHealth(true, false, List.of(problem)));
     }
     return Optional.empty();
   }

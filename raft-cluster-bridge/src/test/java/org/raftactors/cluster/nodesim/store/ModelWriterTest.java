@@ -202,27 +202,12 @@ class ModelWriterTest {
     }
 
     @Override
-    public void startThread(String name, boolean daemon, Runnable task) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
     public Path path(String path) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Path temporaryDirectory() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
     public long maxHeapBytes() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public int processors() {
       throw new UnsupportedOperationException();
     }
 

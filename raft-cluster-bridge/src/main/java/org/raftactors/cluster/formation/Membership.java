@@ -1,0 +1,82 @@
+package org.raftactors.cluster.formation;
+
+import java.util.Collection;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.Subscribe;
+
+/** The calls that a node makes to Pekko Cluster. A simulation replaces them by a model. */
+public interface Membership {
+
+  /** Returns this process as a member. Its status is "removed" before it has joined. */
+  Member selfMember();
+
+  /** Tells whether this process has left the Pekko cluster for good. */
+  boolean isTerminated();
+
+  /** Returns the members that this process knows of, in the order of their addresses. */
+  Iterable<Member> members();
+
+  /** Returns the members that some member cannot reach. */
+  Collection<Member> unreachable();
+
+  /** Joins the cluster of the process at an address. The own address forms a new cluster. */
+  void join(Address address);
+
+  /** Removes the member at an address for good. */
+  void down(Address address);
+
+  /** Tells an actor whenever a member becomes unreachable or reachable. */
+  void subscribe(ActorRef<ReachabilityEvent> subscriber);
+
+  /**
+   * Returns the real membership of an actor system.
+   *
+   * @throws org.apache.pekko.ConfigurationException if the provider of the system is not "cluster"
+   */
+  static Membership of(ActorSystem<?> system) {
+    Cluster cluster = Cluster.get(system);
+    return new Membership() {
+      @Override
+      public Member selfMember() {
+        return cluster.selfMember();
+      }
+
+      @Override
+      public boolean isTerminated() {
+        return cluster.isTerminated();
+      }
+
+      @Override
+      public Iterable<Member> members() {
+        return cluster.state().getMembers();
+      }
+
+      @Override
+      public Collection<Member> unreachable() {
+        return cluster.state().getUnreachable();
+      }
+
+      @Override
+      public void join(Address address) {
+        cluster.manager().tell(Join.create(address));
+      }
+
+      @Override
+      public void down(Address address) {
+        cluster.manager().tell(new Down(address));
+      }
+
+      @Override
+      public void subscribe(ActorRef<ReachabilityEvent> subscriber) {
+        cluster.subscriptions().tell(Subscribe.create(subscriber, ReachabilityEvent.class));
+      }
+    };
+  }
+}

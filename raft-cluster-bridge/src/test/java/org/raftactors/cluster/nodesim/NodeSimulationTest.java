@@ -1,0 +1,88 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+
+/**
+ * Runs real nodes through random schedules. {@code src-docs/simulators.md} describes the simulation
+ * and the system properties that choose its seeds.
+ */
+class NodeSimulationTest {
+
+  private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
+  private static final int SCHEDULES =
+      Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 10 : 1);
+  private static final String STEPS = System.getProperty("nodes.steps");
+  private static final boolean SHRINKS =
+      Boolean.parseBoolean(System.getProperty("nodes.shrink", String.valueOf(STEPS == null)));
+
+  @Test
+  void randomSchedules_breakNoPromise() throws IOException {
+    Map<String, Long> reached = new TreeMap<>();
+    List<String> failures = new ArrayList<>();
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
+      Schedule schedule = chosenSteps(Schedule.draw(seed, Run.ACTIONS));
+      Run.Outcome outcome = Run.of(schedule);
+      outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
+      if (outcome.violation() != null) {
+        failures.add(report(schedule, outcome));
+      } else if (SCHEDULES == 1) {
+        writeTrace(schedule, outcome);
+      }
+    }
+    Files.write(output("counters.txt"), reached.entrySet().stream().map(Object::toString).toList());
+    assertThat(failures).isEmpty();
+    assertThat(reached).containsKey("request Committed");
+  }
+
+  private static Schedule chosenSteps(Schedule schedule) {
+    return STEPS == null
+        ? schedule
+        : schedule.keeping(
+            Stream.of(STEPS.split(","))
+                .filter(step -> !step.equals("none"))
+                .map(Integer::valueOf)
+                .collect(Collectors.toSet()));
+  }
+
+  private static String report(Schedule schedule, Run.Outcome outcome) throws IOException {
+    Schedule shortest =
+        SHRINKS ? Shrinker.shrink(schedule, shorter -> failsAlike(shorter, outcome)) : schedule;
+    Run.Outcome last = SHRINKS ? Run.of(shortest) : outcome;
+    String steps =
+        Shrinker.numbers(shortest).stream().map(String::valueOf).collect(Collectors.joining(","));
+    return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge -am %s -Dnodes.seed=%d -Dnodes.steps=%s"
+        .formatted(
+            (last.violation() == null ? outcome : last).violation().getMessage(),
+            writeTrace(shortest, last),
+            "-Dtest=NodeSimulationTest -Dsurefire.failIfNoSpecifiedTests=false",
+            schedule.seed(),
+            steps.isEmpty() ? "none" : steps);
+  }
+
+  private static boolean failsAlike(Schedule schedule, Run.Outcome original) {
+    var violation = Run.of(schedule).violation();
+    return violation != null && violation.judge().equals(original.violation().judge());
+  }
+
+  private static Path writeTrace(Schedule schedule, Run.Outcome outcome) throws IOException {
+    return Files.write(output("seed-" + schedule.seed() + ".txt"), outcome.trace().lines());
+  }
+
+  private static Path output(String name) throws IOException {
+    return Files.createDirectories(Path.of("target", "node-simulation"))
+        .resolve(name)
+        .toAbsolutePath();
+  }
+}

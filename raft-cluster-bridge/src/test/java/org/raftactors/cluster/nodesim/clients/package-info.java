@@ -1,0 +1,2 @@
+/** The requests of the simulated applications. */
+package org.raftactors.cluster.nodesim.clients;

@@ -1,0 +1,96 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.raftactors.ApplyContext;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.process.World;
+
+/**
+ * The one true history of each key, as the state machines have applied it. It judges durability,
+ * since no replica may ever continue a key differently, and that each command is applied at most
+ * once, and never if it was rejected.
+ */
+public final class Chronicle {
+
+  private final World world;
+  private final Map<String, String> values = new TreeMap<>();
+  private final Map<String, String> results = new TreeMap<>();
+  private final Set<String> rejected = new HashSet<>();
+
+  public Chronicle(World world) {
+    this.world = world;
+  }
+
+  /** Returns the observer for the state machines of a machine. */
+  public Ledger.Observer observer(String machine) {
+    return new Ledger.Observer() {
+      @Override
+      public void applied(PartitionId partition, ApplyContext context, String key, String value) {
+        Chronicle.this.applied(machine + " in " + partition + " at " + context.index(), key, value);
+      }
+
+      @Override
+      public void restored(PartitionId partition, String key, String value) {
+        seen("a snapshot of " + partition + " on " + machine, key, value);
+      }
+    };
+  }
+
+  private void applied(String where, String key, String value) {
+    String known = value(key);
+    if (known.startsWith(value)) {
+      return;
+    }
+    String entry = value.substring(value.lastIndexOf(' ', value.length() - 2) + 1).strip();
+    if (!value.equals(Ledger.append(known, entry))) {
+      world.fail(
+          "durability", "%s made [%s] of %s, which was [%s]".formatted(where, value, key, known));
+    } else if (results.put(entry, value) != null) {
+      world.fail("exactly once", "%s applied %s twice: [%s]".formatted(where, entry, value));
+    } else if (rejected.contains(entry)) {
+      world.fail("exactly once", where + " applied " + entry + ", which had been rejected");
+    }
+    values.put(key, value);
+  }
+
+  /** Checks that a key has had a value at some time. */
+  public void seen(String where, String key, String value) {
+    if (!value(key).startsWith(value)) {
+      world.fail(
+          "durability",
+          "%s has [%s] for %s, which is [%s]".formatted(where, value, key, value(key)));
+    }
+  }
+
+  /** Checks that an acknowledged entry has been applied, with the result that its client got. */
+  public void acknowledged(String entry, String result) {
+    if (!result.equals(results.get(entry))) {
+      world.fail(
+          "exactly once",
+          "%s was acknowledged with [%s], but gave [%s]"
+              .formatted(entry, result, results.get(entry)));
+    }
+  }
+
+  /** Notes that an entry will definitely not be applied, according to the product. */
+  public void rejected(String entry, Object rejection) {
+    rejected.add(entry);
+    if (results.containsKey(entry)) {
+      world.fail("exactly once", entry + " has been applied, but its client got " + rejection);
+    }
+  }
+
+  /** Returns the newest value of a key that any replica has had. */
+  public String value(String key) {
+    return values.getOrDefault(key, "");
+  }
+
+  /** Returns the value that an entry gave its key, or null if the entry has not been applied. */
+  public String resultOf(String entry) {
+    return results.get(entry);
+  }
+}

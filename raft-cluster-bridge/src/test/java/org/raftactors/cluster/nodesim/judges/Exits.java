@@ -1,0 +1,63 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+
+/** Judges that a node ends, and a replica crashes, only for a cause in the schedule. */
+public final class Exits {
+
+  private final Site site;
+
+  /** Watches the machines that are added to a site from now on. */
+  public Exits(Site site) {
+    this.site = site;
+    site.onNewMachine(
+        machine -> {
+          machine.onExit(this::exited);
+          machine.onReplicaCrash(cause -> crashed(machine, cause));
+        });
+  }
+
+  private void exited(Machine.Exit exit) {
+    if (exit.requested()) {
+      return;
+    }
+    site.world().count("exit with " + exit.code());
+    if (exit.code() == Machine.RESTART_CODE && exit.reason().contains("another Pekko cluster")) {
+      checkMajorityRemains(exit);
+    } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
+      exit.machine().start(); // as an operator does who has looked after the disk
+    } else {
+      site.world().fail("exits", exit + " has no cause in the schedule");
+    }
+  }
+
+  private static boolean isAboutTheStore(Machine.Exit exit) {
+    return exit.reason().contains("store") || exit.reason().contains("record");
+  }
+
+  /** Two Pekko clusters may form under faults. Their repair must leave a majority of nodes. */
+  private void checkMajorityRemains(Machine.Exit exit) {
+    long restarting =
+        site.machines().stream()
+            .filter(each -> each.isWanted() && (each.process() == null || each == exit.machine()))
+            .count();
+    if (2 * restarting >= site.machines().size()) {
+      site.world().fail("exits", exit + " leaves no majority: " + restarting + " nodes restart");
+    }
+  }
+
+  private void crashed(Machine machine, @Nullable Throwable cause) {
+    site.world().count("crash of a replica");
+    boolean isBug =
+        Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+            .anyMatch(each -> each.getClass().getName().contains(".invariant."));
+    if (isBug || !site.marks(machine).contains(Mark.STALLED)) {
+      site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);
+    }
+  }
+}

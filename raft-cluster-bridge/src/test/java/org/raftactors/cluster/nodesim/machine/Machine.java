@@ -1,0 +1,194 @@
+package org.raftactors.cluster.nodesim.machine;
+
+import java.nio.file.FileSystem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.Address;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.files.SimulatedDisk;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.process.MachineClock;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.store.Batch;
+import org.raftactors.cluster.nodesim.store.LastBatch;
+import org.raftactors.cluster.nodesim.store.SimulatedStores;
+import org.raftactors.cluster.nodesim.store.StoreDevice;
+
+/**
+ * A simulated machine with its clocks, its disk and the settings of its node. Like a supervisor in
+ * production, it restarts a node that ends with exit code 75, but not after any other code.
+ */
+public final class Machine {
+
+  public static final int PORT = 2551;
+  public static final int RESTART_CODE = 75;
+  private static final String SYSTEM_NAME = "simulated";
+
+  /** A node has ended by itself or on request, rather than being killed. */
+  public record Exit(Machine machine, int code, String reason, boolean requested) {}
+
+  private final World world;
+  private final Network network;
+  private final String name;
+  private final RandomGenerator random;
+  private final MachineClock clock;
+  private final SimulatedDisk disk;
+  private final StoreDevice device;
+  private final Ledger.Observer observer;
+  private final Map<String, Object> settings = new TreeMap<>();
+  private final List<Consumer<Exit>> exitListeners = new ArrayList<>();
+  private final List<Consumer<@Nullable Throwable>> crashListeners = new ArrayList<>();
+  private String host;
+  private @Nullable NodeProcess process;
+  private int starts;
+  private boolean wanted;
+
+  /** Creates a machine on which no node runs yet. The host is a literal IP address. */
+  public Machine(
+      Network network, SimulatedStores stores, String name, String host, Ledger.Observer observer) {
+    this.world = network.world();
+    this.network = network;
+    this.name = name;
+    this.host = host;
+    this.observer = observer;
+    this.random = world.random("machine " + name);
+    this.clock = new MachineClock(world, random.nextLong(-1L << 50, 1L << 50));
+    this.disk = new SimulatedDisk(name, clock::millis);
+    this.device = stores.newDevice();
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Returns the settings of the next start, by their paths. The operator may edit them. */
+  public Map<String, Object> settings() {
+    return settings;
+  }
+
+  public String nodeId() {
+    return (String) settings.get("raft-actors.node.node-id");
+  }
+
+  /** Returns the entry for this node in {@code initial-nodes}. */
+  public String rosterEntry() {
+    return nodeId() + "@" + host + ":" + PORT;
+  }
+
+  public String host() {
+    return host;
+  }
+
+  /** Gives the machine another address, which the next start uses. */
+  public void moveTo(String newHost) {
+    host = newHost;
+  }
+
+  public MachineClock clock() {
+    return clock;
+  }
+
+  public SimulatedDisk disk() {
+    return disk;
+  }
+
+  public StoreDevice device() {
+    return device;
+  }
+
+  /** Returns the process of the node, which may be paused or stopping, or null if none lives. */
+  public @Nullable NodeProcess process() {
+    return process != null && process.process().isAlive() ? process : null;
+  }
+
+  /** Tells whether a process lives that is neither paused nor stopping. */
+  public boolean isUp() {
+    return process != null && process.process().isRunning() && !process.isStopping();
+  }
+
+  /** Tells whether the node is meant to run, even if its supervisor has yet to restart it. */
+  public boolean isWanted() {
+    return wanted;
+  }
+
+  public void onExit(Consumer<Exit> listener) {
+    exitListeners.add(listener);
+  }
+
+  /** Tells a listener of each crash of a replica. The cause is null if the replica just stopped. */
+  public void onReplicaCrash(Consumer<@Nullable Throwable> listener) {
+    crashListeners.add(listener);
+  }
+
+  /** Starts the node. If its last process is still stopping, the start follows the end. */
+  public void start() {
+    wanted = true;
+    if (process() == null) {
+      FileSystem files = disk.newProcess();
+      Address address = new Address("pekko", SYSTEM_NAME, host, PORT);
+      process = new NodeProcess(this, network, name + "#" + ++starts, files, address);
+      world.trace().add(process.process().name(), "starts at " + host);
+    }
+  }
+
+  /** Asks the node to shut down in order, as SIGTERM does. */
+  public void stop() {
+    wanted = false;
+    if (process() != null) {
+      process.shutDown();
+    }
+  }
+
+  /** Kills the process, as SIGKILL does. The operating system keeps unsynced data. */
+  public void kill() {
+    wanted = false;
+    if (process() != null) {
+      process.kill();
+    }
+  }
+
+  /**
+   * Cuts the power, which drops unsynced data.
+   *
+   * @return the batches of the store that had been durable, and are unreadable now
+   */
+  public List<Batch> cutPower(LastBatch lastBatch) {
+    List<Batch> lost = device.powerCut(lastBatch);
+    kill();
+    disk.powerCut(random);
+    return lost;
+  }
+
+  Ledger.Observer observer() {
+    return observer;
+  }
+
+  void replicaEnded(@Nullable Throwable cause) {
+    crashListeners.forEach(listener -> listener.accept(cause));
+  }
+
+  void exited(int code, String reason, boolean requested) {
+    world.trace().add(name, "exits with " + code);
+    world.trace().remark(name, reason);
+    Exit exit = new Exit(this, code, reason, requested);
+    exitListeners.forEach(listener -> listener.accept(exit));
+    wanted &= requested || code == RESTART_CODE;
+    world.after(
+        Duration.ofMillis(random.nextLong(500, 3_000)),
+        () -> {
+          if (wanted) {
+            start();
+          }
+        });
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,157 @@
+package org.raftactors.cluster.nodesim.machine;
+
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.actor.ReplicaEnvironment;
+import org.raftactors.cluster.ExitCodes;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.nodesim.network.Endpoint;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
+import org.raftactors.cluster.nodesim.process.SimulatedProcess;
+import org.raftactors.cluster.nodesim.process.SimulatedSystems;
+import org.raftactors.cluster.nodesim.store.ProcessStores;
+
+/** The program on a simulated machine: an actor system with a real node and a real client. */
+public final class NodeProcess {
+
+  private final Machine machine;
+  private final SimulatedProcess process;
+  private final FileSystem files;
+  private final ProcessStores stores;
+  private final Endpoint endpoint;
+  private final RaftApplication<String, String, String> application;
+  private final long begunAt;
+  private @Nullable ActorSystem<Void> system;
+  private @Nullable RaftNode node;
+  private @Nullable RaftClient<String, String, String> client;
+  private boolean started;
+  private boolean stopRequested;
+
+  NodeProcess(Machine machine, Network network, String name, FileSystem files, Address address) {
+    this.machine = machine;
+    this.files = files;
+    this.process = new SimulatedProcess(network.world(), name, machine.clock(), files);
+    this.stores = machine.device().newProcess(process);
+    this.endpoint = network.listen(process, machine.name(), address);
+    this.application =
+        RaftApplication.of(Ledger.CODECS, partition -> new Ledger(partition, machine.observer()));
+    this.begunAt = network.world().now();
+    Map<String, Object> settings = new HashMap<>(machine.settings());
+    settings.put("pekko.remote.artery.canonical.hostname", machine.host());
+    settings.put("pekko.remote.artery.canonical.port", Machine.PORT);
+    process.execute(() -> main(NodeConfiguration.with(settings)));
+  }
+
+  private void main(Config config) {
+    SimulatedMembership membership = SimulatedMembership.of(endpoint);
+    process.shared(
+        NodeEnvironment.class,
+        () -> NodeEnvironment.real().withStores(stores).withMembership(membership));
+    process.shared(ReplicaEnvironment.class, this::replicaEnvironment);
+    system = SimulatedSystems.start(process, endpoint.address().system(), config, endpoint);
+    endpoint.serve(system);
+    membership.leaveAtShutdown();
+    var unusedExit = system.getWhenTerminated().thenRunAsync(this::exit, process);
+    node = RaftNode.get(system);
+    var unusedStart = node.start(application).thenRun(() -> started = true);
+    client = node.client(application);
+  }
+
+  private ReplicaEnvironment replicaEnvironment() {
+    ReplicaEnvironment standard = ReplicaEnvironment.standard(process);
+    return new ReplicaEnvironment(
+        standard.clock(),
+        standard.electionRandom(),
+        machine::replicaEnded,
+        standard.limits(),
+        any -> endpoint.links(),
+        standard.tenancies(),
+        standard.lookup());
+  }
+
+  public SimulatedProcess process() {
+    return process;
+  }
+
+  /** Tells whether {@link #node} and {@link #client} exist. The node need not have started. */
+  public boolean hasNode() {
+    return client != null;
+  }
+
+  /** Tells whether the start of the node has succeeded. */
+  public boolean isStarted() {
+    return started;
+  }
+
+  public boolean isStopping() {
+    return stopRequested
+        || (system != null && CoordinatedShutdown.get(system).getShutdownReason().isPresent());
+  }
+
+  /** Returns the virtual time at which the process began. */
+  public long begunAt() {
+    return begunAt;
+  }
+
+  /** Returns the node. Call it only in a task of {@link #process}, as an application would. */
+  public RaftNode node() {
+    return Objects.requireNonNull(node);
+  }
+
+  public RaftClient<String, String, String> client() {
+    return Objects.requireNonNull(client);
+  }
+
+  public RaftApplication<String, String, String> application() {
+    return application;
+  }
+
+  public ActorSystem<Void> system() {
+    return Objects.requireNonNull(system);
+  }
+
+  void shutDown() {
+    stopRequested = true;
+    process.execute(
+        () -> {
+          if (system == null) {
+            shutDown();
+          } else {
+            var unused = CoordinatedShutdown.get(system).run(CoordinatedShutdown.jvmExitReason());
+          }
+        });
+  }
+
+  void kill() {
+    stores.kill();
+    process.kill();
+    try {
+      files.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void exit() {
+    CoordinatedShutdown.Reason reason =
+        CoordinatedShutdown.get(system)
+            .getShutdownReason()
+            .orElse(CoordinatedShutdown.unknownReason());
+    int code = ExitCodes.of(reason, system.settings().config());
+    kill();
+    machine.exited(code, reason.toString(), stopRequested);
+  }
+}

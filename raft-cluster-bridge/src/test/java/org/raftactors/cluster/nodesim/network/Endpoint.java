@@ -1,0 +1,230 @@
+package org.raftactors.cluster.nodesim.network;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelectionMessage;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.network.Network.Port;
+import org.raftactors.cluster.nodesim.process.Remoting;
+import org.raftactors.cluster.nodesim.process.SimulatedProcess;
+import org.raftactors.cluster.nodesim.process.World;
+
+/**
+ * The model of Artery in one process. It sends the bytes that the real serializers produce, and has
+ * Artery's limit on the size of a message and its rules for quarantined processes.
+ */
+public final class Endpoint implements Remoting {
+
+  /** Artery keeps messages until its handshake times out. */
+  private static final long HANDSHAKE_TIMEOUT = 20_000_000_000L;
+
+  @SuppressWarnings("ArrayRecordComponent") // Envelopes are never compared.
+  private record Envelope(
+      Endpoint from,
+      String recipient,
+      @Nullable String sender,
+      int serializer,
+      String manifest,
+      byte[] bytes) {}
+
+  private final Network network;
+  private final World world;
+  private final SimulatedProcess process;
+  private final String machine;
+  private final UniqueAddress self;
+  private final SimulatedLinks links;
+  private final Map<Address, Connection> connections = new HashMap<>();
+  private final Map<Port, Queue<Consumer<Endpoint>>> inboxes = new EnumMap<>(Port.class);
+
+  /** The process that was last heard at each address. */
+  private final Map<Address, UniqueAddress> known = new HashMap<>();
+
+  /** The quarantined processes, and whether each process is told of its quarantine. */
+  private final Map<UniqueAddress, Boolean> quarantined = new HashMap<>();
+
+  private @Nullable ExtendedActorSystem system;
+  private @Nullable Serialization serialization;
+  private long frameBytes;
+
+  Endpoint(Network network, SimulatedProcess process, String machine, Address address) {
+    this.network = network;
+    this.world = network.world();
+    this.process = process;
+    this.machine = machine;
+    this.self = new UniqueAddress(address, process.random().nextLong());
+    this.links = new SimulatedLinks(this);
+  }
+
+  /** Names the actor system that has been started with this endpoint. */
+  public void serve(ActorSystem<?> started) {
+    system = (ExtendedActorSystem) started.classicSystem();
+    serialization = SerializationExtension.get(system);
+    frameBytes =
+        system.settings().config().getBytes("pekko.remote.artery.advanced.maximum-frame-size");
+  }
+
+  @Override
+  public Address address() {
+    return self.address();
+  }
+
+  /** Returns the number that tells this process from other processes at the same address. */
+  public long uid() {
+    return self.uid();
+  }
+
+  public SimulatedProcess process() {
+    return process;
+  }
+
+  public String machine() {
+    return machine;
+  }
+
+  public SimulatedLinks links() {
+    return links;
+  }
+
+  public Network network() {
+    return network;
+  }
+
+  public ExtendedActorSystem system() {
+    return Objects.requireNonNull(system);
+  }
+
+  /**
+   * Takes no more messages from a process, and sends none to its address until another process
+   * speaks from there.
+   *
+   * @param harmless true if the process has left in order, and need not be told
+   */
+  public void quarantine(Address address, long uid, boolean harmless) {
+    UniqueAddress other = new UniqueAddress(address, uid);
+    boolean isCurrent = known.getOrDefault(address, other).equals(other);
+    if (isCurrent && quarantined.putIfAbsent(other, !harmless) == null) {
+      known.put(address, other);
+      if (!harmless) {
+        system().eventStream().publish(new QuarantinedEvent(other));
+      }
+    }
+  }
+
+  public boolean hasQuarantined(Endpoint other) {
+    return quarantined.containsKey(other.self);
+  }
+
+  @Override
+  public void send(ActorPath recipient, Object message, @Nullable ActorRef sender) {
+    Address address = recipient.address();
+    if (message instanceof ActorSelectionMessage) {
+      // Artery connects for a selection even if it has quarantined the last process there.
+      connection(address).send(to -> to.connection(address()).send(me -> me.hear(to)));
+    } else if (!quarantined.isEmpty() && quarantined.containsKey(known.get(address))) {
+      return;
+    }
+    Envelope envelope = serialize(recipient, message, sender);
+    if (envelope == null) {
+      return;
+    }
+    world.trace().mix(Arrays.hashCode(envelope.bytes));
+    if (world.trace().isDetailed()) {
+      world.trace().remark(process.name(), "-> " + recipient + " " + message);
+    }
+    connection(address).send(to -> to.deliver(envelope));
+  }
+
+  private Connection connection(Address address) {
+    return connections.computeIfAbsent(
+        address,
+        to -> new Connection(this, Port.REMOTING, HANDSHAKE_TIMEOUT, () -> network.at(to)));
+  }
+
+  private @Nullable Envelope serialize(ActorPath to, Object message, @Nullable ActorRef sender) {
+    try {
+      Serializer serializer = serialization.findSerializerFor(message);
+      byte[] bytes = serialization.serialize(message).get();
+      if (bytes.length > frameBytes) {
+        throw new IllegalArgumentException(bytes.length + " bytes do not fit into a frame");
+      }
+      return new Envelope(
+          this,
+          to.toSerializationFormat(),
+          sender == null ? null : sender.path().toSerializationFormatWithAddress(address()),
+          serializer.identifier(),
+          Serializers.manifestFor(serializer, message),
+          bytes);
+    } catch (Exception e) { // Scala throws checked exceptions without declaring them.
+      world.fail("messages", process + " cannot send " + message.getClass() + ": " + e);
+      return null;
+    }
+  }
+
+  private void hear(Endpoint from) {
+    known.put(from.address(), from.self);
+  }
+
+  private void deliver(Envelope envelope) {
+    Endpoint from = envelope.from;
+    Boolean isTold = quarantined.isEmpty() ? null : quarantined.get(from.self);
+    if (isTold != null) {
+      if (isTold) {
+        connection(from.address()).send(to -> to.toldOfQuarantine(from, self));
+      }
+      return;
+    }
+    hear(from);
+    Object message;
+    try {
+      message =
+          serialization.deserialize(envelope.bytes, envelope.serializer, envelope.manifest).get();
+    } catch (Exception e) {
+      world.fail("messages", process + " cannot read " + envelope.manifest + ": " + e);
+      return;
+    }
+    ActorRef sender =
+        envelope.sender == null ? null : system().provider().resolveActorRef(envelope.sender);
+    system().provider().resolveActorRef(envelope.recipient).tell(message, sender);
+  }
+
+  private void toldOfQuarantine(Endpoint meant, UniqueAddress by) {
+    if (meant == this) {
+      system().eventStream().publish(new ThisActorSystemQuarantinedEvent(self, by));
+    }
+  }
+
+  /** Queues a delivery. One task of this process takes the deliveries of a port in their order. */
+  void receive(Port port, Consumer<Endpoint> delivery) {
+    Queue<Consumer<Endpoint>> inbox = inboxes.computeIfAbsent(port, each -> new ArrayDeque<>());
+    inbox.add(delivery);
+    if (inbox.size() == 1) {
+      process.execute(
+          () -> {
+            while (!inbox.isEmpty()) {
+              Consumer<Endpoint> next = inbox.remove();
+              if (system != null) {
+                next.accept(this);
+              }
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package org.raftactors.cluster.nodesim.network;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.Address;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.process.SimulatedProcess;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.testkit.actors.Randoms;
+
+/** The network between the simulated machines: who listens at which address, and the faults. */
+public final class Network {
+
+  /** The two kinds of connections between nodes, which use different ports. */
+  public enum Port {
+    REMOTING,
+    LINKS
+  }
+
+  /**
+   * A fault of the traffic from some machines to other machines, in that direction only.
+   *
+   * @param loss the share of messages that are lost, where 1 is a cut
+   * @param delayNanos the longest time that is added to the way of a message
+   */
+  public record Fault(
+      Set<String> from, Set<String> to, Set<Port> ports, double loss, long delayNanos) {
+
+    /** Returns a cut of both ports in one direction. */
+    public static Fault cut(Set<String> from, Set<String> to) {
+      return new Fault(from, to, Set.of(Port.values()), 1, 0);
+    }
+
+    private boolean hits(String sender, String receiver, Port port) {
+      return from.contains(sender) && to.contains(receiver) && ports.contains(port);
+    }
+  }
+
+  private static final long LEAST_DELAY = 50_000;
+
+  private final World world;
+  private final RandomGenerator random;
+  private final long usualDelay;
+  private final Map<Address, Endpoint> listening = new HashMap<>();
+  private final List<Fault> faults = new ArrayList<>();
+
+  /** Creates a network without faults, in which a message takes at most the given time. */
+  public Network(World world, long usualDelayNanos) {
+    this.world = world;
+    this.random = world.random("network");
+    this.usualDelay = Math.max(LEAST_DELAY, usualDelayNanos);
+  }
+
+  /** Lets a process listen at an address until the process ends. */
+  public Endpoint listen(SimulatedProcess process, String machine, Address address) {
+    Endpoint endpoint = new Endpoint(this, process, machine, address);
+    if (listening.putIfAbsent(address, endpoint) != null) {
+      throw new IllegalStateException("two processes listen at " + address);
+    }
+    process.onEnd(() -> listening.remove(address));
+    return endpoint;
+  }
+
+  public void add(Fault fault) {
+    faults.add(fault);
+  }
+
+  public void remove(Fault fault) {
+    faults.remove(fault);
+  }
+
+  /** Removes all faults. */
+  public void heal() {
+    faults.clear();
+  }
+
+  /** Tells whether no fault touches the traffic between two machines, in either direction. */
+  public boolean isSound(String one, String other) {
+    return faults.stream()
+        .noneMatch(
+            fault ->
+                (fault.from.contains(one) && fault.to.contains(other))
+                    || (fault.from.contains(other) && fault.to.contains(one)));
+  }
+
+  /** Tells whether all traffic from one machine to a port of another machine is lost. */
+  public boolean isCut(String from, String to, Port port) {
+    for (Fault fault : faults) {
+      if (fault.loss >= 1 && fault.hits(from, to, port)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the process at an address, or null if no process listens there. */
+  public @Nullable Endpoint at(Address address) {
+    return listening.get(address);
+  }
+
+  /** Tells whether a request from one process to another process would get an answer now. */
+  public boolean answers(Endpoint from, Endpoint to, Port port) {
+    return to.process().isRunning()
+        && !isCut(from.machine(), to.machine(), port)
+        && !isCut(to.machine(), from.machine(), port);
+  }
+
+  /** Draws the time that a message takes, or returns -1 if the message is lost. */
+  long delay(String from, String to, Port port) {
+    long delay = Randoms.skewed(random, LEAST_DELAY, usualDelay);
+    for (Fault fault : faults) {
+      if (fault.loss < 1 && fault.hits(from, to, port)) {
+        if (Randoms.chance(random, fault.loss)) {
+          return -1;
+        }
+        delay += Randoms.skewed(random, 0, fault.delayNanos);
+      }
+    }
+    return delay;
+  }
+
+  public World world() {
+    return world;
+  }
+
+  RandomGenerator random() {
+    return random;
+  }
+}

@@ -1,0 +1,155 @@
+package org.raftactors.cluster.nodesim.network;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.nodesim.network.Network.Port;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.codec.LinkAddress;
+import org.raftactors.codec.PeerFrames;
+import org.raftactors.codec.PeerMessage;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.link.ReplicaLinks;
+
+/**
+ * The model of the replication links of one process. A link opens shortly after its first use, and
+ * closes when its peer has ended or has not answered for the time-out of the real links.
+ */
+public final class SimulatedLinks implements ReplicaLinks {
+
+  private static final long TIMEOUT = 2_000_000_000L;
+  private static final long DOUBTFUL_AFTER = TIMEOUT / 4;
+  private static final long RECONNECT_PAUSE = 1_000_000_000L;
+
+  private record Attachment(long group, ReplicaId replica) {}
+
+  private final class SimulatedLink implements Link {
+    private final LinkAddress to;
+    private final Address remotingAddress;
+    private @Nullable Connection open;
+    private long notBefore;
+    private long silentSince = -1;
+    private long remotingHeardAt = NEVER;
+    private long remotingAskedAt = NEVER;
+
+    private SimulatedLink(LinkAddress to) {
+      this.to = to;
+      Address own = endpoint.address();
+      this.remotingAddress = new Address(own.protocol(), own.system(), to.host(), to.port());
+    }
+
+    private @Nullable Endpoint peer() {
+      Endpoint found = endpoint.network().at(remotingAddress);
+      return found != null && found.links().address.equals(to) ? found : null;
+    }
+
+    private boolean isOpen() {
+      Endpoint peer = peer();
+      if (peer != null && endpoint.network().answers(endpoint, peer, Port.LINKS)) {
+        silentSince = -1;
+      } else if (silentSince < 0) {
+        silentSince = world.now();
+      }
+      if (open != null && (peer == null || silentFor(TIMEOUT))) {
+        open = null;
+      } else if (open == null && world.now() >= notBefore) {
+        notBefore = world.now() + RECONNECT_PAUSE;
+        if (silentSince < 0) {
+          open = new Connection(endpoint, Port.LINKS, TIMEOUT, this::peer);
+          return false;
+        }
+      }
+      return open != null;
+    }
+
+    private boolean silentFor(long nanos) {
+      return silentSince >= 0 && world.now() - silentSince > nanos;
+    }
+
+    @Override
+    public boolean send(PeerMessage message) {
+      if (!isOpen()) {
+        return false;
+      }
+      ByteBuffer frame = PeerFrames.encode(message);
+      byte[] bytes = new byte[frame.remaining() - PeerFrames.LENGTH_BYTES];
+      frame.get(frame.position() + PeerFrames.LENGTH_BYTES, bytes);
+      world.trace().mix(Arrays.hashCode(bytes));
+      if (world.trace().isDetailed()) {
+        world.trace().remark(endpoint.process().name(), "=> " + to + " " + message);
+      }
+      open.send(receiver -> receiver.links().deliver(PeerFrames.decode(bytes)));
+      return true;
+    }
+
+    @Override
+    public boolean sendPromptly(PeerMessage message) {
+      return isOpen() && !silentFor(DOUBTFUL_AFTER) && send(message);
+    }
+
+    @Override
+    public void remotingHeard(long now) {
+      remotingHeardAt = now;
+    }
+
+    @Override
+    public long remotingHeardAt() {
+      return remotingHeardAt;
+    }
+
+    @Override
+    public boolean mayAskRemoting(long now, long interval) {
+      boolean may = now - remotingAskedAt >= interval;
+      remotingAskedAt = may ? now : remotingAskedAt;
+      return may;
+    }
+  }
+
+  private final Endpoint endpoint;
+  private final World world;
+  private final LinkAddress address;
+  private final Map<LinkAddress, SimulatedLink> links = new HashMap<>();
+  private final Map<Attachment, ActorRef<RaftPartition.Command>> replicas = new HashMap<>();
+
+  SimulatedLinks(Endpoint endpoint) {
+    this.endpoint = endpoint;
+    this.world = endpoint.network().world();
+    Address own = endpoint.address();
+    this.address =
+        new LinkAddress(
+            own.getHost().orElseThrow(), own.getPort().orElseThrow(), endpoint.uid(), 0);
+  }
+
+  @Override
+  public LinkAddress address() {
+    return address;
+  }
+
+  @Override
+  public Link to(LinkAddress other) {
+    return links.computeIfAbsent(other, SimulatedLink::new);
+  }
+
+  @Override
+  public void attach(long group, ReplicaId replica, ActorRef<RaftPartition.Command> actor) {
+    replicas.put(new Attachment(group, replica), actor);
+  }
+
+  @Override
+  public void detach(long group, ReplicaId replica, ActorRef<RaftPartition.Command> actor) {
+    replicas.remove(new Attachment(group, replica), actor);
+  }
+
+  private void deliver(PeerMessage message) {
+    ActorRef<RaftPartition.Command> replica =
+        replicas.get(new Attachment(message.group(), message.to()));
+    if (replica != null) {
+      replica.tell(message);
+    }
+  }
+}

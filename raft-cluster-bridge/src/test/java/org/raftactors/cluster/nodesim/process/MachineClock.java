@@ -1,0 +1,61 @@
+package org.raftactors.cluster.nodesim.process;
+
+import java.time.Duration;
+
+/**
+ * The clocks of one machine. The monotonic clock may run fast or slow, and may stand still, as it
+ * does while a virtual machine is suspended. The wall clock may jump in both directions.
+ */
+public final class MachineClock {
+
+  private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+
+  private final World world;
+  private long readingThen;
+  private long then;
+  private double rate = 1;
+  private boolean stopped;
+  private long wallOffsetMillis;
+
+  /** Creates correct clocks. The monotonic clock starts at any value, as a real clock does. */
+  public MachineClock(World world, long firstReading) {
+    this.world = world;
+    this.then = world.now();
+    this.readingThen = firstReading;
+  }
+
+  public long nanos() {
+    return stopped ? readingThen : readingThen + (long) ((world.now() - then) * rate);
+  }
+
+  public long millis() {
+    return EPOCH_MILLIS + wallOffsetMillis + world.now() / 1_000_000;
+  }
+
+  /** Sets the speed of the monotonic clock, which is 1 for a correct clock. */
+  public void drift(double newRate) {
+    rebase();
+    rate = newRate;
+  }
+
+  /** Stops the monotonic clock, or lets it run again. */
+  public void standStill(boolean still) {
+    rebase();
+    stopped = still;
+  }
+
+  /** Moves the wall clock. */
+  public void jump(Duration by) {
+    wallOffsetMillis += by.toMillis();
+  }
+
+  /** Returns the virtual time until the monotonic clock shows a reading, if it keeps running. */
+  long until(long reading) {
+    return (long) Math.ceil((reading - nanos()) / rate);
+  }
+
+  private void rebase() {
+    readingThen = nanos();
+    then = world.now();
+  }
+}

@@ -1,0 +1,277 @@
+package org.raftactors.cluster.nodesim.process;
+
+import com.typesafe.config.Config;
+import java.nio.file.FileSystem;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.testkit.actors.EventLoop;
+import org.raftactors.testkit.actors.SlicedTask;
+
+/**
+ * One run of a JVM on a simulated machine. Its tasks and timers wait in the event loop of the
+ * world. A pause holds them back, and a kill drops them, so that no shutdown code runs.
+ */
+public final class SimulatedProcess extends ProcessEnvironment implements Executor {
+
+  private static final long HEAP_BYTES = 512L << 20;
+
+  /** Keeps the times of timers that are meant to fire never from overflowing. */
+  private static final long LONGEST_DELAY = Long.MAX_VALUE / 8;
+
+  /** A task that runs when the monotonic clock of the machine has reached a reading. */
+  public final class Timer {
+    private final long due;
+    private final Runnable task;
+    private EventLoop.Timer armed;
+    private boolean over;
+
+    private Timer(long due, Runnable task) {
+      this.due = due;
+      this.task = task;
+      this.armed = world.after(clock.until(due), this::fire);
+    }
+
+    private void fire() {
+      if (!alive || over) {
+        return;
+      }
+      if (paused) {
+        held.add(this::fire);
+      } else if (clock.nanos() < due) {
+        armed = world.after(clock.until(due), this::fire);
+      } else {
+        over = true;
+        world.runIn(SimulatedProcess.this, task);
+      }
+    }
+
+    /** Cancels the task, and tells whether the task was still to run. */
+    public boolean cancel() {
+      boolean pending = !over;
+      over = true;
+      armed.cancel();
+      return pending;
+    }
+  }
+
+  private final World world;
+  private final String name;
+  private final MachineClock clock;
+  private final FileSystem files;
+  private final RandomGenerator random;
+  private final List<Runnable> held = new ArrayList<>();
+  private final List<Runnable> onEnd = new ArrayList<>();
+  private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
+  private @Nullable Queue<Runnable> starting;
+  private boolean alive = true;
+  private boolean paused;
+
+  /** Starts a process. Its name must be unique in the run, since the name seeds its randomness. */
+  public SimulatedProcess(World world, String name, MachineClock clock, FileSystem files) {
+    this.world = world;
+    this.name = name;
+    this.clock = clock;
+    this.files = files;
+    this.random = world.random("process " + name);
+  }
+
+  public World world() {
+    return world;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public boolean isAlive() {
+    return alive;
+  }
+
+  /** Tells whether the process is alive and not paused. */
+  public boolean isRunning() {
+    return alive && !paused;
+  }
+
+  /** Adds a setup to each actor system that this process starts from now on. */
+  public void install(Setup setup) {
+    setups.add(setup);
+  }
+
+  List<Setup> setups() {
+    return setups;
+  }
+
+  /** Registers what the operating system does when the process ends, such as releasing a lock. */
+  public void onEnd(Runnable action) {
+    onEnd.add(action);
+  }
+
+  /** Ends the process at once. */
+  public void kill() {
+    if (alive) {
+      alive = false;
+      held.clear();
+      onEnd.forEach(Runnable::run);
+    }
+  }
+
+  public void pause() {
+    paused = true;
+  }
+
+  public void resume() {
+    paused = false;
+    List<Runnable> waiting = List.copyOf(held);
+    held.clear();
+    waiting.forEach(this::execute);
+  }
+
+  /** Runs a task that must not block, at a moment that the seed chooses. */
+  @Override
+  public void execute(Runnable task) {
+    if (starting != null) {
+      starting.add(task);
+    } else if (alive) {
+      world.loop().execute(name, () -> run(task));
+    }
+  }
+
+  private void run(Runnable task) {
+    if (alive && paused) {
+      held.add(task);
+    } else if (alive) {
+      world.runIn(this, task);
+    }
+  }
+
+  /** Runs a task that may block, on a thread that runs only while the simulation waits for it. */
+  public void executeBlocking(Runnable task) {
+    SlicedTask sliced = new SlicedTask(world.loop(), task, this, SlicedTask::goOnLater);
+    execute(
+        () -> {
+          sliced.goOn();
+          if (!sliced.isOver()) {
+            world.unwindAtTheEnd(sliced);
+          }
+        });
+  }
+
+  /** Calls blocking code in this process. The future stays incomplete if the process ends first. */
+  public <T> CompletableFuture<T> callBlocking(Supplier<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    executeBlocking(
+        () -> {
+          try {
+            result.complete(call.get());
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
+    return result;
+  }
+
+  /** Runs a task after a delay on the monotonic clock of the machine. */
+  public Timer after(long nanos, Runnable task) {
+    return new Timer(clock.nanos() + Math.min(Math.max(0, nanos), LONGEST_DELAY), task);
+  }
+
+  /**
+   * Runs code that waits for actors without this environment, as Pekko does when it starts. The
+   * tasks that the code submits are kept for {@link #runStartingTasks}.
+   */
+  <T> T start(Supplier<T> code) {
+    Queue<Runnable> submitted = new ArrayDeque<>();
+    starting = submitted;
+    try {
+      return code.get();
+    } finally {
+      starting = null;
+      submitted.forEach(this::execute);
+    }
+  }
+
+  void runStartingTasks() {
+    while (starting != null && !starting.isEmpty()) {
+      starting.remove().run();
+    }
+  }
+
+  @Override
+  public long nanoTime() {
+    return clock.nanos();
+  }
+
+  @Override
+  public long currentTimeMillis() {
+    return clock.millis();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return random;
+  }
+
+  @Override
+  public CompletableFuture<Void> timer(long delayNanos) {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    Timer timer = after(delayNanos, () -> future.complete(null));
+    var unused = future.whenComplete((done, cancelled) -> timer.cancel());
+    return future;
+  }
+
+  @Override
+  public Executor executor() {
+    return this;
+  }
+
+  @Override
+  protected void block(CompletableFuture<?> future) {
+    SlicedTask task = SlicedTask.current();
+    if (task == null) {
+      var misplaced = new IllegalStateException("a task blocks a thread that must not block");
+      world.fail("simulation", misplaced + " at " + List.of(misplaced.getStackTrace()));
+      throw misplaced;
+    }
+    // The executor is named because a future from Scala would choose the common pool.
+    task.pause(
+        self -> {
+          var unused = future.whenCompleteAsync((value, e) -> self.goOnLater(), Runnable::run);
+        });
+  }
+
+  @Override
+  public Path path(String path) {
+    return files.getPath(path);
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    return HEAP_BYTES;
+  }
+
+  @Override
+  public ActorSystem<Void> newActorSystem(String systemName, Config config) {
+    return SimulatedSystems.start(this, systemName, SimulatedSystems.adapt(config), null);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,11 @@
+package org.raftactors.cluster.nodesim.schedule;
+
+/** A kind of fault, or a kind of call by the operator. Each family of actions is an enum. */
+public interface Action {
+
+  /** Returns the name in traces and counters. */
+  String name();
+
+  /** Performs the action, or returns false if the state of the cluster does not allow it. */
+  boolean perform(Occasion occasion);
+}

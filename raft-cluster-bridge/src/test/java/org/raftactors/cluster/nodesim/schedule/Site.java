@@ -1,0 +1,116 @@
+package org.raftactors.cluster.nodesim.schedule;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.store.SimulatedStores;
+
+/** The machines of a run and their network, and what the schedule has done to them. */
+public final class Site {
+
+  /** Something that the schedule has done to a machine, and that judges must take into account. */
+  public enum Mark {
+    /** The power was cut, so the end of the log may be in doubt. */
+    POWER_CUT,
+    /** The store has lost a write that it had acknowledged. */
+    LOST_WRITE,
+    /** The disk is failing, hanging or slow at present. */
+    BAD_DISK,
+    /** The disk has failed or hung at some time, or the process has stood still. */
+    STALLED
+  }
+
+  private final World world;
+  private final Shape shape;
+  private final Network network;
+  private final SimulatedStores stores = new SimulatedStores();
+  private final Function<String, Ledger.Observer> observers;
+  private final List<Machine> machines = new ArrayList<>();
+  private final List<Consumer<Machine>> machineListeners = new ArrayList<>();
+  private final Map<String, Set<Mark>> marks = new HashMap<>();
+
+  /**
+   * Creates a site without machines.
+   *
+   * @param observers gives the observer for the state machines of a machine, by its name
+   */
+  public Site(World world, Shape shape, Function<String, Ledger.Observer> observers) {
+    this.world = world;
+    this.shape = shape;
+    this.observers = observers;
+    this.network = new Network(world, shape.networkNanos());
+  }
+
+  /** Adds the machines of the shape, with the settings for founding a cluster. */
+  public void addFounders() {
+    for (int i = 0; i < shape.nodes(); i++) {
+      addMachine();
+    }
+    List<String> roster = machines.stream().map(Machine::rosterEntry).toList();
+    machines.forEach(each -> each.settings().put("raft-actors.node.initial-nodes", roster));
+  }
+
+  /** Adds a machine with a new address and a new node id. Its node is not started. */
+  public Machine addMachine() {
+    int number = machines.size() + 1;
+    String name = "n" + number;
+    Machine machine = new Machine(network, stores, name, "10.0.0." + number, observers.apply(name));
+    machine.settings().putAll(shape.settings());
+    machine.settings().put("raft-actors.node.node-id", name);
+    if (shape.zones() > 0) {
+      machine.settings().put("raft-actors.node.zone", "z" + number % shape.zones());
+    }
+    machines.add(machine);
+    machineListeners.forEach(listener -> listener.accept(machine));
+    return machine;
+  }
+
+  /** Tells a listener of each machine that is added from now on. */
+  public void onNewMachine(Consumer<Machine> listener) {
+    machineListeners.add(listener);
+  }
+
+  public World world() {
+    return world;
+  }
+
+  public Shape shape() {
+    return shape;
+  }
+
+  public Network network() {
+    return network;
+  }
+
+  public SimulatedStores stores() {
+    return stores;
+  }
+
+  public List<Machine> machines() {
+    return machines;
+  }
+
+  /** Returns the machines on which an application can call a node that has started. */
+  public List<Machine> serving() {
+    return machines.stream().filter(each -> each.isUp() && each.process().isStarted()).toList();
+  }
+
+  /** Returns the marks of a machine, which the caller may change. */
+  public Set<Mark> marks(Machine machine) {
+    return marks.computeIfAbsent(machine.name(), name -> new HashSet<>());
+  }
+
+  /** Tells whether any machine has a mark. */
+  public boolean anyHas(Mark mark) {
+    return machines.stream().anyMatch(machine -> marks(machine).contains(mark));
+  }
+}

@@ -1,0 +1,84 @@
+package org.raftactors.cluster.nodesim.schedule;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
+
+/** Performs the steps of a schedule when their triggers come, and ends the faults in their time. */
+public final class Storm {
+
+  private static final Duration LOOK_EVERY = Duration.ofMillis(3);
+
+  /** The code that ends a fault before the calm of a round. */
+  private record Ending(int beforeCalm, Runnable end) {}
+
+  private final Site site;
+  private final World world;
+  private final Schedule schedule;
+  private final List<Ending> endings = new ArrayList<>();
+  private int raging = -1;
+
+  public Storm(Site site, Schedule schedule) {
+    this.site = site;
+    this.world = site.world();
+    this.schedule = schedule;
+  }
+
+  /** Runs the storm of a round. Afterwards only the lasting faults remain, and nothing changes. */
+  public void rage(int round) {
+    world.trace().add("schedule", "storm " + round);
+    raging = round;
+    for (Step step : schedule.steps()) {
+      if (step.round() == round) {
+        world.after(step.at(), () -> attempt(step, world.random("step " + step.number())));
+      }
+    }
+    world.runFor(Schedule.STORM);
+    raging = -1;
+    endUpTo(round);
+  }
+
+  /** Ends all faults that can end. */
+  public void heal() {
+    world.trace().add("schedule", "everything heals");
+    endUpTo(Integer.MAX_VALUE);
+  }
+
+  private void attempt(Step step, RandomGenerator random) {
+    if (raging != step.round()) {
+      return;
+    }
+    List<Machine> targets =
+        site.machines().stream().filter(each -> step.trigger().hasCome(site, each)).toList();
+    if (targets.isEmpty()) {
+      world.after(LOOK_EVERY, () -> attempt(step, random));
+      return;
+    }
+    Machine target = targets.get(random.nextInt(targets.size()));
+    if (step.action().perform(new Occasion(site, target, random, end -> plan(step, end)))) {
+      world.count(step.action().name() + " at " + step.trigger());
+    }
+  }
+
+  private void plan(Step step, Runnable end) {
+    Ending ending = new Ending(step.round() + step.rounds(), end);
+    endings.add(ending);
+    if (step.rounds() == 0) {
+      world.after(step.lasts(), () -> end(ending));
+    }
+  }
+
+  private void endUpTo(int round) {
+    endings.stream().filter(each -> each.beforeCalm <= round).toList().forEach(this::end);
+  }
+
+  private void end(Ending ending) {
+    if (endings.remove(ending)) {
+      ending.end.run();
+    }
+  }
+}

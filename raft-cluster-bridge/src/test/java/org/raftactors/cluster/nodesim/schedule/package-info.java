@@ -1,0 +1,2 @@
+/** Schedules, their steps and triggers, and the site on which they act. */
+package org.raftactors.cluster.nodesim.schedule;
