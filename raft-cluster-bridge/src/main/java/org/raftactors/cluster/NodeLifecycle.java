@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -203,8 +204,9 @@ final class NodeLifecycle {
     return partitionSettings;
   }
 
+  /** An actor system can also terminate without the coordinated shutdown that stops the node. */
   private synchronized boolean isStopping() {
-    return stopping;
+    return stopping || ((ExtendedActorSystem) system.classicSystem()).isTerminating();
   }
 
   /** Backups made on this node. */
@@ -303,10 +305,7 @@ final class NodeLifecycle {
   /** The actor has stopped: by request, because the node was refused, or because it failed. */
   private void onStopped() {
     closeClients();
-    boolean wanted;
-    synchronized (this) {
-      wanted = stopping;
-    }
+    boolean wanted = isStopping();
     String reason =
         state.refused().isDone()
             ? state.refused().join()
@@ -341,7 +340,7 @@ final class NodeLifecycle {
     String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     boolean wanted;
     synchronized (this) {
-      wanted = stopping;
+      wanted = isStopping();
       if (!wanted) {
         state.refused().complete(reason); // unless the actor has said so
       }

@@ -3,6 +3,9 @@ package org.raftactors.cluster.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.NodeId;
+import org.slf4j.LoggerFactory;
 
 class TestClusterTest {
   private static final NodeId N1 = new NodeId("n1");
@@ -78,6 +82,20 @@ class TestClusterTest {
     }
     assertThat(kept).isNotEmptyDirectory();
     assertThatThrownBy(() -> cluster.start(N1)).hasMessage("the test cluster is closed");
+  }
+
+  @Test
+  void killedNode_isNotTakenForRefused() {
+    Logger logger = (Logger) LoggerFactory.getLogger("org.raftactors.cluster.NodeLifecycle");
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.addAppender(logged);
+    try (TestCluster cluster = builder().nodes(1).start()) {
+      cluster.kill(N1);
+    } finally {
+      logger.detachAppender(logged);
+    }
+    assertThat(logged.list).noneMatch(line -> line.getFormattedMessage().contains("refused"));
   }
 
   @Test
