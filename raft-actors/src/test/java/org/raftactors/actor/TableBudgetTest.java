@@ -161,10 +161,23 @@ class TableBudgetTest {
     }
   }
 
+  /**
+   * Moves both clocks. The state machine answers a request before the replica hears of it, and the
+   * replica measures the quiet only from then on, so the clocks wait for the replica.
+   */
+  private void skip(long millis) {
+    long committed = status().commitIndex();
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .atMost(TestPartition.CEILING)
+        .until(() -> status().appliedIndex() >= committed);
+    skippedMillis.addAndGet(millis);
+  }
+
   /** Moves both clocks, and returns when the entry that this causes is applied. */
   private void awaitEntryAfter(long millis) {
     long committed = status().commitIndex();
-    skippedMillis.addAndGet(millis);
+    skip(millis);
     await()
         .pollInterval(Duration.ofMillis(2))
         .atMost(TestPartition.CEILING)
@@ -210,7 +223,7 @@ class TableBudgetTest {
   @Test
   void id_expiresOnTime_inAQuietPartition() {
     answer(payment(1));
-    skippedMillis.addAndGet(KEEP / 2);
+    skip(KEEP / 2);
     assertThat(status().leaderPublished()).isTrue();
     assertThat(budget.usage().ids()).isEqualTo(1);
     awaitEntryAfter(KEEP / 2 + 1_000);
@@ -234,7 +247,7 @@ class TableBudgetTest {
     answer(payment(1));
     wrongByMillis.set(Duration.ofHours(1).toMillis());
     for (int entry = 0; entry < 200; entry++) {
-      skippedMillis.addAndGet(100);
+      skip(100);
       answer(new Close(new LaneId(9, 9)));
     }
     assertThat(answer(payment(1))).isEqualTo("1");
