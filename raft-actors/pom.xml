@@ -101,9 +101,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <excludePackageNames>org.raftactors.core.invariant:org.raftactors.core.message:org.raftactors.core.replication:org.raftactors.core.write:org.raftactors.actor:org.raftactors.actor.*:org.raftactors.codec:org.raftactors.codec.*:org.raftactors.link:org.raftactors.process:org.raftactors.recovery:org.raftactors.remoting:org.raftactors.settings:org.raftactors.stream:org.raftactors.util:org.raftactors.testkit.actors:org.raftactors.testkit.simulation.*</excludePackageNames>
-        </configuration>
       </plugin>
     </plugins>
   </build>

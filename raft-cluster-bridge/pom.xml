@@ -67,9 +67,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <excludePackageNames>org.raftactors.cluster.backup:org.raftactors.cluster.balance:org.raftactors.cluster.bootstrap:org.raftactors.cluster.client:org.raftactors.cluster.dispatcher:org.raftactors.cluster.environment:org.raftactors.cluster.explain:org.raftactors.cluster.formation:org.raftactors.cluster.inspect:org.raftactors.cluster.internal:org.raftactors.cluster.node:org.raftactors.cluster.state:org.raftactors.cluster.hosting:org.raftactors.cluster.status:org.raftactors.cluster.moves:org.raftactors.cluster.placement:org.raftactors.cluster.partitions:org.raftactors.cluster.reshape:org.raftactors.cluster.rollback:org.raftactors.cluster.settings:org.raftactors.cluster.storage:org.raftactors.cluster.system</excludePackageNames>
-        </configuration>
       </plugin>
     </plugins>
   </build>

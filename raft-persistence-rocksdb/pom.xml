@@ -78,9 +78,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <excludePackageNames>org.raftactors.persistence.rocksdb.internal</excludePackageNames>
-        </configuration>
       </plugin>
     </plugins>
   </build>
