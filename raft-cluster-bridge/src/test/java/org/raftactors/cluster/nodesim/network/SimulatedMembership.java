@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.network;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -28,13 +28,16 @@ import scala.collection.immutable.Set$;
 /**
  * The model of Pekko Cluster in one process. Once a second, a member checks which members answer,
  * exchanges its state with one of them, and removes members if it is the leader. The model sends no
- * messages, but asks the network whether they would arrive.
+ * messages, but asks the network whether they would arrive. A member that Pekko would call joining
+ * or weakly up is up at once, since the product treats these alike. {@code MembershipContract}
+ * compares the model with Pekko Cluster.
  */
 public final class SimulatedMembership implements Membership {
 
   /** The states of a member that the product tells apart. Gossip keeps the later state. */
   private enum State {
     UP,
+    LEAVING,
     EXITING,
     DOWN,
     EXITED,
@@ -48,7 +51,6 @@ public final class SimulatedMembership implements Membership {
   private static final long UNREACHABLE_AFTER = 4_500_000_000L;
   private static final long RETRY_JOIN_AFTER = 10 * TICK;
   private static final long QUARANTINE_EXITED_AFTER = 5 * TICK;
-  private static final Duration LEAVING = Duration.ofSeconds(2);
 
   private final Endpoint endpoint;
   private final SimulatedProcess process;
@@ -57,6 +59,7 @@ public final class SimulatedMembership implements Membership {
   private final Map<UniqueAddress, Observation> observations = new TreeMap<>();
   private final Map<UniqueAddress, Long> heardAt = new HashMap<>();
   private final List<ActorRef<ClusterEvent.ReachabilityEvent>> subscribers = new ArrayList<>();
+  private final CompletableFuture<Done> exiting = new CompletableFuture<>();
   private Set<UniqueAddress> unreachable = new TreeSet<>();
   private @Nullable Address joining;
   private long joinAt;
@@ -78,23 +81,25 @@ public final class SimulatedMembership implements Membership {
 
   /** Leaves the cluster when the actor system of the process shuts down in order. */
   public void leaveAtShutdown() {
-    CoordinatedShutdown.get(endpoint.system())
-        .addTask(CoordinatedShutdown.PhaseClusterLeave(), "leave", this::leave);
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(endpoint.system());
+    shutdown.addTask(CoordinatedShutdown.PhaseClusterExiting(), "leave", this::leave);
+    shutdown.addTask(CoordinatedShutdown.PhaseClusterExitingDone(), "exit", this::exit);
   }
 
+  /** Waits until the leader lets this member exit. The time-out of the phase limits the wait. */
   private CompletionStage<Done> leave() {
-    boolean leaves = states.get(self) == State.UP;
-    if (leaves) {
-      states.put(self, State.EXITING);
-      members().forEach(member -> gossipWith(member.uniqueAddress()));
+    if (states.get(self) == State.UP) {
+      states.put(self, State.LEAVING);
+      gossipWithAll();
+    } else {
+      exiting.complete(Done.getInstance());
     }
-    return process
-        .timer(leaves ? LEAVING.toNanos() : 0)
-        .thenApply(
-            left -> {
-              terminated = true;
-              return Done.getInstance();
-            });
+    return exiting;
+  }
+
+  private CompletionStage<Done> exit() {
+    terminated = true;
+    return CompletableFuture.completedFuture(Done.getInstance());
   }
 
   @Override
@@ -138,6 +143,7 @@ public final class SimulatedMembership implements Membership {
   @Override
   public void subscribe(ActorRef<ClusterEvent.ReachabilityEvent> subscriber) {
     subscribers.add(subscriber);
+    unreachable().forEach(member -> subscriber.tell(new ClusterEvent.UnreachableMember(member)));
   }
 
   private void tryToJoin() {
@@ -146,7 +152,7 @@ public final class SimulatedMembership implements Membership {
     }
     joinAt = process.nanoTime() + RETRY_JOIN_AFTER;
     SimulatedMembership contact = answering(joining);
-    if (contact == null || contact.states.get(contact.self) != State.UP) {
+    if (contact == null || !contact.isActive(contact.self)) {
       return;
     }
     List<UniqueAddress> earlier =
@@ -158,6 +164,8 @@ public final class SimulatedMembership implements Membership {
       merge(contact);
     } else {
       contact.down(self.address()); // The join succeeds once the earlier process is removed.
+      earlier.forEach(
+          old -> contact.heardAt.put(old, contact.process.nanoTime() - UNREACHABLE_AFTER));
     }
   }
 
@@ -179,10 +187,14 @@ public final class SimulatedMembership implements Membership {
     if (!others.isEmpty()) {
       gossipWith(others.get(process.random().nextInt(others.size())));
     }
-    lead();
     publish();
+    lead();
+    if (states.get(self) == State.EXITING) {
+      exiting.complete(Done.getInstance());
+    }
     if (states.get(self) == State.DOWN || states.get(self) == State.REMOVED) {
       terminated = true;
+      exiting.complete(Done.getInstance());
       var unused =
           CoordinatedShutdown.get(endpoint.system())
               .run(CoordinatedShutdown.clusterDowningReason());
@@ -194,8 +206,7 @@ public final class SimulatedMembership implements Membership {
     long now = process.nanoTime();
     for (UniqueAddress member : states.keySet()) {
       if (isMember(member) && !member.equals(self)) {
-        SimulatedMembership other = answering(member.address());
-        if (!heardAt.containsKey(member) || (other != null && other.self.equals(member))) {
+        if (!heardAt.containsKey(member) || answers(member)) {
           heardAt.put(member, now);
         } else if (now - heardAt.get(member) > UNREACHABLE_AFTER) {
           silent.add(member);
@@ -206,6 +217,10 @@ public final class SimulatedMembership implements Membership {
     if (last == null || !last.unreachable.equals(silent)) {
       observations.put(self, new Observation(last == null ? 0 : last.version + 1, silent));
     }
+  }
+
+  private void gossipWithAll() {
+    members().forEach(member -> gossipWith(member.uniqueAddress()));
   }
 
   private void gossipWith(UniqueAddress member) {
@@ -238,28 +253,35 @@ public final class SimulatedMembership implements Membership {
     }
   }
 
-  /** The first reachable member removes the members that are out, once it reaches all others. */
+  /**
+   * The first active member is the leader. While it reaches all active members, it lets leaving
+   * members exit, and removes the members that have exited, or are downed and unreachable.
+   */
   private void lead() {
-    Set<UniqueAddress> missing = observed();
-    List<UniqueAddress> up =
-        states.keySet().stream().filter(member -> states.get(member) == State.UP).toList();
-    if (up.isEmpty() || !up.get(0).equals(self) || up.stream().anyMatch(missing::contains)) {
+    List<UniqueAddress> active = states.keySet().stream().filter(this::isActive).toList();
+    if (active.isEmpty()
+        || !active.get(0).equals(self)
+        || active.stream().anyMatch(member -> unreachable.contains(member) || !answers(member))) {
       return;
     }
     for (UniqueAddress member : List.copyOf(states.keySet())) {
-      SimulatedMembership there = answering(member.address());
-      if (isMember(member)
-          && !up.contains(member)
-          && (there == null || !there.self.equals(member))) {
-        advance(member, states.get(member) == State.EXITING ? State.EXITED : State.REMOVED);
+      State state = states.get(member);
+      if (state == State.LEAVING) {
+        advance(member, State.EXITING);
+        gossipWithAll();
+      } else if (state == State.EXITING && !answers(member)) {
+        advance(member, State.EXITED);
+      } else if (state == State.DOWN && unreachable.contains(member)) {
+        advance(member, State.REMOVED);
       }
     }
+    publish();
   }
 
   /** Returns the members that some member cannot reach. Downed members have no say. */
   private Set<UniqueAddress> observed() {
     return observations.entrySet().stream()
-        .filter(each -> states.get(each.getKey()) == State.UP)
+        .filter(each -> isActive(each.getKey()))
         .flatMap(each -> each.getValue().unreachable.stream())
         .filter(member -> isMember(member) && !member.equals(self))
         .collect(Collectors.toCollection(TreeSet::new));
@@ -289,6 +311,15 @@ public final class SimulatedMembership implements Membership {
     return answers && !of(other).terminated ? of(other) : null;
   }
 
+  private boolean answers(UniqueAddress member) {
+    SimulatedMembership there = member.equals(self) ? this : answering(member.address());
+    return there != null && there.self.equals(member);
+  }
+
+  private boolean isActive(UniqueAddress address) {
+    return states.get(address) == State.UP || states.get(address) == State.LEAVING;
+  }
+
   private boolean isMember(UniqueAddress address) {
     return states.getOrDefault(address, State.REMOVED).compareTo(State.EXITED) < 0;
   }
@@ -297,6 +328,7 @@ public final class SimulatedMembership implements Membership {
     MemberStatus status =
         switch (states.getOrDefault(address, State.REMOVED)) {
           case UP -> MemberStatus.up();
+          case LEAVING -> MemberStatus.leaving();
           case EXITING -> MemberStatus.exiting();
           case DOWN -> MemberStatus.down();
           case EXITED, REMOVED -> MemberStatus.removed();

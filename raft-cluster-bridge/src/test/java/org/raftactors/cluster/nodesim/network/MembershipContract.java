@@ -1,0 +1,303 @@
+package org.raftactors.cluster.nodesim.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
+import org.apache.pekko.cluster.ClusterEvent.UnreachableMember;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.formation.ClusterView.Standing;
+import org.raftactors.cluster.formation.Membership;
+import org.raftactors.cluster.formation.PekkoCluster;
+
+/**
+ * The behaviour of Pekko Cluster on which a node relies. The same cases run against the model and
+ * against Pekko Cluster itself. They compare states and their order, but not how long a step takes.
+ */
+abstract class MembershipContract {
+
+  /** A process with an actor system. */
+  record Peer(UniqueAddress id, Membership membership, ActorSystem<?> system, Runnable kill) {
+
+    Address address() {
+      return id.address();
+    }
+
+    List<UniqueAddress> members() {
+      return known().map(Member::uniqueAddress).toList();
+    }
+
+    List<UniqueAddress> unreachable() {
+      return membership.unreachable().stream().map(Member::uniqueAddress).toList();
+    }
+
+    boolean sees(Peer other, MemberStatus status) {
+      return known().anyMatch(it -> it.uniqueAddress().equals(other.id) && it.status() == status);
+    }
+
+    boolean hasEnded() {
+      return system.getWhenTerminated().toCompletableFuture().isDone();
+    }
+
+    private Stream<Member> known() {
+      return StreamSupport.stream(membership.members().spliterator(), false);
+    }
+  }
+
+  /** Keeps a slow machine from cutting an orderly exit short, or from suspecting a live member. */
+  private static final Map<String, String> PATIENT =
+      Map.of(
+          "pekko.coordinated-shutdown.phases.cluster-leave.timeout", "60s",
+          "pekko.coordinated-shutdown.phases.cluster-exiting.timeout", "60s",
+          "pekko.coordinated-shutdown.phases.cluster-exiting-done.timeout", "60s",
+          "pekko.cluster.failure-detector.acceptable-heartbeat-pause", "10s");
+
+  /** Starts a process at one of three addresses. A lower place has a lower address. */
+  abstract Peer start(int place, Map<String, String> settings);
+
+  /** Lets time pass until a condition holds, and fails if that takes too long. */
+  abstract void await(String what, BooleanSupplier condition);
+
+  @Test
+  void process_isNoMember_untilItJoinsItself() {
+    Peer a = start(0);
+    assertThat(a.membership.selfMember().status()).isEqualTo(MemberStatus.removed());
+    assertThat(a.members()).isEmpty();
+    assertThat(a.membership.isTerminated()).isFalse();
+
+    a.membership.join(a.address());
+
+    awaitCluster(a);
+  }
+
+  @Test
+  void joiningThroughAnyMember_showsAllMembersToAll_inTheOrderOfAddresses() {
+    Peer a = start(0);
+    Peer b = start(1);
+    Peer c = start(2);
+    c.membership.join(c.address());
+    awaitCluster(c);
+    a.membership.join(c.address());
+    awaitCluster(a, c);
+
+    b.membership.join(a.address());
+
+    awaitCluster(a, b, c);
+  }
+
+  @Test
+  void join_isRetried_untilTheContactIsAMember() {
+    Peer a = start(0);
+    Peer b = start(1);
+    Peer c = start(2);
+    c.membership.join(b.address());
+    a.membership.join(a.address());
+    awaitCluster(a);
+    assertThat(c.members()).isEmpty();
+
+    b.membership.join(a.address());
+
+    awaitCluster(a, b, c);
+  }
+
+  @Test
+  void twoClusters_stayApart_whenAMemberAsksToJoinTheOther() {
+    Peer a = form(Map.of(), 1).get(0);
+    Peer b = start(1);
+    b.membership.join(b.address());
+    awaitCluster(b);
+
+    b.membership.join(a.address());
+
+    Peer c = start(2); // Its join takes longer than the request above would.
+    c.membership.join(a.address());
+    awaitCluster(a, c);
+    assertThat(b.members()).containsExactly(b.id);
+  }
+
+  @Test
+  void killedMember_staysAsUnreachable_untilItIsDowned() {
+    List<Peer> all = form(Map.of(), 3);
+    Peer leader = all.get(0);
+    Peer b = all.get(1);
+    Peer c = all.get(2);
+    List<UniqueAddress> told = unreachableEvents(b);
+
+    kill(leader, b, c);
+
+    await("the subscriber is told", () -> told.contains(leader.id));
+    assertThat(b.sees(leader, MemberStatus.up())).isTrue();
+    List<UniqueAddress> toldLater = unreachableEvents(c);
+    await("a later subscriber is told", () -> toldLater.contains(leader.id));
+
+    c.membership.down(leader.address());
+
+    awaitCluster(b, c);
+  }
+
+  @Test
+  void newProcessAtTheSameAddress_replacesTheOldProcess() {
+    List<Peer> all = form(Map.of(), 2);
+    Peer a = all.get(0);
+    Peer old = all.get(1);
+    kill(old);
+
+    Peer next = start(1);
+    next.membership.join(a.address());
+
+    awaitCluster(a, next);
+    assertThat(next.address()).isEqualTo(old.address());
+    assertThat(next.id).isNotEqualTo(old.id);
+  }
+
+  @Test
+  void newProcessAtTheSameAddress_waits_whileAnotherMemberIsUnreachable() {
+    List<Peer> all = form(Map.of(), 3);
+    Peer a = all.get(0);
+    kill(all.get(2), a);
+    kill(all.get(1), a);
+
+    Peer next = start(1);
+    next.membership.join(a.address());
+
+    await("the old process is downed", () -> a.sees(all.get(1), MemberStatus.down()));
+    assertThat(next.members()).isEmpty();
+    a.membership.down(all.get(2).address());
+    awaitCluster(a, next);
+  }
+
+  @Test
+  void newAddress_getsIn_whileAMemberIsUnreachable() {
+    List<Peer> all = form(Map.of(), 2);
+    Peer a = all.get(0);
+    kill(all.get(1), a);
+
+    Peer c = start(2);
+    c.membership.join(a.address());
+
+    PekkoCluster view = new PekkoCluster(c.membership);
+    await("it is a member", () -> view.view(0).standing() == Standing.MEMBER);
+    await("it knows of the dead member", () -> c.unreachable().contains(all.get(1).id));
+  }
+
+  @Test
+  void downedMember_shutsDownAndIsRemoved_whenItIsUnreachable() {
+    List<Peer> all = form(PATIENT, 2);
+    Peer a = all.get(0);
+    Peer b = all.get(1);
+    List<UniqueAddress> told = unreachableEvents(a);
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(b.system);
+
+    a.membership.down(b.address());
+
+    await("the downed member ends", b::hasEnded);
+    assertThat(shutdown.getShutdownReason())
+        .isEqualTo(Optional.of(CoordinatedShutdown.clusterDowningReason()));
+    assertThat(b.membership.isTerminated()).isTrue();
+    awaitCluster(a);
+    await("it was unreachable before its removal", () -> told.contains(b.id));
+  }
+
+  @Test
+  void membersThatLeaveInOrder_areRemovedWithoutDowning() {
+    List<Peer> all = form(PATIENT, 3);
+
+    stop(all.get(2));
+    awaitCluster(all.get(0), all.get(1));
+    stop(all.get(0)); // the leader
+    awaitCluster(all.get(1));
+    stop(all.get(1));
+  }
+
+  @Test
+  void leavingMember_staysUntilItIsDowned_whileAnotherIsUnreachable() {
+    List<Peer> all = form(Map.of(), 3);
+    Peer a = all.get(0);
+    Peer leaving = all.get(1);
+    Peer dead = all.get(2);
+    kill(dead, a, leaving);
+
+    stop(leaving);
+
+    await("it is unreachable", () -> a.unreachable().contains(leaving.id));
+    assertThat(a.sees(leaving, MemberStatus.exiting())).isFalse();
+    a.membership.down(dead.address());
+    await("the dead member is downed", () -> a.sees(dead, MemberStatus.down()));
+    assertThat(a.members()).contains(leaving.id);
+    a.membership.down(leaving.address());
+    awaitCluster(a);
+  }
+
+  private Peer start(int place) {
+    return start(place, Map.of());
+  }
+
+  private List<Peer> form(Map<String, String> settings, int size) {
+    List<Peer> peers = new ArrayList<>();
+    for (int place = 0; place < size; place++) {
+      peers.add(start(place, settings));
+      peers.get(place).membership.join(peers.get(0).address());
+      awaitCluster(peers.toArray(Peer[]::new));
+    }
+    return peers;
+  }
+
+  /** Waits until the peers see exactly each other, as reachable members that are up. */
+  private void awaitCluster(Peer... peers) {
+    List<UniqueAddress> ids = Stream.of(peers).map(Peer::id).toList();
+    for (Peer peer : peers) {
+      await(
+          peer.id + " sees " + ids,
+          () ->
+              peer.members().equals(ids)
+                  && peer.unreachable().isEmpty()
+                  && peer.membership.selfMember().status() == MemberStatus.up()
+                  && Stream.of(peers).allMatch(other -> peer.sees(other, MemberStatus.up())));
+    }
+  }
+
+  private void kill(Peer victim, Peer... witnesses) {
+    victim.kill.run();
+    for (Peer witness : witnesses) {
+      await(victim.id + " is unreachable", () -> witness.unreachable().contains(victim.id));
+    }
+  }
+
+  private void stop(Peer peer) {
+    var unused = CoordinatedShutdown.get(peer.system).run(CoordinatedShutdown.unknownReason());
+    await(peer.id + " ends", peer::hasEnded);
+    assertThat(peer.membership.isTerminated()).isTrue();
+  }
+
+  /** Subscribes, and returns the growing list of the members that were reported as unreachable. */
+  private static List<UniqueAddress> unreachableEvents(Peer at) {
+    List<UniqueAddress> told = new CopyOnWriteArrayList<>();
+    at.membership.subscribe(
+        at.system.systemActorOf(
+            Behaviors.<ReachabilityEvent>receiveMessage(
+                event -> {
+                  if (event instanceof UnreachableMember) {
+                    told.add(event.member().uniqueAddress());
+                  }
+                  return Behaviors.same();
+                }),
+            "subscriber",
+            Props.empty()));
+    return told;
+  }
+}

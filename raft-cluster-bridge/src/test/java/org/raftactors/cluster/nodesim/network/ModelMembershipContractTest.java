@@ -1,0 +1,56 @@
+package org.raftactors.cluster.nodesim.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.raftactors.cluster.nodesim.files.SimulatedDisk;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.process.MachineClock;
+import org.raftactors.cluster.nodesim.process.SimulatedProcess;
+import org.raftactors.cluster.nodesim.process.SimulatedSystems;
+import org.raftactors.cluster.nodesim.process.World;
+
+/** Holds the model of Pekko Cluster to the contract. */
+class ModelMembershipContractTest extends MembershipContract {
+
+  private final World world = new World(1);
+  private final Network network = new Network(world, 1_000_000);
+  private int starts;
+
+  @AfterEach
+  void closeWorld() {
+    world.close();
+  }
+
+  @Override
+  Peer start(int place, Map<String, String> settings) {
+    String machine = "n" + place;
+    MachineClock clock = new MachineClock(world, 0);
+    SimulatedProcess process =
+        new SimulatedProcess(
+            world,
+            machine + "#" + ++starts,
+            clock,
+            new SimulatedDisk(machine, clock::millis).newProcess());
+    Address address = new Address("pekko", "contract", "10.0.0." + (place + 1), 2551);
+    Endpoint endpoint = network.listen(process, machine, address);
+    SimulatedMembership membership = SimulatedMembership.of(endpoint);
+    ActorSystem<Void> system =
+        SimulatedSystems.start(
+            process, address.system(), NodeConfiguration.with(settings), endpoint);
+    endpoint.serve(system);
+    membership.leaveAtShutdown();
+    var unused = system.getWhenTerminated().thenRunAsync(process::kill, process);
+    return new Peer(membership.selfMember().uniqueAddress(), membership, system, process::kill);
+  }
+
+  @Override
+  void await(String what, BooleanSupplier condition) {
+    assertThat(world.runUntil(condition, Duration.ofSeconds(50))).as(what).isTrue();
+  }
+}
