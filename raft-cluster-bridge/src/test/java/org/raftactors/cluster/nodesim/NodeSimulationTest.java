@@ -32,7 +32,7 @@ class NodeSimulationTest {
     Map<String, Long> reached = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
-      Schedule schedule = chosenSteps(Schedule.draw(seed, Run.ACTIONS));
+      Schedule schedule = chosenSteps(Run.draw(seed));
       Run.Outcome outcome = Run.of(schedule);
       outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
       if (outcome.violation() != null) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.nodesim.schedule.Schedule;
 
 /** A seed must give the same run in any JVM, whatever that JVM has run before. */
 class RepeatabilityTest {
@@ -67,7 +66,7 @@ class RepeatabilityTest {
   }
 
   private static String digest(long seed) {
-    Run.Outcome outcome = Run.of(Schedule.draw(seed, Run.ACTIONS));
+    Run.Outcome outcome = Run.of(Run.draw(seed));
     return "seed %d: digest %x after %d tasks"
         .formatted(seed, outcome.trace().digest(), outcome.counters().get("tasks"));
   }

@@ -17,6 +17,7 @@ import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
@@ -53,6 +54,11 @@ final class Run {
     this.clients = new Clients(site, chronicle, linearizability);
     this.progress = new Progress(site, Clients.KEYS, this::writeAndRead);
     var unused = new Exits(site);
+  }
+
+  /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
+  static Schedule draw(long seed) {
+    return Operator.addTo(Schedule.draw(seed, ACTIONS));
   }
 
   static Outcome of(Schedule schedule) {

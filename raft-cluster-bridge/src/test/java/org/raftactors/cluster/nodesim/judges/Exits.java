@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,10 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /** Judges that a node ends, and a replica crashes, only for a cause in the schedule. */
 public final class Exits {
+
+  /** The operator's mistakes with {@code replaces}, in the words of the refusals. */
+  private static final List<String> REFUSED_REPLACEMENTS =
+      List.of("was heard a moment ago", "there is no such node", "is leaving: wait until");
 
   private final Site site;
 
@@ -29,11 +34,21 @@ public final class Exits {
     site.world().count("exit with " + exit.code());
     if (exit.code() == Machine.RESTART_CODE && exit.reason().contains("another Pekko cluster")) {
       checkMajorityRemains(exit);
+    } else if (isGone(exit)) {
+      site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
       exit.machine().start(); // as an operator does who has looked after the disk
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
     }
+  }
+
+  /** nodes.md: a node that has left stops with code 78, and so does a node that may not join. */
+  private boolean isGone(Machine.Exit exit) {
+    return (site.marks(exit.machine()).contains(Mark.DISMISSED)
+            && exit.reason().matches("(?s).* has left (the )?cluster .*for good.*"))
+        || (exit.machine().settings().containsKey("raft-actors.node.replaces")
+            && REFUSED_REPLACEMENTS.stream().anyMatch(exit.reason()::contains));
   }
 
   private static boolean isAboutTheStore(Machine.Exit exit) {
@@ -52,6 +67,9 @@ public final class Exits {
   }
 
   private void crashed(Machine machine, @Nullable Throwable cause) {
+    if (cause != null && cause.getClass().getSimpleName().equals("ReplicaRemoved")) {
+      return; // This is the orderly end of a replica that has left its partition.
+    }
     site.world().count("crash of a replica");
     boolean isBug =
         Stream.iterate(cause, Objects::nonNull, Throwable::getCause)

@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
@@ -16,7 +19,8 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges progress without healing. If a majority of a partition's voters is up, connected and has
- * working disks, then a write and a linearizable read through each of these voters must succeed.
+ * working disks, then a write and a linearizable read through each of these voters must succeed. In
+ * a joint configuration, both sets of voters need such a majority.
  */
 public final class Progress {
 
@@ -24,11 +28,18 @@ public final class Progress {
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
+  private record Demand(String key, Machine machine) {
+    @Override
+    public String toString() {
+      return key + " through " + machine;
+    }
+  }
+
   private final Site site;
   private final World world;
   private final List<String> keys;
   private final BiFunction<NodeProcess, String, CompletableFuture<Boolean>> probe;
-  private List<ClusterPartition> partitions = List.of();
+  private View view = new View("", List.of(), Set.of());
 
   /**
    * Creates the judge.
@@ -59,27 +70,34 @@ public final class Progress {
 
   /** Runs until all that must serve has served, and returns the machines that had to serve. */
   public List<Machine> demand() {
-    site.serving().stream()
-        .findFirst()
-        .ifPresent(any -> partitions = any.process().node().cluster().partitions().list());
-    Set<String> open = new TreeSet<>();
-    List<Machine> serving = new ArrayList<>();
-    for (ClusterPartition partition : partitions) {
-      String key = keyOf(partition);
-      for (Machine machine : key == null ? List.<Machine>of() : mustServe(partition)) {
-        String demand = partition.id() + " through " + machine;
-        open.add(demand);
-        serving.add(machine);
-        tryUntilDone(machine, key, demand, open);
-      }
-    }
+    List<Demand> demands = demands();
+    List<Demand> open = new ArrayList<>(demands);
+    demands.forEach(each -> tryUntilDone(each, open));
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
     if (!world.runUntil(open::isEmpty, PATIENCE)) {
-      world.fail("progress", "no write and read of " + open + " within " + PATIENCE);
-      world.runFor(Duration.ZERO);
+      // Plans go on in a calm, so a machine may have left, or may have given its voter away.
+      open.retainAll(demands());
+      if (!open.isEmpty()) {
+        world.fail("progress", "no write and read of " + open + " within " + PATIENCE);
+        world.runFor(Duration.ZERO);
+      }
+      world.count("demand outdated by a plan");
     }
-    return serving;
+    return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
+  }
+
+  private List<Demand> demands() {
+    view = View.newest(site).orElse(view);
+    Majorities majorities = new Majorities(site, view);
+    List<Demand> demands = new ArrayList<>();
+    for (ClusterPartition partition : view.partitions()) {
+      String key = keyOf(partition);
+      if (key != null) {
+        mustServe(majorities, partition).forEach(each -> demands.add(new Demand(key, each)));
+      }
+    }
+    return demands;
   }
 
   private String keyOf(ClusterPartition partition) {
@@ -89,68 +107,55 @@ public final class Progress {
         .orElse(null);
   }
 
-  private void tryUntilDone(Machine machine, String key, String demand, Set<String> open) {
+  private void tryUntilDone(Demand demand, List<Demand> open) {
+    Machine machine = demand.machine();
+    if (site.marks(machine).contains(Mark.GONE)) {
+      open.remove(demand);
+    }
     if (open.contains(demand)) {
       if (machine.isUp() && machine.process().hasNode()) {
         var unused =
             probe
-                .apply(machine.process(), key)
+                .apply(machine.process(), demand.key())
                 .thenAccept(done -> open.removeIf(each -> done && each.equals(demand)));
       }
-      world.after(RETRY, () -> tryUntilDone(machine, key, demand, open));
+      world.after(RETRY, () -> tryUntilDone(demand, open));
     }
   }
 
-  private List<Machine> mustServe(ClusterPartition partition) {
-    List<Machine> voters = voters(List.of(partition));
-    List<Machine> majority = soundMajority(voters);
-    // disks.md, "After a power cut": a voter that doubts the end of its log waits for all voters.
-    boolean mayWait =
-        majority.size() < voters.size()
-            && majority.stream().anyMatch(each -> site.marks(each).contains(Mark.POWER_CUT));
-    return mayWait || !majority.stream().allMatch(this::canStart) ? List.of() : majority;
-  }
-
-  /** operating.md: after a start or a resumption, a node waits for a majority of the nodes. */
-  private boolean canStart(Machine machine) {
-    return soundMajority(voters(partitions)).contains(machine)
-        || soundMajority(site.machines()).contains(machine);
-  }
-
-  private List<Machine> voters(List<ClusterPartition> of) {
-    return site.machines().stream()
-        .filter(
-            machine ->
-                of.stream()
-                    .flatMap(partition -> partition.replicas().stream())
-                    .filter(replica -> replica.role() != ClusterPartition.Role.LEARNER)
-                    .anyMatch(replica -> replica.node().value().equals(machine.nodeId())))
+  /** Returns the voters through which a partition must serve at present. */
+  private List<Machine> mustServe(Majorities majorities, ClusterPartition partition) {
+    List<PartitionId> needed = new ArrayList<>(List.of(partition.id()));
+    // reshaping.md, "Failures during a plan": the keys of a split or merge wait while its other
+    // partition or the system partition has no majority.
+    partition
+        .plan()
+        .filter(plan -> plan.kind() != PartitionPlan.Kind.MOVE)
+        .ifPresent(plan -> needed.addAll(majorities.neededBy(plan)));
+    List<Machine> voters = majorities.voters(partition.id());
+    List<Machine> group = majorities.groupFor(needed);
+    List<Machine> informed =
+        majorities.groupFor(Stream.concat(needed.stream(), Stream.of(Majorities.SYSTEM)).toList());
+    return group.stream()
+        .filter(each -> voters.isEmpty() || voters.contains(each))
+        .filter(each -> informed.contains(each) || knowsTheRange(each, majorities, partition))
         .toList();
   }
 
-  /**
-   * Returns a largest group of healthy machines without faults between them, if it is a majority.
-   */
-  private List<Machine> soundMajority(List<Machine> machines) {
-    List<Machine> best = List.of();
-    for (int members = 1; members < 1 << machines.size(); members++) {
-      List<Machine> group = new ArrayList<>();
-      for (int i = 0; i < machines.size(); i++) {
-        if ((members >> i & 1) == 1) {
-          group.add(machines.get(i));
-        }
-      }
-      if (group.size() > best.size() && group.stream().allMatch(each -> isSoundIn(group, each))) {
-        best = group;
-      }
-    }
-    return 2 * best.size() > machines.size() ? best : List.of();
-  }
-
-  private boolean isSoundIn(List<Machine> group, Machine machine) {
-    return machine.isWanted()
-        && (machine.process() == null || machine.process().process().isRunning())
-        && !site.marks(machine).contains(Mark.BAD_DISK)
-        && group.stream().allMatch(other -> site.network().isSound(machine.name(), other.name()));
+  /** Without the system partition, a node cannot learn how a split or merge has ended. */
+  private boolean knowsTheRange(
+      Machine machine, Majorities majorities, ClusterPartition partition) {
+    int initialPartitions = (int) site.shape().settings().get("raft-actors.node.partitions");
+    long known =
+        machine.isUp() && machine.process().isStarted()
+            ? View.of(machine).partitions().stream()
+                .filter(each -> each.id().equals(partition.id()))
+                .mapToLong(ClusterPartition::generation)
+                .findAny()
+                .orElse(0)
+            : partition.generation() == 1 && partition.id().value() <= initialPartitions ? 1 : 0;
+    return known > 0
+        && majorities.logs(partition.id()).configurations().stream()
+            .allMatch(each -> each.fence().admits(known));
   }
 }

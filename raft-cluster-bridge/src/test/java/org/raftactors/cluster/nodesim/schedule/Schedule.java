@@ -45,7 +45,7 @@ public record Schedule(long seed, Shape shape, int rounds, List<Step> steps) {
     List<Step> steps = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
       for (int left = random.nextInt(2, 9); left > 0; left--) {
-        Trigger[] triggers = Trigger.values();
+        Trigger[] triggers = Trigger.withoutOperator();
         steps.add(
             new Step(
                 steps.size(),

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.network.Network;
@@ -23,6 +24,12 @@ public final class Site {
     POWER_CUT,
     /** The store has lost a write that it had acknowledged. */
     LOST_WRITE,
+    /** The node was started in order to join the cluster. */
+    JOINER,
+    /** The operator has asked that the node leaves or is replaced, whatever came of that. */
+    DISMISSED,
+    /** The node has ended because it has left, or because its cluster has not taken it in. */
+    GONE,
     /** The disk is failing, hanging or slow at present. */
     BAD_DISK,
     /** The disk has failed or hung at some time, or the process has stood still. */
@@ -37,6 +44,8 @@ public final class Site {
   private final List<Machine> machines = new ArrayList<>();
   private final List<Consumer<Machine>> machineListeners = new ArrayList<>();
   private final Map<String, Set<Mark>> marks = new HashMap<>();
+  private final DiskLogs logs = new DiskLogs();
+  private int fewestVoters;
 
   /**
    * Creates a site without machines.
@@ -48,6 +57,8 @@ public final class Site {
     this.shape = shape;
     this.observers = observers;
     this.network = new Network(world, shape.networkNanos());
+    this.fewestVoters = shape.nodes();
+    onNewMachine(logs::follow);
   }
 
   /** Adds the machines of the shape, with the settings for founding a cluster. */
@@ -85,6 +96,20 @@ public final class Site {
 
   public Shape shape() {
     return shape;
+  }
+
+  public DiskLogs logs() {
+    return logs;
+  }
+
+  /** Returns the lowest number of voters that the operator has allowed any partition to have. */
+  public int fewestVoters() {
+    return fewestVoters;
+  }
+
+  /** Notes that the operator has asked for a replication factor. */
+  public void allowVoters(int voters) {
+    fewestVoters = Math.min(fewestVoters, voters);
   }
 
   public Network network() {

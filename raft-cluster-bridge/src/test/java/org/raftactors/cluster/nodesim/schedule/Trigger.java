@@ -1,6 +1,8 @@
 package org.raftactors.cluster.nodesim.schedule;
 
+import java.util.Arrays;
 import java.util.function.BiPredicate;
+import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.nodesim.machine.Machine;
 
 /**
@@ -15,13 +17,34 @@ public enum Trigger {
   STOPPING((site, machine) -> machine.process() != null && machine.process().isStopping()),
   /** Another machine is not up, so that a second fault may take a majority. */
   OTHER_IS_DOWN(
-      (site, machine) -> machine.isUp() && site.machines().stream().anyMatch(m -> !m.isUp()));
+      (site, machine) -> machine.isUp() && site.machines().stream().anyMatch(m -> !m.isUp())),
+  /** A log on the machine ends with a joint configuration. */
+  JOINT((site, machine) -> site.logs().isJointOn(machine)),
+  // The node knows a plan in this stage.
+  PREPARING(knows(PartitionPlan.Stage.PREPARING)),
+  COPYING(knows(PartitionPlan.Stage.COPYING)),
+  ABSORBING(knows(PartitionPlan.Stage.ABSORBING)),
+  FINISHING(knows(PartitionPlan.Stage.FINISHING)),
+  GIVING_UP(knows(PartitionPlan.Stage.GIVING_UP));
 
   @SuppressWarnings("ImmutableEnumChecker") // The conditions have no state.
   private final BiPredicate<Site, Machine> condition;
 
   Trigger(BiPredicate<Site, Machine> condition) {
     this.condition = condition;
+  }
+
+  /** Returns the triggers that can come without a call of the operator, which precede the rest. */
+  static Trigger[] withoutOperator() {
+    return Arrays.stream(values()).takeWhile(each -> each != JOINT).toArray(Trigger[]::new);
+  }
+
+  private static BiPredicate<Site, Machine> knows(PartitionPlan.Stage stage) {
+    return (site, machine) ->
+        machine.isUp()
+            && machine.process().isStarted()
+            && machine.process().node().cluster().partitions().list().stream()
+                .anyMatch(each -> each.plan().filter(plan -> plan.stage() == stage).isPresent());
   }
 
   boolean hasCome(Site site, Machine machine) {

@@ -1,0 +1,25 @@
+package org.raftactors.cluster.nodesim;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** The simulated operator must have no way out of a situation that users lack. */
+@AnalyzeClasses(packages = "org.raftactors.cluster.nodesim.operator")
+class OperatorRulesTest {
+
+  @ArchTest
+  static final ArchRule theOperatorUsesOnlyThePublicApi =
+      classes()
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              "java..",
+              "org.jspecify..",
+              "org.raftactors",
+              "org.raftactors.cluster",
+              "org.raftactors.cluster.nodesim..",
+              "org.raftactors.testkit.actors");
+}
