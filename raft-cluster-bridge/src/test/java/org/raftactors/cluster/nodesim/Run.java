@@ -12,8 +12,11 @@ import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
+import org.raftactors.cluster.nodesim.judges.Convergence;
+import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
+import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -54,6 +57,7 @@ final class Run {
     this.clients = new Clients(site, chronicle, linearizability);
     this.progress = new Progress(site, Clients.KEYS, this::writeAndRead);
     var unused = new Exits(site);
+    var unusedCopies = new Copies(site, Clients.KEYS);
   }
 
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
@@ -91,10 +95,13 @@ final class Run {
       storm.rage(round);
       clients.load(false);
       progress.demandAlsoAfterARestart(round);
+      new Plans(site).demandTheirEnd();
     }
     storm.heal();
     awaitStarts();
     progress.demand();
+    new Plans(site).demandTheirEnd();
+    new Convergence(site).demand();
     readEverything();
     linearizability.check();
     world.runFor(Duration.ZERO);

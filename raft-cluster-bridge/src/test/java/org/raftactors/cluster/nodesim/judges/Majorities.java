@@ -145,7 +145,7 @@ final class Majorities {
     return 2 * group.stream().filter(each -> nodes.contains(each.nodeId())).count() > nodes.size();
   }
 
-  private Set<String> listedVoters(PartitionId partition) {
+  Set<String> listedVoters(PartitionId partition) {
     return view.partitions().stream()
         .filter(each -> each.id().equals(partition))
         .flatMap(each -> each.replicas().stream())

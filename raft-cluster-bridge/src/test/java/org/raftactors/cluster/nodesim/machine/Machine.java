@@ -5,11 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.MachineClock;
@@ -43,6 +46,7 @@ public final class Machine {
   private final Map<String, Object> settings = new TreeMap<>();
   private final List<Consumer<Exit>> exitListeners = new ArrayList<>();
   private final List<Consumer<@Nullable Throwable>> crashListeners = new ArrayList<>();
+  private final Set<PartitionId> discarded = new TreeSet<>();
   private String host;
   private @Nullable NodeProcess process;
   private int starts;
@@ -99,6 +103,11 @@ public final class Machine {
 
   public StoreDevice device() {
     return device;
+  }
+
+  /** Returns the partitions that were discarded here after their last state machine was made. */
+  public Set<PartitionId> discarded() {
+    return discarded;
   }
 
   /** Returns the process of the node, which may be paused or stopping, or null if none lives. */

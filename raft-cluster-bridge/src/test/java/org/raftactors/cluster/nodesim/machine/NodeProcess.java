@@ -11,6 +11,8 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.ReplicaEnvironment;
 import org.raftactors.cluster.ExitCodes;
 import org.raftactors.cluster.RaftApplication;
@@ -26,6 +28,19 @@ import org.raftactors.cluster.nodesim.store.ProcessStores;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
 public final class NodeProcess {
+
+  private final class Ledgers implements StateMachineFactory<String, String, String> {
+    @Override
+    public Ledger create(PartitionId partition) {
+      machine.discarded().remove(partition);
+      return new Ledger(partition, machine.observer());
+    }
+
+    @Override
+    public void discard(PartitionId partition) {
+      machine.discarded().add(partition);
+    }
+  }
 
   private final Machine machine;
   private final SimulatedProcess process;
@@ -46,8 +61,7 @@ public final class NodeProcess {
     this.process = new SimulatedProcess(network.world(), name, machine.clock(), files);
     this.stores = machine.device().newProcess(process);
     this.endpoint = network.listen(process, machine.name(), address);
-    this.application =
-        RaftApplication.of(Ledger.CODECS, partition -> new Ledger(partition, machine.observer()));
+    this.application = RaftApplication.of(Ledger.CODECS, new Ledgers());
     this.begunAt = network.world().now();
     Map<String, Object> settings = new HashMap<>(machine.settings());
     settings.put("pekko.remote.artery.canonical.hostname", machine.host());

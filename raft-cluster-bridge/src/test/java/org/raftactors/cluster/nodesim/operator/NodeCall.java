@@ -81,7 +81,9 @@ public enum NodeCall implements Action {
             .filter(marks -> !marks.contains(Mark.DISMISSED) && !marks.contains(Mark.JOINER))
             .count();
     site.marks(machine).add(Mark.DISMISSED);
-    return calls.on().random().nextBoolean() && calls.mayHaveVoters((int) Math.max(1, others))
+    boolean anyway =
+        calls.on().random().nextBoolean() && calls.mayHaveVoters((int) Math.max(1, others));
+    return anyway
         ? calls.send("leaveAnyway " + node, cluster -> cluster.leaveAnyway(node))
         : calls.send("leave " + node, cluster -> cluster.leave(node));
   }

@@ -1,0 +1,74 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.DiskLogs;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.core.membership.Configuration;
+
+/**
+ * Judges by the logs on the disks that no partition gets fewer voters than the operator has
+ * allowed, and that no key has fewer voters after a merge than before.
+ */
+public final class Copies {
+
+  private final Site site;
+
+  /** The last partition that each key was seen in, by cluster and key. */
+  private final Map<String, PartitionId> owners = new TreeMap<>();
+
+  /** Watches a site from now on. */
+  public Copies(Site site, List<String> keys) {
+    this.site = site;
+    site.world()
+        .every(Duration.ofMillis(250), () -> View.newest(site).ifPresent(view -> look(view, keys)));
+  }
+
+  private void look(View view, List<String> keys) {
+    for (DiskLogs.Partition logs : site.logs().of(view.cluster())) {
+      if (!logs.id().equals(Majorities.SYSTEM)) {
+        checkShrinking(logs);
+      }
+    }
+    for (ClusterPartition partition : view.partitions()) {
+      for (String key : keys) {
+        if (partition.range().filter(range -> range.contains(key)).isPresent()) {
+          PartitionId before = owners.put(view.cluster() + " " + key, partition.id());
+          if (before != null && !before.equals(partition.id())) {
+            checkMerge(site.logs().of(view.cluster(), before), partition, view.cluster());
+          }
+        }
+      }
+    }
+  }
+
+  private void checkShrinking(DiskLogs.Partition logs) {
+    int had = logs.votersByGeneration().values().stream().max(Integer::compare).orElse(0);
+    for (Configuration each : logs.configurations()) {
+      if (each.voters().size() < Math.min(had, site.fewestVoters())) {
+        site.world().fail("copies", logs.id() + " had " + had + " voters, and now has " + each);
+      }
+    }
+  }
+
+  private void checkMerge(DiskLogs.Partition source, ClusterPartition survivor, String cluster) {
+    Integer has =
+        site.logs().of(cluster, survivor.id()).votersByGeneration().get(survivor.generation());
+    // The survivor has the lower id. A node that has yet to learn of a split shows no seal.
+    if (has != null
+        && survivor.id().compareTo(source.id()) < 0
+        && source.configurations().stream().anyMatch(each -> each.fence().sealed())) {
+      site.world().count("merge judged");
+      int had = source.votersByGeneration().lastEntry().getValue();
+      if (has < had) {
+        site.world()
+            .fail("copies", source.id() + " had " + had + " voters, but merged into " + survivor);
+      }
+    }
+  }
+}
