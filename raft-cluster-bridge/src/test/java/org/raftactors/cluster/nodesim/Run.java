@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
@@ -34,7 +35,11 @@ final class Run {
 
   /** All that a schedule can do. */
   static final List<Action> ACTIONS =
-      Stream.<Action[]>of(ProcessFault.values(), NetworkFault.values(), DiskFault.values())
+      Stream.<Action[]>of(
+              ProcessFault.values(),
+              NetworkFault.values(),
+              DiskFault.values(),
+              BackupAction.values())
           .flatMap(Stream::of)
           .toList();
 
@@ -102,6 +107,7 @@ final class Run {
     progress.demand();
     new Plans(site).demandTheirEnd();
     new Convergence(site).demand();
+    clients.finish();
     readEverything();
     linearizability.check();
     world.runFor(Duration.ZERO);

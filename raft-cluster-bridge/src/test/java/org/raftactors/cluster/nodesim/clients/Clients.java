@@ -1,14 +1,14 @@
 package org.raftactors.cluster.nodesim.clients;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.raftactors.ProposalResult;
@@ -17,12 +17,9 @@ import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.cluster.SessionExpiredException;
-import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
-import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -33,12 +30,12 @@ public final class Clients {
 
   public static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
 
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration DEADLINE = Calls.DEADLINE;
 
   /** The last acknowledged write of a key. */
   private record Written(Token token, String value) {}
 
-  private final Site site;
+  private final Calls calls;
   private final World world;
   private final Chronicle chronicle;
   private final Linearizability linearizability;
@@ -46,17 +43,36 @@ public final class Clients {
   private final Map<String, RaftSession<String, String>> sessions = new HashMap<>();
   private final Map<String, Written> written = new HashMap<>();
   private final boolean hosted;
-  private int entries;
+  private final Tickets tickets;
+  private final Timers timers;
+  private final PartitionReads partitions;
+  private final Backups backups;
+  private final List<Projection> projections = new ArrayList<>();
   private boolean loading;
 
   public Clients(Site site, Chronicle chronicle, Linearizability linearizability) {
-    this.site = site;
+    this.calls = new Calls(site, chronicle, linearizability);
     this.world = site.world();
     this.chronicle = chronicle;
     this.linearizability = linearizability;
-    this.random = world.random("clients");
+    this.random = calls.random;
     this.hosted = random.nextInt(3) > 0; // Other clusters stay at the first format level.
+    this.tickets = new Tickets(calls);
+    this.timers = new Timers(calls);
+    this.partitions = new PartitionReads(calls);
+    this.backups = new Backups(calls);
+    site.addPart(Backups.class, backups);
+    for (int left = random.nextInt(3); left > 0; left--) {
+      projections.add(new Projection(calls, partitions, anyKey()));
+    }
     next();
+  }
+
+  /** Demands what the clients are still owed. The cluster must have healed. */
+  public void finish() {
+    timers.finish();
+    projections.forEach(Projection::finish);
+    backups.finish();
   }
 
   /** Starts or stops the random requests. */
@@ -68,24 +84,32 @@ public final class Clients {
   private void next() {
     long millis = random.nextInt(100) == 0 ? random.nextInt(2_000, 5_000) : random.nextInt(150);
     world.after(Duration.ofMillis(millis), this::next);
-    List<Machine> serving = site.serving();
-    if (loading && !serving.isEmpty()) {
-      request(serving.get(random.nextInt(serving.size())).process());
+    NodeProcess at = loading ? calls.anyNode() : null;
+    if (at != null) {
+      request(at, anyKey());
     }
   }
 
-  private void request(NodeProcess at) {
-    String key = KEYS.get(random.nextInt(KEYS.size()));
-    var unused =
-        switch (random.nextInt(hosted ? 9 : 6)) {
-          case 0, 1 -> write(at, key);
-          case 2 -> read(at, key, ReadLevel.LINEARIZABLE);
-          case 3 -> read(at, key, ReadLevel.LEASE);
-          case 4 -> read(at, key, ReadLevel.stale(Duration.ofSeconds(2)));
-          case 5 -> readOwnWrite(at, key);
-          case 6, 7 -> write(at, key, command -> session(at).propose(key, command));
-          default -> writeWithId(at, key);
-        };
+  private String anyKey() {
+    return KEYS.get(random.nextInt(KEYS.size()));
+  }
+
+  private void request(NodeProcess at, String key) {
+    ReadLevel stale = ReadLevel.stale(Duration.ofSeconds(2));
+    switch (random.nextInt(hosted ? 12 : 7)) {
+      case 0, 1 -> calls.watch(write(at, key));
+      case 2 -> calls.watch(read(at, key, ReadLevel.LINEARIZABLE));
+      case 3 -> calls.watch(read(at, key, ReadLevel.LEASE));
+      case 4 -> calls.watch(read(at, key, stale));
+      case 5 -> calls.watch(readOwnWrite(at, key));
+      case 6 ->
+          calls.watch(
+              partitions.read(at, key, random.nextInt(4) == 0 ? stale : ReadLevel.LINEARIZABLE));
+      case 7, 8 -> calls.watch(write(at, key, command -> session(at).propose(key, command)));
+      case 9 -> writeWithId(at, key);
+      case 10 -> tickets.prepare(at, key);
+      default -> timers.set(at, key);
+    }
   }
 
   /** Makes a plain write, and tells whether it was acknowledged. */
@@ -95,9 +119,10 @@ public final class Clients {
 
   private CompletableFuture<Boolean> write(
       NodeProcess at, String key, Function<String, CompletionStage<ProposalResult<String>>> send) {
-    String entry = "a" + ++entries;
+    String entry = calls.newEntry();
     var call = linearizability.invoke(new Request(key, entry));
-    return call(at, entry, () -> send.apply(key + " " + entry))
+    return calls
+        .call(at, entry, () -> send.apply(key + " " + entry))
         .thenApply(
             result -> {
               if (result instanceof ProposalResult.Rejected<String>) {
@@ -109,31 +134,22 @@ public final class Clients {
   }
 
   /** Sends one request twice, the second time later and through any node. */
-  private CompletableFuture<Boolean> writeWithId(NodeProcess at, String key) {
-    String entry = "a" + ++entries;
-    var call = linearizability.invoke(new Request(key, entry));
-    Function<NodeProcess, CompletableFuture<ProposalResult<String>>> send =
+  private void writeWithId(NodeProcess at, String key) {
+    String entry = calls.newEntry();
+    Attempts attempts = new Attempts(calls, key, entry);
+    Consumer<NodeProcess> send =
         node ->
-            call(
+            attempts.send(
                 node,
-                entry,
-                () -> node.client().propose(key, key + " " + entry, RequestId.of(entry)));
-    world.after(
-        Duration.ofMillis(random.nextInt(8_000)),
-        () -> {
-          List<Machine> serving = site.serving();
-          if (!serving.isEmpty()) {
-            var unused =
-                send.apply(serving.get(random.nextInt(serving.size())).process())
-                    .thenAccept(
-                        again -> {
-                          if (again instanceof ProposalResult.Committed<String> committed) {
-                            chronicle.acknowledged(entry, committed.result());
-                          }
-                        });
-          }
-        });
-    return send.apply(at).thenApply(result -> completes(call, key, entry, result));
+                () -> node.client().propose(key, key + " " + entry, RequestId.of(entry)),
+                result -> {
+                  if (result instanceof ProposalResult.Committed<String> committed) {
+                    attempts.applied(committed.result());
+                    written.put(key, new Written(committed.token(), committed.result()));
+                  }
+                });
+    send.accept(at);
+    calls.later(Duration.ofSeconds(8), send);
   }
 
   private boolean completes(
@@ -159,7 +175,8 @@ public final class Clients {
         level instanceof ReadLevel.Linearizable
             ? linearizability.invoke(new Request(key, null))
             : null;
-    return call(at, "read of " + key, () -> at.client().read(key, key, level, DEADLINE))
+    return calls
+        .call(at, "read of " + key, () -> at.client().read(key, key, level, DEADLINE))
         .thenApply(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer) {
@@ -177,8 +194,8 @@ public final class Clients {
     if (last == null) {
       return write(at, key);
     }
-    return call(
-            at, "read of " + key, () -> at.client().read(key, key, ReadLevel.atLeast(last.token)))
+    return calls
+        .call(at, "read of " + key, () -> at.client().read(key, key, ReadLevel.atLeast(last.token)))
         .thenAccept(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer
@@ -187,34 +204,5 @@ public final class Clients {
                     "linearizability", answer + " through " + at.process() + " lacks " + last);
               }
             });
-  }
-
-  /** Calls a client in its process. The result is null after an exception that the API names. */
-  private <T> CompletableFuture<T> call(
-      NodeProcess at, String what, Supplier<CompletionStage<T>> request) {
-    return CompletableFuture.supplyAsync(request, at.process())
-        .thenCompose(stage -> stage)
-        .handle(
-            (result, failure) -> {
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause != null && !isDocumented(cause)) {
-                world.fail("answers", what + " through " + at.process() + " failed with " + cause);
-              }
-              String outcome = (cause == null ? result : cause).getClass().getSimpleName();
-              world.count("request " + outcome);
-              world.trace().mix(outcome.hashCode());
-              if (world.trace().isDetailed()) {
-                world
-                    .trace()
-                    .remark(at.process().name(), what + ": " + (cause == null ? result : cause));
-              }
-              return result;
-            });
-  }
-
-  private static boolean isDocumented(Throwable failure) {
-    return failure instanceof SessionExpiredException
-        || failure instanceof UpgradeRequiredException;
   }
 }

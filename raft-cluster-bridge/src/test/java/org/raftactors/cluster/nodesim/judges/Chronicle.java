@@ -1,6 +1,10 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,6 +24,9 @@ public final class Chronicle {
   private final Map<String, String> values = new TreeMap<>();
   private final Map<String, String> results = new TreeMap<>();
   private final Set<String> rejected = new HashSet<>();
+  private final Set<String> acknowledged = new LinkedHashSet<>();
+  private final Map<String, String> forbidden = new HashMap<>();
+  private final Map<String, Instant> times = new HashMap<>();
 
   public Chronicle(World world) {
     this.world = world;
@@ -31,6 +38,7 @@ public final class Chronicle {
       @Override
       public void applied(PartitionId partition, ApplyContext context, String key, String value) {
         Chronicle.this.applied(machine + " in " + partition + " at " + context.index(), key, value);
+        times.putIfAbsent(lastEntry(value), context.timestamp());
       }
 
       @Override
@@ -45,7 +53,7 @@ public final class Chronicle {
     if (known.startsWith(value)) {
       return;
     }
-    String entry = value.substring(value.lastIndexOf(' ', value.length() - 2) + 1).strip();
+    String entry = lastEntry(value);
     if (!value.equals(Ledger.append(known, entry))) {
       world.fail(
           "durability", "%s made [%s] of %s, which was [%s]".formatted(where, value, key, known));
@@ -53,8 +61,14 @@ public final class Chronicle {
       world.fail("exactly once", "%s applied %s twice: [%s]".formatted(where, entry, value));
     } else if (rejected.contains(entry)) {
       world.fail("exactly once", where + " applied " + entry + ", which had been rejected");
+    } else if (forbidden.containsKey(entry)) {
+      world.fail("exactly once", where + " applied " + entry + ", but " + forbidden.get(entry));
     }
     values.put(key, value);
+  }
+
+  private static String lastEntry(String value) {
+    return value.substring(value.lastIndexOf(' ', value.length() - 2) + 1).strip();
   }
 
   /** Checks that a key has had a value at some time. */
@@ -68,6 +82,7 @@ public final class Chronicle {
 
   /** Checks that an acknowledged entry has been applied, with the result that its client got. */
   public void acknowledged(String entry, String result) {
+    acknowledged.add(entry);
     if (!result.equals(results.get(entry))) {
       world.fail(
           "exactly once",
@@ -82,6 +97,33 @@ public final class Chronicle {
     if (results.containsKey(entry)) {
       world.fail("exactly once", entry + " has been applied, but its client got " + rejection);
     }
+  }
+
+  /** Notes that an entry must not have been applied, and must not be until it is allowed. */
+  public void forbid(String entry, String reason) {
+    forbidden.put(entry, reason);
+    if (results.containsKey(entry)) {
+      world.fail("exactly once", entry + " has been applied, but " + reason);
+    }
+  }
+
+  public void allow(String entry) {
+    forbidden.remove(entry);
+  }
+
+  /** Returns the entries that have been acknowledged so far. */
+  public List<String> acknowledgedEntries() {
+    return List.copyOf(acknowledged);
+  }
+
+  /** Returns the time of the log at which an entry was applied, or null if it has not been. */
+  public Instant timeOf(String entry) {
+    return times.get(entry);
+  }
+
+  /** Returns the time of the log at the last write of a key, or the epoch before the first. */
+  public Instant lastTimeOf(String key) {
+    return times.getOrDefault(lastEntry(value(key)), Instant.EPOCH);
   }
 
   /** Returns the newest value of a key that any replica has had. */

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.machine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -98,12 +99,19 @@ public final class Ledger implements StateMachine<String, String, String> {
 
   @Override
   public void restore(SnapshotReader in) throws IOException {
-    DataInputStream data = new DataInputStream(in.state());
     values.clear();
-    for (int left = data.readInt(); left > 0; left--) {
-      values.put(data.readUTF(), data.readUTF());
-    }
+    values.putAll(read(in.state()));
     values.forEach((key, value) -> observer.restored(partition, key, value));
+  }
+
+  /** Returns the value of each key in the state of a snapshot. */
+  public static Map<String, String> read(InputStream state) throws IOException {
+    DataInputStream data = new DataInputStream(state);
+    Map<String, String> read = new TreeMap<>();
+    for (int left = data.readInt(); left > 0; left--) {
+      read.put(data.readUTF(), data.readUTF());
+    }
+    return read;
   }
 
   @Override

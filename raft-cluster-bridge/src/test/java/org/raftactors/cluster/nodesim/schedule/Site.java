@@ -39,6 +39,7 @@ public final class Site {
   private final World world;
   private final Shape shape;
   private final Network network;
+  private final Map<Class<?>, Object> parts = new HashMap<>();
   private final SimulatedStores stores = new SimulatedStores();
   private final Function<String, Ledger.Observer> observers;
   private final List<Machine> machines = new ArrayList<>();
@@ -88,6 +89,15 @@ public final class Site {
   /** Tells a listener of each machine that is added from now on. */
   public void onNewMachine(Consumer<Machine> listener) {
     machineListeners.add(listener);
+  }
+
+  /** Makes a part of the run known to the actions, which are given only the site. */
+  public <T> void addPart(Class<T> type, T part) {
+    parts.put(type, part);
+  }
+
+  public <T> T part(Class<T> type) {
+    return type.cast(parts.get(type));
   }
 
   public World world() {

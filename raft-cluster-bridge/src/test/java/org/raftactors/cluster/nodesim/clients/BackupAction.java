@@ -1,0 +1,21 @@
+package org.raftactors.cluster.nodesim.clients;
+
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Occasion;
+
+/** The backups that a schedule takes amid its faults and the clients' requests. */
+public enum BackupAction implements Action {
+  BACKUP;
+
+  @Override
+  public boolean perform(Occasion on) {
+    if (on.site().serving().isEmpty()) {
+      return false;
+    }
+    var through =
+        on.site().serving().contains(on.target()) ? on.target() : on.oneOf(on.site().serving());
+    on.say("a backup through " + through);
+    var unused = on.site().part(Backups.class).take(through.process());
+    return true;
+  }
+}

@@ -1,0 +1,105 @@
+package org.raftactors.cluster.nodesim.clients;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.raftactors.backup.BackupFile;
+import org.raftactors.cluster.nodesim.files.SimulatedDisk;
+import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+
+/**
+ * Takes backups, and judges them. A node may give a backup up. A finished backup must be undamaged,
+ * hold each key once, and hold all writes that were acknowledged before it began.
+ */
+final class Backups {
+
+  private static final Duration WITHIN = Duration.ofSeconds(20);
+
+  private final Calls calls;
+  private boolean used;
+
+  Backups(Calls calls) {
+    this.calls = calls;
+  }
+
+  /** Takes a backup through a node, and tells whether it was finished. */
+  CompletableFuture<Boolean> take(NodeProcess at) {
+    used = true;
+    List<String> acknowledged = calls.chronicle.acknowledgedEntries();
+    CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    calls.judge(
+        at.process().callBlocking(() -> download(at)).thenApplyAsync(bytes -> bytes, at.process()),
+        bytes ->
+            finished.complete(check("the backup through " + at.process(), bytes, acknowledged)));
+    return finished;
+  }
+
+  /** Demands a finished backup, if the run has taken backups. The cluster must have healed. */
+  void finish() {
+    long end = calls.world.now() + Progress.PATIENCE.toNanos();
+    boolean owed = used;
+    while (owed && calls.world.now() < end) {
+      calls.world.runFor(Duration.ofSeconds(1));
+      NodeProcess at = calls.anyNode();
+      if (at != null) {
+        CompletableFuture<Boolean> backup = take(at);
+        calls.world.runUntil(() -> backup.isDone() || !at.process().isAlive(), Progress.PATIENCE);
+        owed = !backup.getNow(false);
+      }
+    }
+    if (owed) {
+      calls.world.fail("progress", "no backup is finished, although everything has healed");
+    }
+  }
+
+  private static byte[] download(NodeProcess at) {
+    try (InputStream stream = at.node().backup(WITHIN)) {
+      return stream.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private boolean check(String backup, byte[] bytes, List<String> acknowledged) {
+    Map<String, String> values = new TreeMap<>();
+    try {
+      Path file = new SimulatedDisk("archive", () -> 0).path("/backup");
+      BackupFile.read(
+          Files.write(file, bytes), (header, state) -> add(backup, Ledger.read(state), values));
+    } catch (IOException e) {
+      if (!String.valueOf(e.getMessage()).contains("it was given up")) {
+        calls.world.fail("durability", backup + " is damaged: " + e);
+      }
+      calls.world.trace().remark("backup", backup + ": " + e.getMessage());
+      calls.world.count("backup given up");
+      return false;
+    }
+    calls.world.count("backup finished");
+    for (String entry : acknowledged) {
+      String result = calls.chronicle.resultOf(entry);
+      if (values.values().stream().noneMatch(value -> value.startsWith(result))) {
+        calls.world.fail("durability", backup + " lacks the acknowledged " + entry + ": " + values);
+      }
+    }
+    return true;
+  }
+
+  private void add(String backup, Map<String, String> partition, Map<String, String> values) {
+    partition.forEach(
+        (key, value) -> {
+          calls.chronicle.seen(backup, key, value);
+          if (values.put(key, value) != null) {
+            calls.world.fail("durability", backup + " has " + key + " in two partitions");
+          }
+        });
+  }
+}

@@ -1,0 +1,123 @@
+package org.raftactors.cluster.nodesim.clients;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.SessionExpiredException;
+import org.raftactors.cluster.UpgradeRequiredException;
+import org.raftactors.cluster.nodesim.judges.Chronicle;
+import org.raftactors.cluster.nodesim.judges.Linearizability;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/**
+ * What all kinds of clients share: the judges, the names of entries, and the way to call a node.
+ */
+final class Calls {
+
+  static final Duration DEADLINE = Duration.ofSeconds(5);
+
+  final World world;
+  final Chronicle chronicle;
+  final Linearizability linearizability;
+  final RandomGenerator random;
+  private final Site site;
+  private int entries;
+
+  Calls(Site site, Chronicle chronicle, Linearizability linearizability) {
+    this.site = site;
+    this.world = site.world();
+    this.chronicle = chronicle;
+    this.linearizability = linearizability;
+    this.random = world.random("clients");
+  }
+
+  /** Returns an entry that no command has had yet. */
+  String newEntry() {
+    return "a" + ++entries;
+  }
+
+  /** Draws one of the nodes that serve, or returns null if no node serves. */
+  @Nullable NodeProcess anyNode() {
+    List<Machine> serving = site.serving();
+    return serving.isEmpty() ? null : serving.get(random.nextInt(serving.size())).process();
+  }
+
+  /** Does something through any node after a random time, unless no node serves then. */
+  void later(Duration atMost, Consumer<NodeProcess> action) {
+    world.after(
+        random.nextLong(atMost.toNanos()),
+        () -> {
+          NodeProcess at = anyNode();
+          if (at != null) {
+            action.accept(at);
+          }
+        });
+  }
+
+  /**
+   * Calls a client in its process. The result is null after an exception that the API names, and
+   * never comes if the process ends first.
+   */
+  <T> CompletableFuture<T> call(NodeProcess at, String what, Supplier<CompletionStage<T>> request) {
+    return CompletableFuture.supplyAsync(request, at.process())
+        .thenCompose(stage -> stage)
+        .handle(
+            (result, failure) -> {
+              Throwable cause = causeOf(failure);
+              if (cause != null && !isDocumented(cause)) {
+                world.fail("answers", what + " through " + at.process() + " failed with " + cause);
+              }
+              Object answer = cause == null ? result : cause;
+              String outcome = answer == null ? "not sent" : answer.getClass().getSimpleName();
+              world.count("request " + outcome);
+              world.trace().mix(outcome.hashCode());
+              if (world.trace().isDetailed()) {
+                world.trace().remark(at.process().name(), what + ": " + answer);
+              }
+              return result;
+            });
+  }
+
+  /** Passes a result to a judge. */
+  <T> void judge(CompletableFuture<T> result, Consumer<T> judge) {
+    watch(result.thenAccept(judge));
+  }
+
+  /** Fails the run if a future fails, since its exception would otherwise be lost. */
+  void watch(CompletableFuture<?> future) {
+    var unused =
+        future.exceptionally(
+            failure -> {
+              world.unexpected(failure);
+              return null;
+            });
+  }
+
+  /** Runs the simulation until a condition holds that is too costly to check after each task. */
+  boolean await(BooleanSupplier condition, Duration within) {
+    long end = world.now() + within.toNanos();
+    while (!condition.getAsBoolean() && world.now() < end) {
+      world.runFor(Duration.ofMillis(200));
+    }
+    return condition.getAsBoolean();
+  }
+
+  static @Nullable Throwable causeOf(@Nullable Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  private static boolean isDocumented(Throwable failure) {
+    return failure instanceof SessionExpiredException
+        || failure instanceof UpgradeRequiredException;
+  }
+}
