@@ -37,7 +37,7 @@ public final class Exits {
     } else if (isGone(exit)) {
       site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
-      exit.machine().start(); // as an operator does who has looked after the disk
+      exit.machine().restartAfterExit(); // as an operator does who has looked after the disk
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
     }

@@ -145,6 +145,11 @@ public final class Machine {
     }
   }
 
+  /** Lets the supervisor restart a node that is exiting, after its usual delay. */
+  public void restartAfterExit() {
+    wanted = true;
+  }
+
   /** Asks the node to shut down in order, as SIGTERM does. */
   public void stop() {
     wanted = false;
@@ -185,8 +190,8 @@ public final class Machine {
     world.trace().add(name, "exits with " + code);
     world.trace().remark(name, reason);
     Exit exit = new Exit(this, code, reason, requested);
-    exitListeners.forEach(listener -> listener.accept(exit));
     wanted &= requested || code == RESTART_CODE;
+    exitListeners.forEach(listener -> listener.accept(exit));
     world.after(
         Duration.ofMillis(random.nextLong(500, 3_000)),
         () -> {
