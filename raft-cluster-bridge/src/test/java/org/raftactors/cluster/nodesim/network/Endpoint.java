@@ -26,6 +26,7 @@ import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.Remoting;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.stream.FollowLog;
 
 /**
  * The model of Artery in one process. It sends the bytes that the real serializers produce, and has
@@ -145,7 +146,8 @@ public final class Endpoint implements Remoting {
     if (envelope == null) {
       return;
     }
-    world.trace().mix(Arrays.hashCode(envelope.bytes));
+    // A stream names its stage actor, whose uid Pekko draws without asking the provider.
+    world.trace().mix(message instanceof FollowLog ? 0 : Arrays.hashCode(envelope.bytes));
     if (world.trace().isDetailed()) {
       world.trace().remark(process.name(), "-> " + recipient + " " + message);
     }
