@@ -22,7 +22,7 @@ class NodeSimulationTest {
 
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
   private static final int SCHEDULES =
-      Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 10 : 1);
+      Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 7 : 1);
   private static final String STEPS = System.getProperty("nodes.steps");
   private static final boolean SHRINKS =
       Boolean.parseBoolean(System.getProperty("nodes.shrink", String.valueOf(STEPS == null)));

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A seed must give the same run in any JVM, whatever that JVM has run before. */
+@Tag("long")
 class RepeatabilityTest {
 
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);

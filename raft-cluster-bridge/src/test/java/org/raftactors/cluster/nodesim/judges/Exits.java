@@ -34,6 +34,11 @@ public final class Exits {
     site.world().count("exit with " + exit.code());
     if (exit.code() == Machine.RESTART_CODE && exit.reason().contains("another Pekko cluster")) {
       checkMajorityRemains(exit);
+    } else if (exit.reason().equals("ClusterDowningReason")
+        && site.marks(exit.machine()).contains(Mark.DISMISSED)) {
+      // The others down an unreachable node that has left. Its supervisor restarts it after code
+      // 75, and the next process learns that the node has left.
+      site.world().count("exit of a dismissed node that was downed");
     } else if (isGone(exit)) {
       site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
