@@ -20,7 +20,6 @@ import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
-import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -56,16 +55,16 @@ final class HostedRequests<C, R> {
   /** Keeps typed commands outside a session in order. They were promised no session. */
   private final AtomicReference<HostedSender> inOrder;
 
-  HostedRequests(ClientEngine engine, LevelGate gate, Codecs<C, ?, R> codecs) {
+  HostedRequests(ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs) {
     this.engine = engine;
     this.clock = engine.process().shared(HybridClock.class, HybridClock::new);
-    this.gate = gate;
+    this.gate = host.gate();
     this.codecs = codecs;
 
     this.typeOf = command -> "";
     this.scope = HostedScope.BY_KEY;
     this.withTickets = engine.sender(gate, false);
-    this.withIds = engine.sender(gate.forOwners(), false);
+    this.withIds = engine.sender(host.gateForOwners(), false);
     this.inOrder = new AtomicReference<>(engine.sender(gate, true).outlivingPauses());
   }
 

@@ -18,7 +18,6 @@ import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
 
 /**
@@ -74,10 +73,9 @@ public final class RaftClient<C, Q, R> {
 
   private static final Duration LONGEST = Duration.ofDays(1);
 
-  private final NodeState node;
+  private final ClientHost host;
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
-  private final DefaultDeadline deadline;
 
   private final HostedRequests<C, R> hosted;
   private final boolean typed;
@@ -86,13 +84,11 @@ public final class RaftClient<C, Q, R> {
   /** The partition that gets all requests; null if they go by their keys. */
   private final @Nullable MappedPartition named;
 
-  RaftClient(
-      NodeState node, ClientEngine engine, Codecs<C, Q, R> codecs, DefaultDeadline deadline) {
-    this.node = node;
+  RaftClient(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
+    this.host = host;
     this.engine = engine;
     this.codecs = codecs;
-    this.deadline = deadline;
-    this.hosted = new HostedRequests<>(engine, node.releases().gate(), codecs);
+    this.hosted = new HostedRequests<>(engine, host, codecs);
     this.typed = false;
     this.results = new Results<>(codecs.result());
     this.named = null;
@@ -104,10 +100,9 @@ public final class RaftClient<C, Q, R> {
       boolean typed,
       @Nullable MappedPartition named) {
 
-    this.node = other.node;
+    this.host = other.host;
     this.engine = other.engine;
     this.codecs = other.codecs;
-    this.deadline = other.deadline;
     this.hosted = hosted;
     this.typed = typed;
     this.results = other.results;
@@ -122,7 +117,7 @@ public final class RaftClient<C, Q, R> {
    * @return the outcome
    */
   public CompletionStage<ProposalResult<R>> propose(String key, C command) {
-    return propose(key, command, deadline.get());
+    return propose(key, command, host.deadline());
   }
 
   /**
@@ -137,7 +132,7 @@ public final class RaftClient<C, Q, R> {
     if (typed) {
       return hosted.proposeTyped(key, command, within);
     }
-    KeySpace keys = node.keys();
+    KeySpace keys = host.keys();
     long position = named != null ? 0 : keys.position(key);
     Optional<ProposalResult<R>> refusal =
         engine.refusalWhileFull(named != null ? named.id() : engine.ownerOf(position));
@@ -404,7 +399,7 @@ public final class RaftClient<C, Q, R> {
    * @return the answer, or why there is none
    */
   public CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level) {
-    return read(key, query, level, deadline.get());
+    return read(key, query, level, host.deadline());
   }
 
   /**
@@ -421,7 +416,7 @@ public final class RaftClient<C, Q, R> {
     if (named != null) {
       return read(named, query, level, within);
     }
-    KeySpace keys = node.keys();
+    KeySpace keys = host.keys();
     return engine
         .read(keys, keys.position(key), codecs.query().encode(query), level, checked(within))
         .thenApply(results::decoded);
@@ -452,9 +447,9 @@ public final class RaftClient<C, Q, R> {
   }
 
   private MappedPartition find(PartitionId partition) {
-    MappedPartition found = node.map().partitions().get(partition);
+    MappedPartition found = host.map().partitions().get(partition);
     if (found == null) {
-      throw node.noSuchPartition(partition);
+      throw host.noSuchPartition(partition);
     }
     return found;
   }

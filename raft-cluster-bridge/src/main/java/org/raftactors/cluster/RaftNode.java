@@ -160,6 +160,7 @@ public final class RaftNode implements Extension {
   private final NodePlacement placement;
   private final NodeRoutes routes;
   private final NodeLifecycle lifecycle;
+  private final ClientHost host;
   private final RaftLeaders leaders;
   private final RaftCluster cluster;
 
@@ -179,6 +180,7 @@ public final class RaftNode implements Extension {
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
+    this.host = new NodeHost(state, replicas, settings, config);
     Duration longestDrain = settings.reshape().giveUpAfter();
     this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
     this.cluster =
@@ -258,8 +260,7 @@ public final class RaftNode implements Extension {
             routes.forClients(),
             partitionSettings.core().maxEntryBytes());
     lifecycle.closeWithNode(engine);
-    DefaultDeadline deadline = new DefaultDeadline(state, settings, system.settings().config());
-    return new RaftClient<>(state, engine, application.codecs(), deadline);
+    return new RaftClient<>(host, engine, application.codecs());
   }
 
   /**
@@ -270,9 +271,7 @@ public final class RaftNode implements Extension {
    * @return streams that wait for the start of the node, and fail after its stop
    */
   public <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application) {
-    return RaftStreams.of(
-        application.codecs().command(),
-        new ReplicaFinder(state, routes, lifecycle::changes)::feeds);
+    return RaftStreams.of(application.codecs().command(), host::feeds);
   }
 
   /** {@return the leaders of the partitions: to wait for them, and to run work beside them} */

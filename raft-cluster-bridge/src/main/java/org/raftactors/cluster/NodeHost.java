@@ -1,0 +1,68 @@
+package org.raftactors.cluster;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+
+/** A node as the host of clients and streams. Thread-safe. */
+final class NodeHost implements ClientHost {
+  private final NodeState node;
+  private final ReplicaFinder replicas;
+  private final Duration ordinary;
+  private final Duration beforeCluster;
+
+  NodeHost(NodeState node, ReplicaFinder replicas, NodeSettings settings, Config config) {
+    this.node = node;
+    this.replicas = replicas;
+    this.ordinary = settings.client().deadline();
+    boolean alone = settings.roster().othersThan(settings.self()).isEmpty();
+    this.beforeCluster = alone ? ordinary.plus(NodeSettings.foundingDelay(config)) : ordinary;
+  }
+
+  @Override
+  public ClusterMap map() {
+    return node.map();
+  }
+
+  @Override
+  public KeySpace keys() {
+    return node.keys();
+  }
+
+  @Override
+  public IllegalArgumentException noSuchPartition(PartitionId partition) {
+    return node.noSuchPartition(partition);
+  }
+
+  @Override
+  public HostedGate gate() {
+    return node.releases().gate();
+  }
+
+  @Override
+  public HostedGate gateForOwners() {
+    return node.releases().gate().forOwners();
+  }
+
+  /**
+   * A node that creates a cluster alone first waits for its founding delay, which would otherwise
+   * use up the deadline of every request that a program sends right after {@link RaftNode#start}.
+   */
+  @Override
+  public Duration deadline() {
+    return node.clusterId().isEmpty() ? beforeCluster : ordinary;
+  }
+
+  @Override
+  public List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition) {
+    return replicas.feeds(partition);
+  }
+}
