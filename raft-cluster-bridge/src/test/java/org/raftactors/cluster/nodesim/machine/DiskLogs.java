@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ public final class DiskLogs {
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
     private long commitHint;
     private boolean deleted;
+    private boolean lost;
 
     private Log(Machine machine, String persistenceId) {
       this.machine = machine;
@@ -85,13 +87,28 @@ public final class DiskLogs {
           .toList();
     }
 
-    /** Returns the machines of some replicas, without the replicas that have no log. */
+    /** Returns the machines of some replicas, without those whose log is missing or lost. */
     public List<Machine> machinesOf(List<ReplicaId> replicas) {
       return replicas.stream()
           .map(replica -> logs.get(replica.value()))
-          .filter(log -> log != null && !log.deleted)
+          .filter(log -> log != null && !log.deleted && !log.lost)
           .map(Log::machine)
           .toList();
+    }
+
+    /** Tells whether the voters can never be a majority again if some machines are gone, too. */
+    public boolean lacksMajorityWithout(Predicate<Machine> gone) {
+      return configurations().stream()
+          .flatMap(each -> Stream.of(each.voters(), each.outgoing()))
+          .filter(voters -> !voters.isEmpty())
+          .anyMatch(
+              voters ->
+                  2
+                          * voters.stream()
+                              .map(voter -> logs.get(voter.value()))
+                              .filter(log -> log != null && (log.lost || gone.test(log.machine)))
+                              .count()
+                      >= voters.size());
     }
 
     /** Returns the highest number of voters that the partition had in each range generation. */
@@ -102,7 +119,7 @@ public final class DiskLogs {
     /** Returns the highest index that a log on a machine knows to be committed. */
     public long commitIndexOn(Machine machine) {
       return logs.values().stream()
-          .filter(log -> log.machine == machine)
+          .filter(log -> log.machine == machine && !log.lost)
           .mapToLong(log -> log.commitHint)
           .max()
           .orElse(-1);
@@ -118,6 +135,21 @@ public final class DiskLogs {
   /** Follows the writes of a machine from now on. */
   public void follow(Machine machine) {
     machine.device().onDurable(batch -> batch.changes().forEach(each -> note(machine, each)));
+    machine.onLostDisk(() -> lose(machine));
+  }
+
+  private void lose(Machine machine) {
+    for (Log log : all) {
+      if (log.machine == machine) {
+        log.lost = true;
+        log.configurations.clear();
+      }
+    }
+  }
+
+  /** Tells whether a replica has ever written to the disk of a machine. */
+  public boolean hasHadLogs(Machine machine) {
+    return all.stream().anyMatch(log -> log.machine == machine);
   }
 
   /** Returns the logs of a partition, of which there may be none. */
@@ -153,7 +185,7 @@ public final class DiskLogs {
     long replica = Long.parseLong(id.group(3));
     if (change instanceof Change.Appended appended) {
       Log log = partition.logs.get(replica);
-      if (log == null || log.machine != machine) {
+      if (log == null || log.machine != machine || log.lost) {
         log = new Log(machine, change.persistenceId());
         partition.logs.put(replica, log);
         all.add(log);

@@ -46,11 +46,14 @@ public final class Machine {
   private final Map<String, Object> settings = new TreeMap<>();
   private final List<Consumer<Exit>> exitListeners = new ArrayList<>();
   private final List<Consumer<@Nullable Throwable>> crashListeners = new ArrayList<>();
+  private final List<Runnable> lossListeners = new ArrayList<>();
   private final Set<PartitionId> discarded = new TreeSet<>();
   private String host;
   private @Nullable NodeProcess process;
   private int starts;
   private boolean wanted;
+  private boolean lostDisk;
+  private boolean retired;
 
   /** Creates a machine on which no node runs yet. The host is a literal IP address. */
   public Machine(
@@ -136,8 +139,8 @@ public final class Machine {
 
   /** Starts the node. If its last process is still stopping, the start follows the end. */
   public void start() {
-    wanted = true;
-    if (process() == null) {
+    wanted = !retired;
+    if (wanted && process() == null) {
       FileSystem files = disk.newProcess();
       Address address = new Address("pekko", SYSTEM_NAME, host, PORT);
       process = new NodeProcess(this, network, name + "#" + ++starts, files, address);
@@ -176,6 +179,43 @@ public final class Machine {
     kill();
     disk.powerCut(random);
     return lost;
+  }
+
+  /** Kills the process and empties the disk. The settings stay, so the node can be started. */
+  public void wipe() {
+    loseDisk();
+    disk.wipe();
+  }
+
+  /** Kills the process, and replaces the content of the disk by an older copy. */
+  public void putBack(SimulatedDisk.Copy copy) {
+    loseDisk();
+    disk.putBack(copy);
+  }
+
+  private void loseDisk() {
+    kill();
+    lostDisk = true;
+    lossListeners.forEach(Runnable::run);
+  }
+
+  /** Tells whether the disk has been wiped or put back, so that the node must never vote again. */
+  public boolean hasLostItsDisk() {
+    return lostDisk;
+  }
+
+  void onLostDisk(Runnable listener) {
+    lossListeners.add(listener);
+  }
+
+  /** Kills the process for good. Later calls of {@link #start} have no effect. */
+  public void retire() {
+    retired = true;
+    kill();
+  }
+
+  public boolean isRetired() {
+    return retired;
   }
 
   Ledger.Observer observer() {

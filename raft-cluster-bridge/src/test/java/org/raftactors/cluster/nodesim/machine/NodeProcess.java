@@ -7,11 +7,13 @@ import java.nio.file.FileSystem;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.ReplicaEnvironment;
 import org.raftactors.cluster.ExitCodes;
@@ -34,6 +36,12 @@ public final class NodeProcess {
     public Ledger create(PartitionId partition) {
       machine.discarded().remove(partition);
       return new Ledger(partition, machine.observer());
+    }
+
+    /** The copy of a merge's source has no storage, so it does not need to be discarded. */
+    @Override
+    public Optional<StateMachine<String, String, String>> createTemporary(PartitionId source) {
+      return Optional.of(new Ledger(source, machine.observer()));
     }
 
     @Override
