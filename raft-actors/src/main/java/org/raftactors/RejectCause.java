@@ -294,7 +294,9 @@ public final class RejectCause {
               + " level, the system partition needs a leader, and every node must be known to read"
               + " the level.");
 
-  /** The session that the client keeps for commands with type names has expired. */
+  /**
+   * In release 0.2.0, the session for commands with type names has expired. It now renews itself.
+   */
   public static final RejectCause SESSION_EXPIRED =
       passing(
           "session-expired",

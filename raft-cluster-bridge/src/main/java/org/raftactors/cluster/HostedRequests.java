@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.pekko.Done;
@@ -13,7 +12,6 @@ import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadBack;
-import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.HostedEnd;
@@ -53,7 +51,7 @@ final class HostedRequests<C, R> {
   private final HostedSender withIds;
 
   /** Keeps typed commands outside a session in order. They were promised no session. */
-  private final AtomicReference<HostedSender> inOrder;
+  private final HostedSender inOrder;
 
   HostedRequests(ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs) {
     this.engine = engine;
@@ -65,7 +63,7 @@ final class HostedRequests<C, R> {
     this.scope = HostedScope.BY_KEY;
     this.withTickets = engine.sender(gate, false);
     this.withIds = engine.sender(host.gateForOwners(), false);
-    this.inOrder = new AtomicReference<>(engine.sender(gate, true).outlivingPauses());
+    this.inOrder = engine.sender(gate, true).renewing();
   }
 
   private HostedRequests(
@@ -130,14 +128,7 @@ final class HostedRequests<C, R> {
   }
 
   CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
-    HostedSender sender =
-        inOrder.updateAndGet(last -> last.isExpired() ? newSession().outlivingPauses() : last);
-    return plain(sender, key, body(command), within)
-        .thenApply(
-            end ->
-                end instanceof HostedEnd.Expired
-                    ? ProposalResult.Rejected.of(RejectCause.SESSION_EXPIRED, Duration.ZERO)
-                    : outcome(end, this::result));
+    return propose(inOrder, key, command, within);
   }
 
   CompletionStage<ProposalResult<Ticket>> prepare(

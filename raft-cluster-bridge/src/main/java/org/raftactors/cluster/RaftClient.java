@@ -223,13 +223,18 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
-   * Makes a session, whose commands are applied exactly once and in order. Nothing is sent until
-   * its first command.
+   * Makes a session, whose commands are applied exactly once and in order. It renews itself, so it
+   * can be kept as long as this client. Nothing is sent until its first command.
    *
-   * @return a new session, to be kept for many commands
+   * @return a new session, which never fails with {@link SessionExpiredException}
    */
+  public RaftSession<C, R> renewingSession() {
+    return new RaftSession<>(hosted, hosted.newSession().renewing());
+  }
+
+  /** {@return a new session like {@link #renewingSession}, except that its expiry is final} */
   public RaftSession<C, R> session() {
-    return new RaftSession<>(hosted);
+    return new RaftSession<>(hosted, hosted.newSession());
   }
 
   /**

@@ -8,7 +8,8 @@ import org.raftactors.cluster.client.HostedSender;
 
 /**
  * Proposes commands that are applied exactly once, and for each key in the order of the calls.
- * Obtained from {@link RaftClient#session}; used by many threads, with many commands in flight.
+ * Obtained from {@link RaftClient#renewingSession} or {@link RaftClient#session}; used by many
+ * threads, with many commands in flight.
  *
  * <p><b>Outcomes.</b> A command is sent again until it is answered, across changes of the leader,
  * splits, merges and restarts of other nodes. It is {@code Unknown} only if its deadline passes,
@@ -16,11 +17,13 @@ import org.raftactors.cluster.client.HostedSender;
  * applied once at most, and never behind a later command for its key. One that is {@code Rejected}
  * does not stop later ones.
  *
- * <p><b>Expiry.</b> A session may expire after {@code
- * raft-actors.node.client.exactly-once.session-time-to-live} in which it proposed nothing, or did
- * not reach a partition. That is final: its stages fail with {@link SessionExpiredException} from
- * then on. A session does not outlive its process; a request that must survive that needs a {@link
- * RequestId}.
+ * <p><b>Expiry.</b> A partition may forget a session that has not reached it for {@code
+ * raft-actors.node.client.exactly-once.session-time-to-live}. A {@linkplain
+ * RaftClient#renewingSession renewing session} then opens itself again in that partition, and
+ * resends the commands that were certainly not applied, in their order. A command that may have
+ * been applied ends as {@code Unknown}. For a session from {@link RaftClient#session}, expiry is
+ * final: its stages fail with {@link SessionExpiredException} from then on. No session outlives its
+ * process; a request that must survive the process needs a {@link RequestId}.
  *
  * @param <C> commands
  * @param <R> results
@@ -30,9 +33,9 @@ public final class RaftSession<C, R> implements AutoCloseable {
   private final HostedSender sender;
   private volatile boolean closed;
 
-  RaftSession(HostedRequests<C, R> hosted) {
+  RaftSession(HostedRequests<C, R> hosted, HostedSender sender) {
     this.hosted = hosted;
-    this.sender = hosted.newSession();
+    this.sender = sender;
   }
 
   /**
@@ -98,7 +101,7 @@ public final class RaftSession<C, R> implements AutoCloseable {
     return hosted.touching(keys).proposeAll(open(), keys.get(0), commands, within);
   }
 
-  /** {@return true once a request has found that the session has expired} */
+  /** {@return true once a request has found the session expired; never for a renewing session} */
   public boolean isExpired() {
     return sender.isExpired();
   }

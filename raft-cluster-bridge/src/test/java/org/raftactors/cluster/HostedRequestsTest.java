@@ -144,7 +144,7 @@ class HostedRequestsTest {
   }
 
   @Test
-  void expiry_isFinalForASessionAndUnseenWithoutOne(@TempDir Path other) {
+  void expiry_isFinalOnlyForASessionThatDoesNotRenew(@TempDir Path other) {
     try (TestCluster brief = new TestCluster(other, "b")) {
       String settings =
           "raft-actors.node.client { suspect-after = 1m, exactly-once.session-time-to-live = 1s }";
@@ -155,7 +155,14 @@ class HostedRequestsTest {
       String count = done(session.propose("i", "i").handle((outcome, e) -> e == null ? "1" : "0"));
       RaftClient<String, String, String> typed = own.typed(command -> "type");
       done(typed.propose("i", "typed"));
+      RaftSession<String, String> renewing = own.renewingSession();
+      assertThat(committed(renewing.propose("i", "renewed"))).isEqualTo("1");
       pass(own, "i", Duration.ofMillis(1_500));
+
+      var second = renewing.propose("i", "renewed");
+      var third = renewing.propose("i", "renewed");
+      assertThat(List.of(committed(second), committed(third))).containsExactly("2", "3");
+      assertThat(renewing.isExpired()).isFalse();
 
       long began = System.nanoTime();
       ProposalResult<String> afterPause = done(typed.propose("i", "typed"));

@@ -23,7 +23,6 @@ import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RequestIdReusedException;
-import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.UpgradeRequiredException;
 
 /**
@@ -150,12 +149,7 @@ final class Answers {
                   true),
               UPGRADE_RETRY));
     }
-    return cause instanceof SessionExpiredException
-        ? Optional.of(
-            rejected(
-                RejectCause.SESSION_EXPIRED,
-                "The node's session has expired. The next request opens a new session."))
-        : Optional.empty();
+    return Optional.empty();
   }
 
   /** Unwraps the failure of a stage. */

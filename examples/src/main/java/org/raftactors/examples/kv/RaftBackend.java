@@ -19,6 +19,7 @@ import org.raftactors.WrongGeneration;
 import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.metrics.MetricsRoute;
 
@@ -34,7 +35,7 @@ class RaftBackend implements KvBackend {
   private final ActorSystem<?> system;
   private final RaftNode node;
   private final RaftClient<KvCommand, KvQuery, KvResult> client;
-  private final SharedSession session;
+  private final RaftSession<KvCommand, KvResult> session;
   private final Duration deadline;
 
   RaftBackend(
@@ -45,7 +46,7 @@ class RaftBackend implements KvBackend {
     this.system = system;
     this.node = node;
     this.client = client;
-    this.session = new SharedSession(client);
+    this.session = client.renewingSession();
     this.deadline = deadline;
   }
 
@@ -53,7 +54,7 @@ class RaftBackend implements KvBackend {
   public CompletionStage<ProposalResult<KvResult>> propose(KvCommand command) {
     // The first release cannot decode an addition. Sessions begin only when no node runs it.
     return command instanceof KvCommand.Add
-        ? session.propose(command, deadline)
+        ? session.propose(command.key(), command, deadline)
         : client.propose(command.key(), command, deadline);
   }
 

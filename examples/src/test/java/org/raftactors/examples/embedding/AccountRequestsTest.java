@@ -100,7 +100,7 @@ class AccountRequestsTest {
   @Test
   void session_keepsTheOrder() throws Exception {
     // #session
-    RaftSession<Command, Result> session = client.session();
+    RaftSession<Command, Result> session = client.renewingSession();
     CompletionStage<ProposalResult<Result>> first = session.propose("bob", new Deposit("bob", 100));
     CompletionStage<ProposalResult<Result>> second =
         session.propose("bob", new Withdraw("bob", 30));
@@ -196,7 +196,7 @@ class AccountRequestsTest {
 
   @Test
   void renewingSession_proposesOnce_afterItsSessionHasExpired() throws Exception {
-    RenewingSession<Command, Result> session = new RenewingSession<>(client);
+    RaftSession<Command, Result> session = client.renewingSession();
     assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(1);
 
     // The timer's entry moves the log time beyond the session's time to live.

@@ -31,6 +31,10 @@ final class HostedBugs {
               edit(LANE, "case NEVER -> take", "case NEVER, EXPIRED -> take"),
               edit(LANE, "case EXPIRED ->", "case ABSENT ->")),
           bug(
+              "renewed-in-doubt",
+              TWICE + "|" + ORDER + "|refused but",
+              edit(LANE, "if (renewing && !request.isInDoubt())", "if (renewing)")),
+          bug(
               "lane-id-chosen-by-the-client",
               TWICE + "|" + ORDER + "|" + UNTRUE,
               edit(LANE, "private final long ttlMillis;", "private long ttlMillis;"),

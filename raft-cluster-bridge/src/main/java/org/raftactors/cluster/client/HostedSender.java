@@ -63,7 +63,7 @@ public final class HostedSender {
   private long usedAt;
   private boolean stopped;
   private boolean closed;
-  private boolean outlivesPauses;
+  private boolean renewing;
   private volatile boolean expired;
 
   HostedSender(
@@ -80,9 +80,9 @@ public final class HostedSender {
     this.timeToLive = timeToLive;
   }
 
-  /** Lets this session go on in new lanes after a pause of any length. Returns this. */
-  public synchronized HostedSender outlivingPauses() {
-    outlivesPauses = true;
+  /** Lets this new session continue in new lanes instead of expiring. Returns this. */
+  public synchronized HostedSender renewing() {
+    renewing = true;
     return this;
   }
 
@@ -194,9 +194,7 @@ public final class HostedSender {
     Lane<HostedCall> lane = route.lane();
     long life = timeToLive.toNanos();
     // A session in use must not expire because one partition had nothing to do for it.
-    if (lane != null
-        && (outlivesPauses || now - usedAt < life)
-        && now - route.usedAt() >= life / 2) {
+    if (lane != null && (renewing || now - usedAt < life) && now - route.usedAt() >= life / 2) {
       lane.renew();
     }
     route.add(call, request, now);
@@ -247,7 +245,7 @@ public final class HostedSender {
     if (expired) {
       lane.expire();
     }
-    return lane;
+    return renewing ? lane.renewing() : lane;
   }
 
   private Runnable stepOf(HostedRoute route, Runnable input) {

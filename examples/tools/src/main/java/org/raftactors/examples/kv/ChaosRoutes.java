@@ -68,8 +68,8 @@ final class ChaosRoutes extends AllDirectives {
   private final ActorSystem<?> system;
   private final RaftNode node;
   private final RaftClient<KvCommand, KvQuery, KvResult> client;
-  private final SharedSession sessions;
-  private final SharedSession floodSessions;
+  private final RaftSession<KvCommand, KvResult> session;
+  private final RaftSession<KvCommand, KvResult> floodSession;
   private final RaftStreams<KvCommand> streams;
   private final Map<String, ChaosFlood> floods = new ConcurrentHashMap<>();
 
@@ -78,8 +78,8 @@ final class ChaosRoutes extends AllDirectives {
     this.node = node;
     this.system = system;
     this.client = client;
-    this.sessions = new SharedSession(client);
-    this.floodSessions = new SharedSession(client);
+    this.session = client.renewingSession();
+    this.floodSession = client.renewingSession();
     this.streams = node.streams(KvNode.APPLICATION);
   }
 
@@ -101,7 +101,6 @@ final class ChaosRoutes extends AllDirectives {
     long millis = arguments.path("millis").asLong();
     List<KvCommand> commands = new ArrayList<>();
     arguments.path("by").forEach(by -> commands.add(new KvCommand.Add(key, by.asLong())));
-    RaftSession<KvCommand, KvResult> session = sessions.current();
     return switch (name) {
       case "session" ->
           all(commands, each -> outcome(session.propose(key, each, DEADLINE), ChaosRoutes::sum));
@@ -145,9 +144,7 @@ final class ChaosRoutes extends AllDirectives {
       floods.putIfAbsent(
           name,
           new ChaosFlood(
-              each -> floodSessions.current().propose(each.key(), each, FLOOD_DEADLINE),
-              keys,
-              amounts));
+              each -> floodSession.propose(each.key(), each, FLOOD_DEADLINE), keys, amounts));
     }
     ChaosFlood flood = floods.get(name);
     if (flood == null) {

@@ -20,7 +20,8 @@ import org.raftactors.core.hosted.Outcome;
  *
  * <p>A command gets its number when it is first sent, and keeps it while a copy may be applied.
  * Only NEVER, which speaks for all copies, moves it to a new lane. That lane is opened after the
- * old one is closed, so no late copy is applied behind a later command. Expiry is final.
+ * old one is closed, so no late copy is applied behind a later command. Expiry is final, unless the
+ * lane is {@link #renewing}.
  *
  * <p>A command that was in doubt when its partition changed asks for its record, under its old lane
  * and number. Until the answer comes, neither it nor a later one gets a number here.
@@ -61,6 +62,7 @@ public final class Lane<T> implements Channel<T> {
   private boolean leaving;
 
   private boolean expired;
+  private boolean renewing;
 
   /**
    * Makes one that is opened with its first command.
@@ -73,6 +75,17 @@ public final class Lane<T> implements Channel<T> {
     this.partition = partition;
     this.ttlMillis = ttlMillis;
     this.listener = listener;
+  }
+
+  /**
+   * Lets the commands continue in a new lane when the table has forgotten the present lane. A
+   * command moves only if all its copies were refused. Any other command ends in doubt.
+   *
+   * @return this lane
+   */
+  public Lane<T> renewing() {
+    renewing = true;
+    return this;
   }
 
   @Override
@@ -211,17 +224,28 @@ public final class Lane<T> implements Channel<T> {
         request.answer(listener, outcome);
       }
       case NEVER -> takeBack(request);
-      case EXPIRED -> {
-        request.unrefused--;
-        remove(request);
-        request.end(listener, Ending.EXPIRED);
-        expire();
-      }
+      case EXPIRED -> forgotten(request);
       case EARLY -> refused(copy, false);
       case MALFORMED -> refused(copy, true);
       default -> throw new IllegalArgumentException(outcome.kind() + " answers no command");
     }
     return !isCurrent(copy);
+  }
+
+  /** The table no longer has the lane, so EXPIRED says nothing about the request's other copies. */
+  private void forgotten(Request<T> request) {
+    request.unrefused--;
+    if (renewing && !request.isInDoubt()) {
+      takeBack(request);
+      return;
+    }
+    remove(request);
+    request.end(listener, Ending.EXPIRED);
+    if (renewing) {
+      renew();
+    } else {
+      expire();
+    }
   }
 
   private boolean questionAnswered(Request<T> request, Outcome outcome) {

@@ -166,7 +166,11 @@ public final class Clients {
   private RaftSession<String, String> session(NodeProcess at) {
     return sessions.compute(
         at.process().name(),
-        (name, known) -> known == null || known.isExpired() ? at.client().session() : known);
+        (name, known) -> known == null || known.isExpired() ? newSession(at) : known);
+  }
+
+  private RaftSession<String, String> newSession(NodeProcess at) {
+    return sessions.size() % 2 == 0 ? at.client().renewingSession() : at.client().session();
   }
 
   /** Reads a key, and tells whether the read was answered. */
