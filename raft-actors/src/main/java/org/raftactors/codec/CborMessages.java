@@ -4,10 +4,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DatabindContext;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -23,31 +26,40 @@ import org.jspecify.annotations.Nullable;
 /** Records of records, collections, durations and references to actors, as CBOR. */
 final class CborMessages {
 
-  private final CBORMapper mapper;
+  /** All actor systems share the mapper, since it takes long to learn the class of a message. */
+  private static final CBORMapper MAPPER =
+      CBORMapper.builder()
+          .addModules(
+              new Jdk8Module(),
+              new SimpleModule()
+                  .addSerializer(Duration.class, ToStringSerializer.instance)
+                  .addDeserializer(Duration.class, new DurationReader())
+                  .addSerializer(ActorRef.class, new RefWriter())
+                  .addDeserializer(ActorRef.class, new RefReader()))
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+          .build();
+
+  private final ObjectWriter writer;
+  private final ObjectReader reader;
 
   CborMessages(Refs refs) {
-    SimpleModule own =
-        new SimpleModule()
-            .addSerializer(Duration.class, ToStringSerializer.instance)
-            .addDeserializer(Duration.class, new DurationReader())
-            .addSerializer(ActorRef.class, new RefWriter(refs))
-            .addDeserializer(ActorRef.class, new RefReader(refs));
-    mapper =
-        CBORMapper.builder()
-            .addModules(new Jdk8Module(), own)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .build();
+    writer = MAPPER.writer().withAttribute(Refs.class, refs);
+    reader = MAPPER.reader().withAttribute(Refs.class, refs);
   }
 
   byte[] write(Object message) throws JsonProcessingException {
-    return mapper.writeValueAsBytes(message);
+    return writer.writeValueAsBytes(message);
   }
 
   @Nullable Object read(byte[] bytes, Class<?> type) throws IOException {
-    return mapper.readValue(bytes, type);
+    return reader.forType(type).readValue(bytes);
+  }
+
+  private static Refs refs(DatabindContext context) {
+    return (Refs) context.getAttribute(Refs.class);
   }
 
   private static String text(JsonParser parser, DeserializationContext context, Class<?> type)
@@ -75,32 +87,20 @@ final class CborMessages {
   @SuppressWarnings("rawtypes") // as Jackson sees the fields
   private static final class RefWriter extends JsonSerializer<ActorRef> {
 
-    private final Refs refs;
-
-    RefWriter(Refs refs) {
-      this.refs = refs;
-    }
-
     @Override
     public void serialize(ActorRef ref, JsonGenerator generator, SerializerProvider provider)
         throws IOException {
-      generator.writeString(refs.toText(ref));
+      generator.writeString(refs(provider).toText(ref));
     }
   }
 
   @SuppressWarnings("rawtypes") // as Jackson sees the fields
   private static final class RefReader extends JsonDeserializer<ActorRef> {
 
-    private final Refs refs;
-
-    RefReader(Refs refs) {
-      this.refs = refs;
-    }
-
     @Override
     public ActorRef deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
-      return refs.resolve(text(parser, context, ActorRef.class));
+      return refs(context).resolve(text(parser, context, ActorRef.class));
     }
   }
 }

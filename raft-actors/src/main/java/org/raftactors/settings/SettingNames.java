@@ -28,6 +28,15 @@ public final class SettingNames {
 
   private static final String ROOT = "raft-actors";
 
+  /**
+   * The defaults that this library's class loader sees, which the thread's loader may not see. They
+   * are read once, because the configuration library caches its files for only one loader.
+   */
+  private static final Config OWN_DEFAULTS =
+      ConfigFactory.defaultReferenceUnresolved(SettingNames.class.getClassLoader())
+          .resolve()
+          .withOnlyPath(ROOT);
+
   /** Each of them is in any section of a plugin, a dispatcher or a store. */
   private static final Set<String> MARKS = Set.of("class", "executor", "directory");
 
@@ -68,9 +77,8 @@ public final class SettingNames {
 
   /** The defaults of every module that is there. */
   static Config reference() {
-    return ConfigFactory.defaultReferenceUnresolved(SettingNames.class.getClassLoader())
-        .withFallback(ConfigFactory.defaultReferenceUnresolved())
-        .resolve();
+    Config all = ConfigFactory.defaultReferenceUnresolved();
+    return OWN_DEFAULTS.withFallback(all.withOnlyPath(ROOT).resolveWith(all));
   }
 
   private void compare(String path, ConfigObject found, ConfigObject known) {

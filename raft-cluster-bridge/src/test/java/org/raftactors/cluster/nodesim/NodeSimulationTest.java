@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,15 +32,24 @@ class NodeSimulationTest {
   void randomSchedules_breakNoPromise() throws IOException {
     Map<String, Long> reached = new TreeMap<>();
     List<String> failures = new ArrayList<>();
+    Path journal = Files.writeString(output("schedules-from-" + FIRST_SEED + ".txt"), "");
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
       Schedule schedule = chosenSteps(Run.draw(seed));
       Run.Outcome outcome = Run.of(schedule);
       outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
+      String verdict = "nothing found";
       if (outcome.violation() != null) {
-        failures.add(report(schedule, outcome));
+        verdict = report(schedule, outcome);
+        failures.add(verdict);
       } else if (SCHEDULES == 1) {
         writeTrace(schedule, outcome);
       }
+      // A long run can be watched in this file, and stopped at any time.
+      String line = "seed %d, %d tasks: %s%n";
+      Files.writeString(
+          journal,
+          line.formatted(seed, outcome.counters().get("tasks"), verdict),
+          StandardOpenOption.APPEND);
     }
     Files.write(output("counters.txt"), reached.entrySet().stream().map(Object::toString).toList());
     assertThat(failures).isEmpty();

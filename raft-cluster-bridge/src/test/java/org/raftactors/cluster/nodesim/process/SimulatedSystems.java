@@ -50,8 +50,12 @@ public final class SimulatedSystems {
           """
               .formatted(SimulatedProvider.class.getName(), ProcessScheduler.class.getName()));
 
-  /** Spares each start Pekko's comparison of versions, which reads every jar on the class path. */
-  private static final ClassLoader WITHOUT_MANIFESTS =
+  /**
+   * Spares each start Pekko's comparison of versions, which reads every jar on the class path. It
+   * is also the thread's loader during a run, since each change of the loader makes the
+   * configuration library parse all defaults again.
+   */
+  static final ClassLoader WITHOUT_MANIFESTS =
       new ClassLoader(SimulatedSystems.class.getClassLoader()) {
         @Override
         public Enumeration<URL> getResources(String name) throws IOException {

@@ -30,6 +30,7 @@ public final class World implements AutoCloseable {
   private final CapturedLog log;
   private final List<SlicedTask> blocked = new ArrayList<>();
   private final Map<String, Long> counters = new TreeMap<>();
+  private final ClassLoader loaderBefore = Thread.currentThread().getContextClassLoader();
   private @Nullable SimulatedProcess current;
   private @Nullable Violation violation;
 
@@ -39,6 +40,7 @@ public final class World implements AutoCloseable {
     loop = new EventLoop(randoms.of("order of tasks"), TASK_NANOS);
     trace = new Trace(loop::now);
     log = new CapturedLog(trace, () -> current == null ? "" : current.name());
+    Thread.currentThread().setContextClassLoader(SimulatedSystems.WITHOUT_MANIFESTS);
   }
 
   /** Returns the virtual nanoseconds since the run began. */
@@ -164,6 +166,7 @@ public final class World implements AutoCloseable {
       }
     } finally {
       log.close();
+      Thread.currentThread().setContextClassLoader(loaderBefore);
     }
   }
 }
