@@ -182,6 +182,15 @@ public final class RejectCause {
           "The client's node has not started. Call RaftNode.start, and wait until it"
               + " completes.");
 
+  /** The cluster has not created the client's named application, or it was removed. */
+  public static final RejectCause APPLICATION_MISSING =
+      passing(
+          "application-missing",
+          RejectReason.UNAVAILABLE,
+          "The cluster has not created the client's named application, or it was removed. Start"
+              + " every node with the application. The explanation of the cluster names what is"
+              + " missing.");
+
   /** The client's node has stopped. Another node can serve the request. */
   public static final RejectCause NODE_STOPPED =
       lasting(

@@ -98,7 +98,17 @@ public final class ClusterPartitions {
   }
 
   /**
-   * The same with all changes that were decided before this call.
+   * Lists the partitions of a named application as this node knows them.
+   *
+   * @param application any named application
+   * @return in the order of their indexes; empty until the cluster has created them
+   */
+  public List<ClusterPartition> list(NamedApplication<?, ?, ?> application) {
+    return PartitionViews.all(state.map(), application.name());
+  }
+
+  /**
+   * Returns {@link #list()} with all changes that were decided before this call.
    *
    * @return fails with a {@link java.util.concurrent.TimeoutException} while the system partition
    *     has no leader, and with an {@link IllegalStateException} before this node's start
@@ -107,7 +117,7 @@ public final class ClusterPartitions {
     return latestMap().thenApply(PartitionViews::all);
   }
 
-  /** {@return the ids of {@link #list}, ascending} Before that has any, those of the settings. */
+  /** {@return the ids of {@link #list()}, ascending} Before that has any, those of the settings. */
   public List<PartitionId> ids() {
     return state.map().partitions().all().stream()
         .filter(each -> !each.isRetired())
@@ -116,7 +126,7 @@ public final class ClusterPartitions {
   }
 
   /**
-   * {@return the partition of an id, if {@link #list} has it}
+   * {@return the partition of an id, if {@link #list()} has it}
    *
    * @param id any id
    */
@@ -129,7 +139,7 @@ public final class ClusterPartitions {
   }
 
   /**
-   * {@return the partition of a name, if {@link #list} has it}
+   * {@return the partition of a name, if {@link #list()} has it}
    *
    * @param name any text
    */
@@ -139,7 +149,7 @@ public final class ClusterPartitions {
   }
 
   /**
-   * {@return the partition of {@link #list} that holds a key} Until this node knows its cluster,
+   * {@return the partition of {@link #list()} that holds a key} Until this node knows its cluster,
    * the answer follows from its settings, and may be wrong.
    *
    * @param key any text
@@ -207,7 +217,7 @@ public final class ClusterPartitions {
    * than a request may, the answer is {@code BUSY}: the factor stays, so ask again later.
    *
    * @param one a partition with a range
-   * @param other the one before or behind it in {@link #list}
+   * @param other the one before or behind it in {@link #list()}
    * @return the decision
    */
   public CompletionStage<PartitionChange> merge(PartitionId one, PartitionId other) {

@@ -14,10 +14,13 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
+import org.raftactors.ReplicaLookup;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.backup.NodeRestoration;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.balance.LeaderBalancing;
@@ -28,7 +31,6 @@ import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.environment.NodeStores;
 import org.raftactors.cluster.hosting.EndedReplicas;
 import org.raftactors.cluster.hosting.HandOver;
-import org.raftactors.cluster.hosting.PartitionSpawner;
 import org.raftactors.cluster.hosting.SystemPartition;
 import org.raftactors.cluster.moves.MoveController;
 import org.raftactors.cluster.moves.ReportPolls;
@@ -120,11 +122,14 @@ final class NodeLifecycle {
     RemotingGate.install(system);
   }
 
-  CompletionStage<Started> start(RaftApplication<?, ?, ?> application) {
+  CompletionStage<Started> start(Applications applications) {
     if (!startCalled.compareAndSet(false, true)) {
       return CompletableFuture.failedStage(
-          new NodeStartException("node " + settings.self() + " has been started before"));
+          new NodeStartException(
+              "node %s has been started before. To run several applications, pass them all to one call of start(application, List.of(NamedApplication.of(name, partitions, other)))"
+                  .formatted(settings.self())));
     }
+    state.presence().announcements().heard(settings.self(), applications.counts());
     registerShutdown();
     RaftPartition.refuseUndelivered(system, partitionSettings);
     // Made here, since clients may be made later, even while the system stops.
@@ -144,7 +149,7 @@ final class NodeLifecycle {
             checked ->
                 CompletableFuture.supplyAsync(
                     this::openStore, SnapshotLimits.get(system).blocking()))
-        .thenCompose(opened -> run(opened, application))
+        .thenCompose(opened -> run(opened, applications))
         .handle(
             (clusterId, failure) -> {
               if (failure != null) {
@@ -242,18 +247,13 @@ final class NodeLifecycle {
     return new MapChanges(state, engine, system);
   }
 
-  private <C, Q, R> PartitionSpawner spawner(RaftApplication<C, Q, R> application) {
-    return (spec, lookup) ->
-        RaftPartition.create(
-            partitionSettings,
-            spec,
-            application.codecs(),
-            application.factory(),
-            logStore(),
-            lookup);
+  private <C, Q, R> Behavior<RaftPartition.Command> replica(
+      RaftApplication<C, Q, R> application, ReplicaSpec spec, ReplicaLookup lookup) {
+    return RaftPartition.create(
+        partitionSettings, spec, application.codecs(), application.factory(), logStore(), lookup);
   }
 
-  private CompletionStage<String> run(RocksDbStore opened, RaftApplication<?, ?, ?> application) {
+  private CompletionStage<String> run(RocksDbStore opened, Applications applications) {
     MapChanges made = newChanges();
     changes = made;
     NodeSetup setup =
@@ -263,7 +263,7 @@ final class NodeLifecycle {
             partitionSettings.journalPluginId(),
             partitionSettings.snapshotPluginId(),
             addresses,
-            spawner(application),
+            (name, spec, lookup) -> replica(applications.get(name), spec, lookup),
             (spec, lookup, follower) ->
                 SystemPartition.replica(
                     partitionSettings, spec, logStore().forSystemPartition(), lookup, follower),
@@ -271,7 +271,7 @@ final class NodeLifecycle {
                 system,
                 partitionSettings,
                 logStore(),
-                application.factory(),
+                partition -> applications.factoryOf(state.map(), partition),
                 settings.self(),
                 opened.directory()),
             new Reshaping(

@@ -452,6 +452,7 @@ public final class RaftClient<C, Q, R> {
   }
 
   private MappedPartition find(PartitionId partition) {
+    ApplicationHost.checkOwner(host.map(), partition, Optional.empty());
     MappedPartition found = host.map().partitions().get(partition);
     if (found == null) {
       throw host.noSuchPartition(partition);

@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -113,8 +114,9 @@ public final class RaftLeaders {
   }
 
   /**
-   * Runs an actor for each partition that this node leads, now or later. Call it on every node. The
-   * actor is made anew when this node learns of a split or merge of its partition.
+   * Runs an actor for each partition of the main application that this node leads, now or later.
+   * Call it on every node. The actor is made anew when this node learns of a split or merge of its
+   * partition.
    *
    * @param name unique on this node: 1 to 100 letters, digits, dots, dashes and underscores
    * @param work makes the actors; gives {@code Behaviors.stopped()} for a partition that needs none
@@ -122,6 +124,24 @@ public final class RaftLeaders {
    * @throws IllegalArgumentException if the name is malformed or in use
    */
   public Registration run(String name, LeaderWork work) {
+    return run(name, Optional.empty(), work);
+  }
+
+  /**
+   * Runs an actor for each partition of a named application that this node leads, now or later.
+   * Call it on every node.
+   *
+   * @param name unique on this node: 1 to 100 letters, digits, dots, dashes and underscores
+   * @param application whose partitions need the work
+   * @param work makes the actors; gives {@code Behaviors.stopped()} for a partition that needs none
+   * @return a handle to end the work before the node ends
+   * @throws IllegalArgumentException if the name is malformed or in use
+   */
+  public Registration run(String name, NamedApplication<?, ?, ?> application, LeaderWork work) {
+    return run(name, Optional.of(application.name()), work);
+  }
+
+  private Registration run(String name, Optional<String> application, LeaderWork work) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
     }
@@ -132,7 +152,7 @@ public final class RaftLeaders {
     CompletableFuture<Done> stopped = new CompletableFuture<>();
     ActorRef<Done> owner =
         system.systemActorOf(
-            owner(name, work, stopped),
+            owner(name, application, work, stopped),
             "raft-work-" + registrations.incrementAndGet(),
             Props.empty());
     return () -> {
@@ -141,14 +161,19 @@ public final class RaftLeaders {
     };
   }
 
-  private Behavior<Done> owner(String name, LeaderWork work, CompletableFuture<Done> stopped) {
+  private Behavior<Done> owner(
+      String name, Optional<String> application, LeaderWork work, CompletableFuture<Done> stopped) {
     return Behaviors.setup(
         context -> {
           AtomicReference<ClusterMap> known = new AtomicReference<>(state.map());
           ActorRef<PartitionId> workers =
               context.spawn(
                   LeaderWork.drainingSupervisor(
-                      settings, this::isOfApplication, this::isGone, longestDrain, work),
+                      settings,
+                      (partition, replica) -> belongsTo(application, partition, replica),
+                      this::isGone,
+                      longestDrain,
+                      work),
                   name);
           maps.follow(
               context.getExecutionContext(),
@@ -173,11 +198,16 @@ public final class RaftLeaders {
   }
 
   /**
-   * False for the system partition, for one that the map lacks or has merged away, and for replicas
-   * that run as plain actors beside the node.
+   * False for a partition of another application, for the system partition, for one that the map
+   * lacks or has merged away, and for replicas that run as plain actors beside the node.
    */
-  private boolean isOfApplication(PartitionId partition, ActorRef<RaftPartition.Command> replica) {
-    return PartitionViews.find(state.map(), partition).isPresent()
+  private boolean belongsTo(
+      Optional<String> application,
+      PartitionId partition,
+      ActorRef<RaftPartition.Command> replica) {
+    return PartitionViews.find(state.map(), partition)
+            .filter(found -> found.application().equals(application))
+            .isPresent()
         && replica.path().parent().name().equals(Addresses.NODE);
   }
 }

@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -23,9 +22,6 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.SnapshotResult;
 import org.raftactors.StartProgress;
-import org.raftactors.TakeSnapshot;
-import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.moves.NodePlacement;
@@ -36,7 +32,6 @@ import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.status.ClusterReports;
-import org.raftactors.cluster.status.Health;
 import org.raftactors.cluster.status.ReplicaStatuses;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -44,11 +39,9 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
-import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingNames;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * This process as a node of a cluster: it holds the replicas that the cluster's map gives to it. An
@@ -154,13 +147,11 @@ public final class RaftNode implements Extension {
 
   private final ActorSystem<?> system;
   private final NodeSettings settings;
-  private final PartitionSettings partitionSettings;
   private final Addresses addresses;
   private final NodeState state;
-  private final NodePlacement placement;
-  private final NodeRoutes routes;
   private final NodeLifecycle lifecycle;
-  private final ClientHost host;
+  private final NodeClients clients;
+  private final LocalReplicas local;
   private final RaftLeaders leaders;
   private final RaftCluster cluster;
 
@@ -169,18 +160,20 @@ public final class RaftNode implements Extension {
     this.system = system;
     Config config = system.settings().config();
     this.settings = ProcessEnvironment.of(system).call(() -> NodeSettings.read(config));
-    this.partitionSettings = StorageSettings.partitionSettings(config);
+    PartitionSettings partitionSettings = StorageSettings.partitionSettings(config);
     SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());
     this.state = new NodeState(settings, ProcessEnvironment.of(system));
-    this.placement = new NodePlacement(settings, state, ProcessEnvironment.of(system));
+    NodePlacement placement = new NodePlacement(settings, state, ProcessEnvironment.of(system));
     ReportPolls polls = new ReportPolls(system, state, addresses, placement);
-    this.routes =
+    NodeRoutes routes =
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
+    this.local = new LocalReplicas(system, settings, state, placement, lifecycle);
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
-    this.host = new NodeHost(state, replicas, settings, config);
+    ClientHost host = new NodeHost(state, replicas, settings, config);
+    this.clients = new NodeClients(system, settings, host, routes, lifecycle);
     Duration longestDrain = settings.reshape().giveUpAfter();
     this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
     this.cluster =
@@ -230,7 +223,21 @@ public final class RaftNode implements Extension {
    *     with {@link NodeStartException}, the actor system is shut down then
    */
   public <C, Q, R> CompletionStage<Started> start(RaftApplication<C, Q, R> application) {
-    return lifecycle.start(application);
+    return start(application, List.of());
+  }
+
+  /**
+   * Starts the node with further applications. To be called once. The start does not wait until the
+   * cluster has created their partitions, but their requests do, up to their deadlines.
+   *
+   * @param application the main application, which owns the cluster's key ranges
+   * @param named at most 100 further applications, the same on every node
+   * @return as {@link #start(RaftApplication)}
+   * @throws IllegalArgumentException if there are too many, or two have the same name
+   */
+  public CompletionStage<Started> start(
+      RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {
+    return lifecycle.start(new Applications(application, named));
   }
 
   /**
@@ -253,14 +260,20 @@ public final class RaftNode implements Extension {
    * @return a client; what it is asked before the node has started waits, up to its deadline
    */
   public <C, Q, R> RaftClient<C, Q, R> client(RaftApplication<C, Q, R> application) {
-    ClientEngine engine =
-        new ClientEngine(
-            system,
-            settings.client(),
-            routes.forClients(),
-            partitionSettings.core().maxEntryBytes());
-    lifecycle.closeWithNode(engine);
-    return new RaftClient<>(host, engine, application.codecs());
+    return clients.of(application);
+  }
+
+  /**
+   * A client of a named application, with bounds of its own. Make one and keep it.
+   *
+   * @param named the application, which this node need not run itself
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a client; its requests wait for the creation of the application, up to their deadlines
+   */
+  public <C, Q, R> RaftClient<C, Q, R> client(NamedApplication<C, Q, R> named) {
+    return clients.of(named);
   }
 
   /**
@@ -271,7 +284,19 @@ public final class RaftNode implements Extension {
    * @return streams that wait for the start of the node, and fail after its stop
    */
   public <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application) {
-    return RaftStreams.of(application.codecs().command(), host::feeds);
+    return clients.streams(application, Optional.empty());
+  }
+
+  /**
+   * Streams of the applied commands of a named application.
+   *
+   * @param named the application, whose partitions {@link ClusterPartitions#list(NamedApplication)}
+   *     lists
+   * @param <C> commands
+   * @return streams that wait for the start of the node, and fail after its stop
+   */
+  public <C> RaftStreams<C> streams(NamedApplication<C, ?, ?> named) {
+    return clients.streams(named.application(), Optional.of(named.name()));
   }
 
   /** {@return the leaders of the partitions: to wait for them, and to run work beside them} */
@@ -366,12 +391,7 @@ public final class RaftNode implements Extension {
    *     in time, and then one may be taken all the same
    */
   public CompletionStage<SnapshotResult> takeSnapshot(PartitionId partition, Duration within) {
-    Optional<ActorRef<RaftPartition.Command>> replica = partition(partition);
-    return replica.isEmpty()
-        ? CompletableFuture.completedStage(
-            new SnapshotResult.NotTaken(
-                SnapshotResult.Reason.RESTORING, "no replica of " + partition + " runs here"))
-        : DirectAsk.detached(replica.get(), TakeSnapshot::asItIs, TimerLimit.cut(within), system);
+    return local.takeSnapshot(partition, within);
   }
 
   /**
@@ -420,11 +440,7 @@ public final class RaftNode implements Extension {
    * @return the findings; fails if the node has not begun to start, or stops meanwhile
    */
   public CompletionStage<ScrubReport> scrub() {
-    RocksDbStore store = lifecycle.store();
-    return store == null
-        ? CompletableFuture.failedStage(
-            new IllegalStateException("node " + settings.self() + " has not been started"))
-        : store.scrub();
+    return local.scrub();
   }
 
   /**
@@ -472,23 +488,6 @@ public final class RaftNode implements Extension {
    * @return never fails
    */
   public CompletionStage<NodeHealth> health() {
-    Optional<NodeHealth> notRunning = Health.unlessRunning(system, state);
-    if (notRunning.isPresent()) {
-      return CompletableFuture.completedStage(notRunning.get());
-    }
-    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
-        .handle(
-            (statuses, failure) -> {
-              List<String> problems =
-                  failure == null
-                      ? Health.problems(
-                          statuses,
-                          starts(),
-                          lifecycle.partitionSettings().snapshots().directory(),
-                          Health.byTheMap(state, placement::nextChange),
-                          lifecycle.store())
-                      : List.of("a replica did not say how it is: " + failure);
-              return new NodeHealth(true, problems.isEmpty(), problems);
-            });
+    return local.health();
   }
 }

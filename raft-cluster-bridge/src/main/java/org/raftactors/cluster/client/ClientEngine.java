@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -37,7 +38,7 @@ public final class ClientEngine {
   private final @Nullable RoundSender rounds;
 
   private final ClientCounters counters;
-  private final KeyTraffic traffic;
+  private final LongConsumer traffic;
   private final Set<PendingRead> reads;
   private final Rejections rejections = new Rejections();
   private final Admission admission;
@@ -74,7 +75,7 @@ public final class ClientEngine {
     this.routing = new Routing(environment);
     this.reading = new PendingRead.Client(environment, routing, new LeaseHolders(environment));
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
-    this.traffic = KeyTraffic.get(system);
+    this.traffic = routes.hasClusterKeys() ? KeyTraffic.get(system)::saw : position -> {};
     this.counters = ClientCounters.get(system);
     this.admission =
         new Admission(
@@ -90,7 +91,7 @@ public final class ClientEngine {
    */
   public CompletionStage<ProposalResult<byte[]>> propose(
       KeySpace keys, long position, byte[] command, Duration deadline) {
-    traffic.saw(position);
+    traffic.accept(position);
     return propose(
         ownerOf(position),
         new PendingProposal(
@@ -212,7 +213,7 @@ public final class ClientEngine {
   /** Reads from the owner of a key. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       KeySpace keys, long position, byte[] query, ReadLevel level, Duration deadline) {
-    traffic.saw(position);
+    traffic.accept(position);
     return read(
         ownerOf(position), new PendingRead(reading, keys, position, null, query, level, deadline));
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -26,7 +27,6 @@ import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Repeater;
 import org.raftactors.core.hosted.client.Request;
-import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ public final class HostedSender {
   private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
 
   private final ClientEnvironment environment;
-  private final KeyTraffic traffic;
+  private final LongConsumer traffic;
   private final HostedGate gate;
   private final boolean session;
   private final Duration timeToLive;
@@ -68,7 +68,7 @@ public final class HostedSender {
 
   HostedSender(
       ClientEnvironment environment,
-      KeyTraffic traffic,
+      LongConsumer traffic,
       HostedGate gate,
       boolean session,
       Duration timeToLive) {
@@ -148,7 +148,7 @@ public final class HostedSender {
         new HostedEnd.Unanswered(
             environment.routes().isStarted()
                 ? Rejections.LEVEL_NOT_RAISED
-                : Rejections.NODE_NOT_STARTED));
+                : Rejections.of(environment.routes().whyNotStarted())));
     if (!held.isEmpty()) {
       var unused = environment.schedule(GATE_INTERVAL, () -> step(this::passGate));
     }
@@ -163,7 +163,7 @@ public final class HostedSender {
     long now = environment.now();
     HostedEntry entry = call.entry.apply(known);
     if (call.scope.partition() == null) {
-      traffic.saw(entry.position());
+      traffic.accept(entry.position());
     }
     // The owner must not make a request too large whose first attempt may have been applied.
     boolean owned =
@@ -177,12 +177,7 @@ public final class HostedSender {
     HostedCall call = Objects.requireNonNull(request.tag());
     MappedPartition partition = call.scope.destination(request.position(), map);
     if (partition == null) {
-      end(
-          call,
-          new HostedEnd.Unanswered(
-              request.isInDoubt()
-                  ? new ProposalResult.Unknown<>(UnknownReason.STOPPED)
-                  : Rejections.withoutPartition(environment.routes())));
+      endWithoutPartition(request);
       return;
     }
     HostedEnd.Apart apart = call.scope.apart(partition.id(), known, map);
@@ -200,6 +195,15 @@ public final class HostedSender {
     route.add(call, request, now);
   }
 
+  private void endWithoutPartition(Request<HostedCall> request) {
+    end(
+        Objects.requireNonNull(request.tag()),
+        new HostedEnd.Unanswered(
+            request.isInDoubt()
+                ? new ProposalResult.Unknown<>(UnknownReason.STOPPED)
+                : Rejections.withoutPartition(environment.routes())));
+  }
+
   /** Looks at the map. Returns the ends that this brings. */
   Runnable follow() {
     return step(() -> {});
@@ -211,6 +215,7 @@ public final class HostedSender {
     if (present.partitions() == map.partitions()) {
       return;
     }
+    boolean hasOtherKeys = present.initialPartitions() != map.initialPartitions();
     map = present;
     List<Request<HostedCall>> open = new ArrayList<>();
     for (Iterator<HostedRoute> each = routes.values().iterator(); each.hasNext(); ) {
@@ -219,6 +224,12 @@ public final class HostedSender {
         each.remove();
         open.addAll(route.handOver());
       }
+    }
+    if (hasOtherKeys && keys != null) {
+      // A named application was removed, and its positions mean nothing in the new key space.
+      keys = new KeySpace(map.initialPartitions());
+      open.forEach(this::endWithoutPartition);
+      return;
     }
     long now = environment.now();
     open.forEach(request -> route(request, Objects.requireNonNull(keys), now));

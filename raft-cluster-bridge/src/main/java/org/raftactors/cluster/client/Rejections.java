@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 final class Rejections {
 
   static final Rejected<byte[]> NO_ANSWER = of(RejectCause.NO_ANSWER);
-  static final Rejected<byte[]> NODE_NOT_STARTED = of(RejectCause.NODE_NOT_STARTED);
   static final Rejected<byte[]> NODE_STOPPED = of(RejectCause.NODE_STOPPED);
   static final Rejected<byte[]> LEVEL_NOT_RAISED = of(RejectCause.LEVEL_NOT_RAISED);
   static final Rejected<byte[]> RESHAPING = of(RejectCause.RESHAPING);
@@ -28,14 +27,14 @@ final class Rejections {
   /** The answer in place of a replica to which there is no route. */
   static Rejected<byte[]> withoutRoute(Owner owner, Routes routes) {
     if (!routes.isStarted()) {
-      return NODE_NOT_STARTED;
+      return of(routes.whyNotStarted());
     }
     return owner.isIn(routes.map()) ? NO_ANSWER : RESHAPING;
   }
 
   /** The answer to a request for a partition that the map does not have, or has retired. */
   static Rejected<byte[]> withoutPartition(Routes routes) {
-    return routes.isStarted() ? PARTITION_REMOVED : NODE_NOT_STARTED;
+    return routes.isStarted() ? PARTITION_REMOVED : of(routes.whyNotStarted());
   }
 
   /** Rejects a command or query for its size. */
@@ -65,6 +64,7 @@ final class Rejections {
     boolean isMistake =
         cause.retryCanHelp()
             ? cause.equals(RejectCause.NODE_NOT_STARTED)
+                || cause.equals(RejectCause.APPLICATION_MISSING)
             : !cause.equals(RejectCause.NODE_STOPPED);
     if (isMistake) {
       log.about(cause).warn(format, rejection.reason(), cause, rejection.detail());

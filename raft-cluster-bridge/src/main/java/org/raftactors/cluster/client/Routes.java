@@ -26,6 +26,16 @@ public interface Routes {
     return true;
   }
 
+  /** The cause of the rejections while {@link #isStarted} is false. */
+  default RejectCause whyNotStarted() {
+    return RejectCause.NODE_NOT_STARTED;
+  }
+
+  /** Tells whether positions are those of the cluster's ranges, whose load decides on splits. */
+  default boolean hasClusterKeys() {
+    return true;
+  }
+
   /** Tells whether this node holds a replica of a partition. */
   boolean isHere(MappedPartition partition);
 

@@ -9,10 +9,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.LogStore;
+import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
@@ -37,7 +39,7 @@ public final class EndedReplicas implements ReplicaEnding {
   private final ActorSystem<?> system;
   private final PartitionSettings settings;
   private final LogStore logStore;
-  private final StateMachineFactory<?, ?, ?> factory;
+  private final Function<PartitionId, Optional<StateMachineFactory<?, ?, ?>>> factories;
   private final NodeId self;
   private final Path file;
   private final Set<String> earlier;
@@ -47,13 +49,13 @@ public final class EndedReplicas implements ReplicaEnding {
       ActorSystem<?> system,
       PartitionSettings settings,
       LogStore logStore,
-      StateMachineFactory<?, ?, ?> factory,
+      Function<PartitionId, Optional<StateMachineFactory<?, ?, ?>>> factories,
       NodeId self,
       Path store) {
     this.system = system;
     this.settings = settings;
     this.logStore = logStore;
-    this.factory = factory;
+    this.factories = factories;
     this.self = self;
     this.file = store.resolve("ended-replicas");
     this.earlier = read(file);
@@ -91,10 +93,11 @@ public final class EndedReplicas implements ReplicaEnding {
     if (replica.partition().equals(ClusterMap.SYSTEM)) {
       return RaftPartition.end(system, settings, replica, logStore);
     }
+    Optional<StateMachineFactory<?, ?, ?>> factory = factories.apply(replica.partition());
     CompletionStage<Done> deleted =
-        last
+        last && factory.isPresent()
             ? RaftPartition.end(
-                system, settings, replica, logStore, factory, Optional.of(self.value()))
+                system, settings, replica, logStore, factory.get(), Optional.of(self.value()))
             : RaftPartition.end(system, settings, replica, logStore);
     return deleted.thenApplyAsync(done -> note(replica), SnapshotLimits.get(system).blocking());
   }

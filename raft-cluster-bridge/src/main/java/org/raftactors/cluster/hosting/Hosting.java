@@ -185,9 +185,13 @@ public final class Hosting {
     show();
   }
 
-  /** The old maps that a node replays at its start name replicas that have ended since. */
+  /**
+   * The old maps that a node replays at its start name replicas that have ended since. A replica of
+   * a named application that the node lacks does not run, and keeps its data.
+   */
   private Optional<ReplicaId> replicaHere(MappedPartition partition) {
     return HostingRules.replicaHere(partition, self, stored)
+        .filter(id -> !state.presence().announcements().lacks(self, partition))
         .filter(id -> !endedEarlier(StoredReplica.of(partition.id(), id)));
   }
 
@@ -312,7 +316,7 @@ public final class Hosting {
             isNewChild ? children.start(replica) : Optional.empty());
     return spec.partition().equals(ClusterMap.SYSTEM)
         ? systemSpawner.create(spec, lookup, state::follow)
-        : spawner.create(spec, lookup);
+        : spawner.create(partition.application(), spec, lookup);
   }
 
   /**

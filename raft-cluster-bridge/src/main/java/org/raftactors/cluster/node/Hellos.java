@@ -219,7 +219,8 @@ final class Hellos {
                         Optional.empty(),
                         ClusterMap.NEWEST_LEVEL,
                         Optional.empty(),
-                        Optional.of(Map.of()))));
+                        Optional.of(Map.of()),
+                        Optional.empty())));
   }
 
   /** Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. */
@@ -280,7 +281,8 @@ final class Hellos {
             Optional.of(newestVersion.getAsLong()).filter(version -> version > 0),
             ClusterMap.NEWEST_LEVEL,
             sleepers.numberFor(new NodeId(to)),
-            Optional.of(following.moved())));
+            Optional.of(following.moved()),
+            presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty())));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */

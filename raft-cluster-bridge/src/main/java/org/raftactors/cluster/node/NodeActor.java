@@ -409,6 +409,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return this;
     }
     rollbackGuard.follow(Whereabouts.of(map));
+    upkeep.applications().create();
     entry().greeting().record().ifPresent(launch::complete);
     MappedNode own = map.node(settings.self());
     boolean hasLeft =

@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -56,6 +57,7 @@ final class Upkeep {
   private final NodeSetup setup;
   private final NodeId self;
   private final Waker waker;
+  private final ApplicationUpkeep applications;
   private final ActorRef<MapCourier.Command> courier;
   private final Set<Long> damaged = new TreeSet<>();
   private CompletableFuture<?> reporting = CompletableFuture.completedFuture(Done.getInstance());
@@ -81,6 +83,7 @@ final class Upkeep {
     this.context = context;
     this.setup = setup;
     this.waker = new Waker(context, setup.state(), setup.addresses(), setup.store(), sleepers);
+    this.applications = new ApplicationUpkeep(setup);
     this.self = setup.settings().self();
     this.courier =
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
@@ -92,12 +95,21 @@ final class Upkeep {
     return waker;
   }
 
+  ApplicationUpkeep applications() {
+    return applications;
+  }
+
   /** Notes the release of a node, and who goes by the newest map. */
   void heard(NodeCommand.Hello hello, String address) {
     waker.heard(hello);
     MappedNode sender = setup.state().map().named(hello.greeting().from());
     if (sender != null && sender.store().equals(hello.greeting().store())) {
       setup.state().releases().heard(sender.id(), hello);
+      setup
+          .state()
+          .presence()
+          .announcements()
+          .heard(sender.id(), hello.applications().orElse(Map.of()));
       reportDowngrade(sender.id());
       setup.state().lag().heard(sender.id(), hello.map().orElse(0L));
     }
@@ -140,6 +152,7 @@ final class Upkeep {
   Optional<ActorRef<NodeCommand>> tick() {
     look();
     waker.tick();
+    applications.tick();
     if (setup.state().started().isDone()) {
       setup
           .state()

@@ -13,6 +13,7 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionEvent;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedApplication;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PositionRange;
@@ -37,6 +38,14 @@ public final class PartitionViews {
         .sorted(ORDER)
         .map(each -> of(map, each))
         .toList();
+  }
+
+  /** Lists the partitions of a named application by index. */
+  public static List<ClusterPartition> all(ClusterMap map, String application) {
+    MappedApplication found = map.partitions().applications().get(application);
+    return found == null
+        ? List.of()
+        : found.partitions().stream().map(each -> of(map, each)).toList();
   }
 
   /** Finds a partition of the application. */

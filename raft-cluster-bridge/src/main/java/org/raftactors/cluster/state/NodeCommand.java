@@ -50,6 +50,8 @@ public sealed interface NodeCommand {
    * @param moved the addresses, by node id, at which the sender hears nodes that its map has
    *     elsewhere. Releases 0.1.0 and 0.2.0 leave this out, which shows that they have no {@link
    *     ClusterPath}
+   * @param applications the named applications that the sender runs, if there are any, with the
+   *     number of partitions that each asks for
    */
   record Hello(
       int version,
@@ -64,7 +66,8 @@ public sealed interface NodeCommand {
       Optional<Long> map,
       int level,
       Optional<Long> sleep,
-      Optional<Map<String, String>> moved)
+      Optional<Map<String, String>> moved,
+      Optional<Map<String, Integer>> applications)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -89,6 +92,7 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty(),
           0,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }

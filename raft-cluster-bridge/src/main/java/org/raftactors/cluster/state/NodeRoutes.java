@@ -83,6 +83,7 @@ public final class NodeRoutes implements Routes {
     return partition.replicas().stream()
         .filter(each -> !each.node().equals(self))
         .filter(each -> each.role() != ReplicaRole.LEAVING && presence.isPresent(each.node()))
+        .filter(each -> !lacks(each.node(), partition.id()))
         .min(Comparator.comparing(each -> presence.isSuspected(each.node())))
         .orElse(partition.replicas().get(0))
         .id();
@@ -114,7 +115,14 @@ public final class NodeRoutes implements Routes {
   public boolean isHere(MappedPartition partition) {
     MappedReplica mine = partition.replicaOn(self);
     MappedPartition hosted = state.map().partition(partition.id());
-    return mine != null && hosted != null && hosted.replica(mine.id()) != null;
+    return mine != null
+        && hosted != null
+        && hosted.replica(mine.id()) != null
+        && !lacks(self, partition.id());
+  }
+
+  private boolean lacks(NodeId node, PartitionId partition) {
+    return state.presence().announcements().lacks(node, partition);
   }
 
   @Override

@@ -54,6 +54,7 @@ public final class Presence {
   private final AtomicLong intervals = new AtomicLong();
   private final AtomicLong runs = new AtomicLong();
   private final IgnoredNodes ignored = new IgnoredNodes(intervals::get);
+  private final Announcements announcements = new Announcements(this::elapsed);
   private volatile Set<NodeId> suspected = Set.of();
 
   Presence(NodeId self, Duration interval) {
@@ -64,6 +65,15 @@ public final class Presence {
   /** The node that hears the others. */
   public NodeId self() {
     return self;
+  }
+
+  private Duration elapsed() {
+    return interval.multipliedBy(intervals.get());
+  }
+
+  /** The named applications of the nodes. */
+  public Announcements announcements() {
+    return announcements;
   }
 
   /** An interval is over. Called by one thread. */
@@ -100,6 +110,7 @@ public final class Presence {
    * must not count against its successor on the same node.
    */
   synchronized void mapChanged(ClusterMap old, ClusterMap map) {
+    announcements.follow(map);
     heard.replaceAll(
         (node, last) -> {
           Map<PartitionId, Long> since = new TreeMap<>(last.damagedSince());

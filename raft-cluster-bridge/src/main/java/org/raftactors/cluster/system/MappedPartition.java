@@ -25,6 +25,7 @@ import org.raftactors.core.membership.ReplicaId;
  * @param factor own replication factor, 0 for that of the cluster
  * @param eager true if its replicas start with their nodes, not when they are needed
  * @param plan the open split, merge or removal; never beside a move
+ * @param part empty unless the partition belongs to a named application
  */
 public record MappedPartition(
     PartitionId id,
@@ -38,7 +39,8 @@ public record MappedPartition(
     Optional<Move> move,
     int factor,
     boolean eager,
-    Optional<Plan> plan) {
+    Optional<Plan> plan,
+    Optional<ApplicationPart> part) {
 
   /** Copies the replicas. */
   public MappedPartition {
@@ -70,6 +72,7 @@ public record MappedPartition(
         move,
         factor,
         eager,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -101,7 +104,8 @@ public record MappedPartition(
         openMove,
         factor,
         eager,
-        plan);
+        plan,
+        part);
   }
 
   /** The same partition with other settings. */
@@ -118,7 +122,8 @@ public record MappedPartition(
         move,
         ownFactor,
         startEagerly,
-        plan);
+        plan,
+        part);
   }
 
   /** The same partition in another generation. */
@@ -135,7 +140,8 @@ public record MappedPartition(
         move,
         factor,
         eager,
-        plan);
+        plan,
+        part);
   }
 
   /** The same partition with another plan, or without one. */
@@ -152,7 +158,31 @@ public record MappedPartition(
         move,
         factor,
         eager,
-        open);
+        open,
+        part);
+  }
+
+  /** The same partition as a part of a named application, or of none. */
+  MappedPartition as(Optional<ApplicationPart> marked) {
+    return new MappedPartition(
+        id,
+        range,
+        name,
+        generation,
+        genesis,
+        replicas,
+        lastReplica,
+        settledIndex,
+        move,
+        factor,
+        eager,
+        plan,
+        marked);
+  }
+
+  /** Returns the name of its application; empty for the main application. */
+  public Optional<String> application() {
+    return part.map(ApplicationPart::application);
   }
 
   /** Returns whether a move, split, merge or removal is open. No other one can begin then. */

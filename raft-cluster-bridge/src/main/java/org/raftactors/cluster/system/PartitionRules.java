@@ -38,6 +38,14 @@ final class PartitionRules {
           Reason.TOO_MANY,
           "there would be more than " + MOST_PARTITIONS + " partitions: remove some first");
     }
+    Optional<Decision> refusal =
+        wanted.stream()
+            .flatMap(each -> each.part().stream())
+            .findFirst()
+            .flatMap(first -> refuseApplication(map, first, wanted));
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     Set<String> names = new HashSet<>();
     map.partitions().all().forEach(partition -> partition.name().ifPresent(names::add));
     List<MappedPartition> created = new ArrayList<>();
@@ -55,6 +63,39 @@ final class PartitionRules {
       created.add(created(map.lastPartition() + 1 + created.size(), partition));
     }
     return Decision.done(map.with(created), created.get(0).id().value());
+  }
+
+  /** A command that creates a named application creates all of it, and nothing else. */
+  private static Optional<Decision> refuseApplication(
+      ClusterMap map, ApplicationPart first, List<NewPartition> wanted) {
+    String name = first.application();
+    boolean isWhole = ApplicationPart.problem(name, wanted.size()).isEmpty();
+    for (int i = 0; i < wanted.size(); i++) {
+      ApplicationPart part = new ApplicationPart(name, i + 1, wanted.size());
+      isWhole &=
+          wanted.get(i).part().equals(Optional.of(part))
+              && wanted.get(i).name().equals(part.partitionName());
+    }
+    if (map.level() < ClusterMap.THIRD_RELEASE_LEVEL) {
+      return Optional.of(
+          Decision.refused(
+              map,
+              Reason.LEVEL_TOO_LOW,
+              "named applications need level %d, and the cluster has level %d"
+                  .formatted(ClusterMap.THIRD_RELEASE_LEVEL, map.level())));
+    } else if (!isWhole) {
+      return Optional.of(
+          Decision.refused(
+              map,
+              Reason.INVALID,
+              "a named application is created with all its partitions, in order, and with no"
+                  + " others"));
+    }
+    return map.partitions().applications().containsKey(name)
+        ? Optional.of(
+            Decision.refused(
+                map, Reason.NAME_TAKEN, "there is an application '" + name + "' already"))
+        : Optional.empty();
   }
 
   private static String broken(ClusterMap map, NewPartition partition) {
@@ -100,7 +141,8 @@ final class PartitionRules {
             Genesis.of(replicas),
             replicas,
             replicas.size())
-        .tuned(partition.factor(), partition.eager());
+        .tuned(partition.factor(), partition.eager())
+        .as(partition.part());
   }
 
   /** An id that was given once and is not there any more is one whose partition was removed. */

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -35,6 +36,7 @@ public final class PartitionTable {
 
   private final List<MappedPartition> moving;
   private final List<Plan> plans;
+  private final SortedMap<String, MappedApplication> applications;
 
   private PartitionTable(
       MappedPartition[] partitions,
@@ -47,6 +49,7 @@ public final class PartitionTable {
     this.firsts = firsts;
     this.owners = owners;
     this.names = names;
+    this.applications = MappedApplication.among(partitions);
     this.moving = Arrays.stream(partitions).filter(each -> each.move().isPresent()).toList();
     this.plans =
         Arrays.stream(partitions)
@@ -164,6 +167,11 @@ public final class PartitionTable {
   /** The partitions with an open move, by id. */
   public List<MappedPartition> moving() {
     return moving;
+  }
+
+  /** The named applications, by name. */
+  public SortedMap<String, MappedApplication> applications() {
+    return applications;
   }
 
   List<Plan> plans() {

@@ -132,7 +132,7 @@ public final class RecoveredMap {
             GENESIS,
             replicas(founding.node()),
             FOUNDER.value());
-    return old == null ? partition : partition.tuned(old.factor(), old.eager());
+    return old == null ? partition : partition.tuned(old.factor(), old.eager()).as(old.part());
   }
 
   private static List<MappedReplica> replicas(NodeId node) {

@@ -107,8 +107,20 @@ public sealed interface SystemCommand {
    * @param replicas its founders
    * @param factor own replication factor, 0 for that of the cluster
    * @param eager true if its replicas start with their nodes, not when they are needed
+   * @param part empty unless it belongs to a named application, which needs {@link
+   *     ClusterMap#THIRD_RELEASE_LEVEL}
    */
-  record NewPartition(String name, List<NewReplica> replicas, int factor, boolean eager) {
+  record NewPartition(
+      String name,
+      List<NewReplica> replicas,
+      int factor,
+      boolean eager,
+      Optional<ApplicationPart> part) {
+
+    /** A partition of the main application. */
+    public NewPartition(String name, List<NewReplica> replicas, int factor, boolean eager) {
+      this(name, replicas, factor, eager, Optional.empty());
+    }
 
     /** Copies the replicas. */
     public NewPartition {

@@ -109,7 +109,7 @@ class HostingTest {
                   new Hosting(
                       context,
                       settings,
-                      this::replica,
+                      (application, spec, lookup) -> replica(spec, lookup),
                       (spec, lookup, follower) -> replica(spec, lookup),
                       this::end,
                       new NoMerges(),

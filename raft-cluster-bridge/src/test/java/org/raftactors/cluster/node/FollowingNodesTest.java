@@ -101,7 +101,8 @@ class FollowingNodesTest {
             Optional.empty(),
             0,
             Optional.empty(),
-            moved));
+            moved,
+            Optional.empty()));
   }
 
   private void fallSilent() {

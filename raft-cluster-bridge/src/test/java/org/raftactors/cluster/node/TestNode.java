@@ -89,7 +89,7 @@ public final class TestNode {
             NodePlugins.JOURNAL,
             NodePlugins.SNAPSHOT,
             new Addresses(system, settings.roster()),
-            (spec, lookup) -> replica(spec),
+            (application, spec, lookup) -> replica(spec),
             (spec, lookup, follower) ->
                 released
                     ? Behaviors.stopped()

@@ -1,0 +1,62 @@
+package org.raftactors.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.raftactors.PartitionId;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+
+/** The applications that a node was started with. Immutable. */
+final class Applications {
+
+  /** Each hello of the node lists them all. */
+  private static final int MOST_NAMED = 100;
+
+  private final RaftApplication<?, ?, ?> main;
+  private final Map<String, NamedApplication<?, ?, ?>> named = new TreeMap<>();
+
+  /** Throws an {@link IllegalArgumentException} if a name is used twice, or there are too many. */
+  Applications(RaftApplication<?, ?, ?> main, List<? extends NamedApplication<?, ?, ?>> others) {
+    this.main = main;
+    if (others.size() > MOST_NAMED) {
+      throw new IllegalArgumentException(
+          "%d named applications are given: a node runs at most %d"
+              .formatted(others.size(), MOST_NAMED));
+    }
+    for (NamedApplication<?, ?, ?> each : others) {
+      if (named.put(each.name(), each) != null) {
+        throw new IllegalArgumentException(
+            "two applications have the name '%s': give each its own".formatted(each.name()));
+      }
+    }
+  }
+
+  /** Returns the number of partitions that each named application asks for. */
+  Map<String, Integer> counts() {
+    Map<String, Integer> counts = new TreeMap<>();
+    named.forEach((name, each) -> counts.put(name, each.partitions()));
+    return counts;
+  }
+
+  /** Returns the named application of a name, which the node must have, or else the main one. */
+  RaftApplication<?, ?, ?> get(Optional<String> name) {
+    return name.isEmpty() ? main : Objects.requireNonNull(named.get(name.get())).application();
+  }
+
+  /**
+   * Returns the factory that discards the storage of a partition; empty if the node lacks it. A map
+   * does not say whose a removed partition was, but only the main application can lose a partition
+   * while nodes run it.
+   */
+  Optional<StateMachineFactory<?, ?, ?>> factoryOf(ClusterMap map, PartitionId partition) {
+    Optional<String> name =
+        Optional.ofNullable(map.partition(partition)).flatMap(MappedPartition::application);
+    return name.isEmpty() || named.containsKey(name.get())
+        ? Optional.of(get(name).factory())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,74 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.SnapshotResult;
+import org.raftactors.StartProgress;
+import org.raftactors.TakeSnapshot;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.status.Health;
+import org.raftactors.cluster.status.ReplicaStatuses;
+import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.ScrubReport;
+import org.raftactors.snapshot.TimerLimit;
+
+/** Carries out the requests of {@link RaftNode} that concern only the replicas on this node. */
+record LocalReplicas(
+    ActorSystem<?> system,
+    NodeSettings settings,
+    NodeState state,
+    NodePlacement placement,
+    NodeLifecycle lifecycle) {
+
+  /** See {@link RaftNode#takeSnapshot}. */
+  CompletionStage<SnapshotResult> takeSnapshot(PartitionId partition, Duration within) {
+    Optional<ActorRef<RaftPartition.Command>> replica =
+        Optional.ofNullable(state.partitions().get(partition));
+    return replica.isEmpty()
+        ? CompletableFuture.completedStage(
+            new SnapshotResult.NotTaken(
+                SnapshotResult.Reason.RESTORING, "no replica of " + partition + " runs here"))
+        : DirectAsk.detached(replica.get(), TakeSnapshot::asItIs, TimerLimit.cut(within), system);
+  }
+
+  /** See {@link RaftNode#scrub}. */
+  CompletionStage<ScrubReport> scrub() {
+    RocksDbStore store = lifecycle.store();
+    return store == null
+        ? CompletableFuture.failedStage(
+            new IllegalStateException("node " + settings.self() + " has not been started"))
+        : store.scrub();
+  }
+
+  /** See {@link RaftNode#health}. */
+  CompletionStage<NodeHealth> health() {
+    Optional<NodeHealth> notRunning = Health.unlessRunning(system, state);
+    if (notRunning.isPresent()) {
+      return CompletableFuture.completedStage(notRunning.get());
+    }
+    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
+        .handle(
+            (statuses, failure) -> {
+              List<String> problems =
+                  failure == null
+                      ? Health.problems(
+                          statuses,
+                          StartProgress.of(system),
+                          lifecycle.partitionSettings().snapshots().directory(),
+                          Health.byTheMap(state, placement::nextChange),
+                          lifecycle.store())
+                      : List.of("a replica did not say how it is: " + failure);
+              return new NodeHealth(true, problems.isEmpty(), problems);
+            });
+  }
+}

@@ -1,0 +1,41 @@
+package org.raftactors.cluster;
+
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.RaftStreams;
+import org.raftactors.cluster.client.ApplicationRoutes;
+import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.NodeRoutes;
+
+/** Makes the clients and streams of a node, for its main application and for named ones. */
+record NodeClients(
+    ActorSystem<?> system,
+    NodeSettings settings,
+    ClientHost host,
+    NodeRoutes routes,
+    NodeLifecycle lifecycle) {
+
+  <C, Q, R> RaftClient<C, Q, R> of(RaftApplication<C, Q, R> application) {
+    return new RaftClient<>(host, engine(routes.forClients()), application.codecs());
+  }
+
+  <C, Q, R> RaftClient<C, Q, R> of(NamedApplication<C, Q, R> named) {
+    ApplicationRoutes own = new ApplicationRoutes(routes.forClients(), named.name());
+    return new RaftClient<>(
+        new ApplicationHost(host, own), engine(own), named.application().codecs());
+  }
+
+  private ClientEngine engine(Routes ways) {
+    ClientEngine engine =
+        new ClientEngine(
+            system, settings.client(), ways, lifecycle.partitionSettings().core().maxEntryBytes());
+    lifecycle.closeWithNode(engine);
+    return engine;
+  }
+
+  <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application, Optional<String> name) {
+    return ApplicationHost.streams(host, application.codecs().command(), name);
+  }
+}
