@@ -25,6 +25,7 @@ class NodeSimulationTest {
   private static final int SCHEDULES =
       Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 7 : 1);
   private static final String STEPS = System.getProperty("nodes.steps");
+  private static final String WITH = System.getProperty("nodes.with", ".*");
   private static final boolean SHRINKS =
       Boolean.parseBoolean(System.getProperty("nodes.shrink", String.valueOf(STEPS == null)));
 
@@ -35,6 +36,10 @@ class NodeSimulationTest {
     Path journal = Files.writeString(output("schedules-from-" + FIRST_SEED + ".txt"), "");
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
       Schedule schedule = chosenSteps(Run.draw(seed));
+      if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
+          && STEPS == null) {
+        continue;
+      }
       Run.Outcome outcome = Run.of(schedule);
       outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
       String verdict = "nothing found";

@@ -17,9 +17,12 @@ class OperatorRulesTest {
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
               "java..",
+              "com.typesafe.config",
               "org.jspecify..",
               "org.raftactors",
+              "org.raftactors.backup",
               "org.raftactors.cluster",
+              "org.raftactors.cluster.recovery",
               "org.raftactors.cluster.nodesim..",
               "org.raftactors.testkit.actors");
 }

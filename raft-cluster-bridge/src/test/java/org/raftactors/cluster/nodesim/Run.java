@@ -12,13 +12,16 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
-import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Convergence;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
-import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.losses.AddressFault;
+import org.raftactors.cluster.nodesim.losses.Aftermath;
+import org.raftactors.cluster.nodesim.losses.Clusters;
+import org.raftactors.cluster.nodesim.losses.LossFault;
+import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.operator.Operator;
@@ -39,6 +42,8 @@ final class Run {
               ProcessFault.values(),
               NetworkFault.values(),
               DiskFault.values(),
+              AddressFault.values(),
+              LossFault.first(),
               BackupAction.values())
           .flatMap(Stream::of)
           .toList();
@@ -49,25 +54,22 @@ final class Run {
   private final World world;
   private final Schedule schedule;
   private final Site site;
-  private final Linearizability linearizability;
-  private final Clients clients;
-  private final Progress progress;
+  private final Clusters clusters = new Clusters();
+  private Progress progress;
 
   private Run(World world, Schedule schedule) {
     this.world = world;
     this.schedule = schedule;
-    Chronicle chronicle = new Chronicle(world);
-    this.site = new Site(world, schedule.shape(), chronicle::observer);
-    this.linearizability = new Linearizability(world, chronicle);
-    this.clients = new Clients(site, chronicle, linearizability);
-    this.progress = new Progress(site, Clients.KEYS, this::writeAndRead);
+    this.site = new Site(world, schedule.shape(), clusters::observer);
+    clusters.begin(site);
+    judgeProgressAnew();
     var unused = new Exits(site);
     var unusedCopies = new Copies(site, Clients.KEYS);
   }
 
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
-    return Operator.addTo(Schedule.draw(seed, ACTIONS));
+    return Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
   }
 
   static Outcome of(Schedule schedule) {
@@ -95,30 +97,55 @@ final class Run {
       awaitStarts();
     }
     Storm storm = new Storm(site, schedule);
+    Losses losses = new Losses(site, storm);
     for (int round = 0; round < schedule.rounds(); round++) {
-      clients.load(true);
+      clusters.load(true);
       storm.rage(round);
-      clients.load(false);
+      clusters.load(false);
       progress.demandAlsoAfterARestart(round);
       new Plans(site).demandTheirEnd();
+      if (losses.rebuildIfStruck()) {
+        judgeProgressAnew();
+      }
     }
     storm.heal();
+    if (losses.replaceTheLost()) {
+      judgeProgressAnew();
+    }
     awaitStarts();
     progress.demand();
     new Plans(site).demandTheirEnd();
     new Convergence(site).demand();
-    clients.finish();
+    clusters.clients().finish();
+    losses.finish();
     readEverything();
-    linearizability.check();
+    clusters.checkLinearizability();
     world.runFor(Duration.ZERO);
+  }
+
+  /** The judge remembers the partitions of one cluster, so each cluster gets its own judge. */
+  private void judgeProgressAnew() {
+    progress = new Progress(site, Clients.KEYS, this::writeAndRead);
   }
 
   private void awaitStarts() {
     for (Machine machine : site.machines()) {
-      if (!world.runUntil(() -> !machine.isWanted() || isStarted(machine), Progress.PATIENCE)) {
+      if (!world.runUntil(() -> !machine.isWanted() || isStarted(machine), Progress.PATIENCE)
+          && !givesUpReplacing(machine)) {
         world.fail("progress", machine + " does not start, although there is no fault");
       }
     }
+  }
+
+  /** nodes.md: a node is not taken in while the node that it is to replace is heard. */
+  private boolean givesUpReplacing(Machine joiner) {
+    Object replaced = joiner.settings().get("raft-actors.node.replaces");
+    if (site.logs().hasHadLogs(joiner)
+        || site.serving().stream().noneMatch(each -> each.nodeId().equals(replaced))) {
+      return false;
+    }
+    joiner.retire();
+    return true;
   }
 
   private static boolean isStarted(Machine machine) {
@@ -132,7 +159,8 @@ final class Run {
       boolean answered = false;
       while (!answered && world.now() < end) {
         awaitStarts();
-        var read = clients.read(site.serving().get(0).process(), key, ReadLevel.LINEARIZABLE);
+        var read =
+            clusters.clients().read(site.serving().get(0).process(), key, ReadLevel.LINEARIZABLE);
         answered = world.runUntil(read::isDone, Duration.ofSeconds(10)) && read.join();
       }
       if (!answered) {
@@ -142,6 +170,7 @@ final class Run {
   }
 
   private CompletableFuture<Boolean> writeAndRead(NodeProcess at, String key) {
+    Clients clients = clusters.clients();
     return clients
         .write(at, key)
         .thenCompose(

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ final class Backups {
   private static final Duration WITHIN = Duration.ofSeconds(20);
 
   private final Calls calls;
+  private final List<Backup> finishedBackups = new ArrayList<>();
   private boolean used;
 
   Backups(Calls calls) {
@@ -41,6 +43,10 @@ final class Backups {
         bytes ->
             finished.complete(check("the backup through " + at.process(), bytes, acknowledged)));
     return finished;
+  }
+
+  List<Backup> finished() {
+    return List.copyOf(finishedBackups);
   }
 
   /** Demands a finished backup, if the run has taken backups. The cluster must have healed. */
@@ -84,6 +90,7 @@ final class Backups {
       return false;
     }
     calls.world.count("backup finished");
+    finishedBackups.add(new Backup(bytes, values));
     for (String entry : acknowledged) {
       String result = calls.chronicle.resultOf(entry);
       if (values.values().stream().noneMatch(value -> value.startsWith(result))) {

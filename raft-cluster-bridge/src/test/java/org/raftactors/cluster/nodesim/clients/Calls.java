@@ -30,25 +30,29 @@ final class Calls {
   final Chronicle chronicle;
   final Linearizability linearizability;
   final RandomGenerator random;
-  private final Site site;
+  private final Supplier<List<Machine>> nodes;
   private int entries;
 
-  Calls(Site site, Chronicle chronicle, Linearizability linearizability) {
-    this.site = site;
+  Calls(
+      Site site,
+      Chronicle chronicle,
+      Linearizability linearizability,
+      Supplier<List<Machine>> nodes) {
+    this.nodes = nodes;
     this.world = site.world();
     this.chronicle = chronicle;
     this.linearizability = linearizability;
-    this.random = world.random("clients");
+    this.random = world.random("clients of " + chronicle.cluster());
   }
 
   /** Returns an entry that no command has had yet. */
   String newEntry() {
-    return "a" + ++entries;
+    return chronicle.cluster() + ++entries;
   }
 
   /** Draws one of the nodes that serve, or returns null if no node serves. */
   @Nullable NodeProcess anyNode() {
-    List<Machine> serving = site.serving();
+    List<Machine> serving = nodes.get();
     return serving.isEmpty() ? null : serving.get(random.nextInt(serving.size())).process();
   }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.raftactors.ProposalResult;
@@ -20,6 +21,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
+import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -50,8 +52,13 @@ public final class Clients {
   private final List<Projection> projections = new ArrayList<>();
   private boolean loading;
 
-  public Clients(Site site, Chronicle chronicle, Linearizability linearizability) {
-    this.calls = new Calls(site, chronicle, linearizability);
+  /** Creates the clients of one cluster, whose serving machines the supplier lists. */
+  public Clients(
+      Site site,
+      Chronicle chronicle,
+      Linearizability linearizability,
+      Supplier<List<Machine>> nodes) {
+    this.calls = new Calls(site, chronicle, linearizability, nodes);
     this.world = site.world();
     this.chronicle = chronicle;
     this.linearizability = linearizability;
@@ -61,7 +68,6 @@ public final class Clients {
     this.timers = new Timers(calls);
     this.partitions = new PartitionReads(calls);
     this.backups = new Backups(calls);
-    site.addPart(Backups.class, backups);
     for (int left = random.nextInt(3); left > 0; left--) {
       projections.add(new Projection(calls, partitions, anyKey()));
     }
@@ -73,6 +79,15 @@ public final class Clients {
     timers.finish();
     projections.forEach(Projection::finish);
     backups.finish();
+  }
+
+  Backups backups() {
+    return backups;
+  }
+
+  /** Returns the backups of this cluster in the order in which they were finished. */
+  public List<Backup> finishedBackups() {
+    return backups.finished();
   }
 
   /** Starts or stops the random requests. */

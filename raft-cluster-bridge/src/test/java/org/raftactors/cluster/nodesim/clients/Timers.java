@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -30,7 +31,7 @@ final class Timers {
   }
 
   void set(NodeProcess at, String key) {
-    String entry = calls.newEntry();
+    String entry = calls.newEntry() + ClusterHistory.TIMER;
     // The time of the log is the base, because the clock of a machine may be a day ahead.
     Instant due =
         calls.chronicle.lastTimeOf(key).plusMillis(calls.random.nextLong(LONGEST.toMillis()));

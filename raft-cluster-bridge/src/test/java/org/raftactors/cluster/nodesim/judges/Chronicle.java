@@ -21,6 +21,7 @@ import org.raftactors.cluster.nodesim.process.World;
 public final class Chronicle {
 
   private final World world;
+  private final String cluster;
   private final Map<String, String> values = new TreeMap<>();
   private final Map<String, String> results = new TreeMap<>();
   private final Set<String> rejected = new HashSet<>();
@@ -28,8 +29,27 @@ public final class Chronicle {
   private final Map<String, String> forbidden = new HashMap<>();
   private final Map<String, Instant> times = new HashMap<>();
 
-  public Chronicle(World world) {
+  public Chronicle(World world, String cluster) {
     this.world = world;
+    this.cluster = cluster;
+  }
+
+  /** Returns the name of the cluster, with which each of its entries begins. */
+  public String cluster() {
+    return cluster;
+  }
+
+  /** Gives a key the value that a recovery or a backup begins with. */
+  void inherit(String key, String value) {
+    for (String entry : value.strip().split(" ", -1)) {
+      values.put(key, Ledger.append(value(key), entry));
+      results.put(entry, value(key));
+      acknowledged.add(entry);
+    }
+  }
+
+  boolean isRejected(String entry) {
+    return rejected.contains(entry) || forbidden.containsKey(entry);
   }
 
   /** Returns the observer for the state machines of a machine. */
@@ -67,7 +87,7 @@ public final class Chronicle {
     values.put(key, value);
   }
 
-  private static String lastEntry(String value) {
+  static String lastEntry(String value) {
     return value.substring(value.lastIndexOf(' ', value.length() - 2) + 1).strip();
   }
 

@@ -28,8 +28,8 @@ public final class Exits {
   }
 
   private void exited(Machine.Exit exit) {
-    if (exit.requested()) {
-      return;
+    if (exit.requested() || !site.machines().contains(exit.machine())) {
+      return; // The nodes of other clusters have their own judges.
     }
     site.world().count("exit with " + exit.code());
     if (exit.code() == Machine.RESTART_CODE && exit.reason().contains("another Pekko cluster")) {

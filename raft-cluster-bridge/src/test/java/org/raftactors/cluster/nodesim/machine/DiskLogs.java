@@ -32,6 +32,7 @@ public final class DiskLogs {
     private final String persistenceId;
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
     private long commitHint;
+    private long lastIndex;
     private boolean deleted;
     private boolean lost;
 
@@ -42,6 +43,10 @@ public final class DiskLogs {
 
     public Machine machine() {
       return machine;
+    }
+
+    public long lastIndex() {
+      return lastIndex;
     }
 
     /** Tells whether the replica has ended, and its entries have been deleted. */
@@ -219,6 +224,7 @@ public final class DiskLogs {
       partition.votersByGeneration.merge(
           each.fence().generation(), each.voters().size(), Math::max);
     }
+    log.lastIndex = event.lastIndex();
     log.commitHint = Math.max(base, event.commitHint());
     Configuration committed = log.configurations.floorEntry(log.commitHint).getValue();
     if (log.commitHint > partition.commitIndex && !committed.voters().isEmpty()) {

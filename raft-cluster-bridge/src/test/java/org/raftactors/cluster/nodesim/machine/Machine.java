@@ -54,6 +54,8 @@ public final class Machine {
   private boolean wanted;
   private boolean lostDisk;
   private boolean retired;
+  private int holds;
+  private boolean startsWhenReleased;
 
   /** Creates a machine on which no node runs yet. The host is a literal IP address. */
   public Machine(
@@ -139,11 +141,12 @@ public final class Machine {
 
   /** Starts the node. If its last process is still stopping, the start follows the end. */
   public void start() {
-    wanted = !retired;
+    startsWhenReleased = holds > 0;
+    wanted = !retired && holds == 0;
     if (wanted && process() == null) {
       FileSystem files = disk.newProcess();
       Address address = new Address("pekko", SYSTEM_NAME, host, PORT);
-      process = new NodeProcess(this, network, name + "#" + ++starts, files, address);
+      process = new NodeProcess(this, network, nextProcessName(), files, address);
       world.trace().add(process.process().name(), "starts at " + host);
     }
   }
@@ -216,6 +219,34 @@ public final class Machine {
 
   public boolean isRetired() {
     return retired;
+  }
+
+  /** Starts a retired machine after all. */
+  public void comeBack() {
+    retired = false;
+    start();
+  }
+
+  /** Kills the process, and defers all starts until {@link #release}. */
+  public void hold() {
+    startsWhenReleased |= wanted;
+    holds++;
+    kill();
+  }
+
+  /** Ends one {@link #hold}. The node starts if it was running then, or has been started since. */
+  public void release() {
+    if (--holds == 0 && startsWhenReleased) {
+      start();
+    }
+  }
+
+  World world() {
+    return world;
+  }
+
+  String nextProcessName() {
+    return name + "#" + ++starts;
   }
 
   Ledger.Observer observer() {

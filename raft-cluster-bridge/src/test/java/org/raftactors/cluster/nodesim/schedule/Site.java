@@ -47,6 +47,7 @@ public final class Site {
   private final Map<String, Set<Mark>> marks = new HashMap<>();
   private final DiskLogs logs = new DiskLogs();
   private int fewestVoters;
+  private int added;
 
   /**
    * Creates a site without machines.
@@ -73,7 +74,7 @@ public final class Site {
 
   /** Adds a machine with a new address and a new node id. Its node is not started. */
   public Machine addMachine() {
-    int number = machines.size() + 1;
+    int number = ++added;
     String name = "n" + number;
     Machine machine = new Machine(network, stores, name, "10.0.0." + number, observers.apply(name));
     machine.settings().putAll(shape.settings());

@@ -25,7 +25,13 @@ public enum Trigger {
   COPYING(knows(PartitionPlan.Stage.COPYING)),
   ABSORBING(knows(PartitionPlan.Stage.ABSORBING)),
   FINISHING(knows(PartitionPlan.Stage.FINISHING)),
-  GIVING_UP(knows(PartitionPlan.Stage.GIVING_UP));
+  GIVING_UP(knows(PartitionPlan.Stage.GIVING_UP)),
+  /** A split has ended, and the node has not begun its log of the child. */
+  LACKS_A_LOG(Moments::lacksALog),
+  /** The node has the only voter of a recovered partition. */
+  RECOVERED_ALONE((site, machine) -> !Moments.recoveredAloneOn(site, machine).isEmpty()),
+  /** The same, while a new replica has only a part of the recovered log. */
+  GROWING_BACK(Moments::growsBackFrom);
 
   @SuppressWarnings("ImmutableEnumChecker") // The conditions have no state.
   private final BiPredicate<Site, Machine> condition;

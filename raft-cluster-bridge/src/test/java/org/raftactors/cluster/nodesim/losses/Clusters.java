@@ -1,0 +1,111 @@
+package org.raftactors.cluster.nodesim.losses;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.judges.ClusterHistory;
+import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/**
+ * All clusters of a run, each with its history and its clients. The machines that the site lists
+ * belong to the current cluster. All other machines are outsiders: they belong to a second cluster,
+ * or to a cluster that a recovery or a restore has replaced.
+ */
+public final class Clusters {
+
+  private record Outsider(Machine machine, ClusterHistory cluster) {}
+
+  private record Cluster(ClusterHistory history, Clients clients) {}
+
+  private final List<Cluster> all = new ArrayList<>();
+  private final Map<String, Outsider> outsiders = new TreeMap<>();
+  private Site site;
+  private Cluster current;
+  private boolean loading;
+
+  /** Begins the first cluster of a site whose state machines report to {@link #observer}. */
+  public void begin(Site site) {
+    this.site = site;
+    site.addPart(Clusters.class, this);
+    goOnWith(add(null));
+  }
+
+  /** Returns the observer for the state machines of a machine, whichever cluster it belongs to. */
+  public Ledger.Observer observer(String machine) {
+    return new Ledger.Observer() {
+      @Override
+      public void applied(PartitionId partition, ApplyContext context, String key, String value) {
+        of(machine).applied(machine, partition, context, key, value);
+      }
+
+      @Override
+      public void restored(PartitionId partition, String key, String value) {
+        of(machine).restored(machine, partition, key, value);
+      }
+    };
+  }
+
+  /** Returns the clients of the current cluster. */
+  public Clients clients() {
+    return current.clients;
+  }
+
+  /** Starts or stops the random requests in all clusters. */
+  public void load(boolean on) {
+    loading = on;
+    all.forEach(each -> each.clients.load(on));
+  }
+
+  public void checkLinearizability() {
+    all.forEach(each -> each.history.linearizability().check());
+  }
+
+  ClusterHistory current() {
+    return current.history;
+  }
+
+  ClusterHistory of(String machine) {
+    Outsider outsider = outsiders.get(machine);
+    return outsider == null ? current.history : outsider.cluster;
+  }
+
+  /** Adds a cluster that has no machines yet. */
+  ClusterHistory add(@Nullable ClusterHistory parent) {
+    String name = String.valueOf((char) ('a' + all.size()));
+    ClusterHistory history = new ClusterHistory(site.world(), name, parent);
+    Clients clients =
+        new Clients(site, history.chronicle(), history.linearizability(), () -> serving(history));
+    clients.load(loading);
+    all.add(new Cluster(history, clients));
+    return history;
+  }
+
+  /** Gives the machines that the site lists to another cluster. */
+  void goOnWith(ClusterHistory history) {
+    current = all.stream().filter(each -> each.history == history).findAny().orElseThrow();
+    site.addPart(Clients.class, current.clients);
+  }
+
+  /** Makes a machine an outsider. */
+  void exclude(Machine machine, ClusterHistory cluster) {
+    site.machines().remove(machine);
+    outsiders.put(machine.name(), new Outsider(machine, cluster));
+  }
+
+  private List<Machine> serving(ClusterHistory cluster) {
+    return cluster == current.history
+        ? site.serving()
+        : outsiders.values().stream()
+            .filter(each -> each.cluster == cluster)
+            .map(Outsider::machine)
+            .filter(each -> each.isUp() && each.process().isStarted())
+            .toList();
+  }
+}

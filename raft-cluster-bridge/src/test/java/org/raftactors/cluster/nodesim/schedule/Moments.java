@@ -1,0 +1,54 @@
+package org.raftactors.cluster.nodesim.schedule;
+
+import java.util.List;
+import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.nodesim.machine.DiskLogs;
+import org.raftactors.cluster.nodesim.machine.Machine;
+
+/** The conditions of the triggers that aim at recoveries. */
+final class Moments {
+
+  private Moments() {}
+
+  /** Tells whether a node lists a replica for itself whose log it has not begun. */
+  static boolean lacksALog(Site site, Machine machine) {
+    if (!serves(machine)) {
+      return false;
+    }
+    RaftCluster cluster = machine.process().node().cluster();
+    return cluster.partitions().list().stream()
+        .filter(each -> each.generation() > 1 && each.plan().isEmpty())
+        .filter(
+            each ->
+                each.replicas().stream().anyMatch(r -> r.node().value().equals(machine.nodeId())))
+        .map(each -> site.logs().of(cluster.id().orElse(""), each.id()))
+        .anyMatch(each -> each.logs().values().stream().noneMatch(log -> log.machine() == machine));
+  }
+
+  /** Returns the partitions of a recovered cluster whose only committed voter is on a machine. */
+  static List<DiskLogs.Partition> recoveredAloneOn(Site site, Machine machine) {
+    String cluster = serves(machine) ? machine.process().node().cluster().id().orElse("") : "";
+    if (!cluster.startsWith("recovered-")) {
+      return List.of();
+    }
+    return site.logs().of(cluster).stream()
+        .filter(each -> each.id().value() > 0 && !each.configurations().isEmpty())
+        .filter(
+            each -> each.machinesOf(each.configurations().get(0).voters()).equals(List.of(machine)))
+        .toList();
+  }
+
+  /** Tells whether another machine has received only a part of such a partition's log. */
+  static boolean growsBackFrom(Site site, Machine machine) {
+    return recoveredAloneOn(site, machine).stream()
+        .anyMatch(
+            each ->
+                each.logs().values().stream()
+                    .filter(log -> log.machine() != machine && log.lastIndex() > 0)
+                    .anyMatch(log -> log.lastIndex() < each.commitIndexOn(machine)));
+  }
+
+  private static boolean serves(Machine machine) {
+    return machine.isUp() && machine.process().isStarted();
+  }
+}
