@@ -57,10 +57,7 @@ public interface StateMachine<C, Q, R> {
    *   <li>A small state is copied, or turned into bytes with {@link SnapshotView#of}.
    *   <li>A state in immutable (persistent) collections is handed over as it is: take the
    *       reference.
-   *   <li>A large state in ordinary collections is frozen: from now on until {@link
-   *       SnapshotView#close}, changes go into a second, small collection in front of it, where
-   *       they are looked up first; afterwards they are moved over, a few with each command. The
-   *       example {@code FrozenMap} of the key-value service does that.
+   *   <li>A large state in a {@link FrozenMap} is frozen until {@link SnapshotView#close}.
    *   <li>A state in storage of its own uses what that storage offers, such as a checkpoint or a
    *       read transaction.
    * </ul>

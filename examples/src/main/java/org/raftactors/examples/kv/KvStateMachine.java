@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.ApplyContext;
+import org.raftactors.FrozenMap;
 import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
@@ -28,7 +29,7 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
 
   private static final int SNAPSHOT_VERSION = 1;
 
-  private final FrozenMap<String, Stored> store = new FrozenMap<>();
+  private final FrozenMap<String, Stored> store = FrozenMap.create();
   private final CRC32C crc = new CRC32C();
   private long lastIndex;
   private long commands;
@@ -146,8 +147,8 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
   @Override
   public SnapshotView snapshot() {
     // #snapshot
-    FrozenMap<String, Stored>.Frozen frozen = store.freeze();
-    long[] counters = {lastIndex, commands, history, frozen.size()};
+    FrozenMap.Frozen<String, Stored> frozen = store.freeze();
+    long[] counters = {lastIndex, commands, history, store.size()};
     return new SnapshotView() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
@@ -156,7 +157,7 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
         for (long counter : counters) {
           data.writeLong(counter);
         }
-        for (Map.Entry<String, Stored> entry : frozen.entries()) {
+        for (Map.Entry<String, Stored> entry : frozen.asMap().entrySet()) {
           write(data, entry.getKey().getBytes(StandardCharsets.UTF_8));
           write(data, entry.getValue().value().toArrayUnsafe());
           data.writeLong(entry.getValue().index());

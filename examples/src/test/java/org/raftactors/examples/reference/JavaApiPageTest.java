@@ -55,7 +55,7 @@ class JavaApiPageTest {
               "See [state machines](state-machine.md) and [snapshots](snapshots.md).",
               """
               StateMachine StateMachineFactory ApplyContext SnapshotView SnapshotReader PartitionId
-              KeySpace KeyRange
+              KeySpace KeyRange FrozenMap
               """),
           new Task(
               "Encode commands and results",

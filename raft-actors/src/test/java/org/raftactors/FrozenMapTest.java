@@ -1,0 +1,131 @@
+package org.raftactors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class FrozenMapTest {
+
+  /** A map beside its model, which is a {@link TreeMap} that is copied at each freeze. */
+  private static final class Modelled {
+    final Comparator<Integer> order;
+    final FrozenMap<Integer, Integer> map;
+    final TreeMap<Integer, Integer> model;
+    FrozenMap.@Nullable Frozen<Integer, Integer> frozen;
+    List<Map.Entry<Integer, Integer>> whenFrozen = List.of();
+
+    Modelled(Comparator<Integer> order) {
+      this.order = order;
+      this.map = FrozenMap.create(order);
+      this.model = new TreeMap<>(order);
+    }
+
+    void act(Random random, int value, Modelled other) {
+      int key = random.nextInt(60);
+      int drawn = random.nextInt(100);
+      if (drawn < 35) {
+        assertThat(map.put(key, value)).isEqualTo(model.put(key, value));
+      } else if (drawn < 55) {
+        assertThat(map.update(key, old -> old == null ? value : old + value))
+            .isEqualTo(model.merge(key, value, Integer::sum));
+      } else if (drawn < 85) {
+        assertThat(map.remove(key)).isEqualTo(model.remove(key));
+      } else if (drawn < 90) {
+        scan(key, random.nextInt(60));
+      } else if (drawn < 93) {
+        moveTo(other, each -> each % 3 == key % 3);
+      } else if (drawn < 96) {
+        freezeOrClose();
+      } else {
+        assertThat(map.get(key)).isEqualTo(model.get(key));
+      }
+    }
+
+    private void scan(int one, int another) {
+      int from = order.compare(one, another) < 0 ? one : another;
+      int to = one + another - from;
+      List<Map.Entry<Integer, Integer>> seen = new ArrayList<>();
+      map.forEach(from, to, (key, value) -> seen.add(Map.entry(key, value)));
+      assertThat(seen).isEqualTo(entries(model.subMap(from, to)));
+    }
+
+    private void moveTo(Modelled other, Predicate<Integer> moves) {
+      if (frozen != null) {
+        assertThatThrownBy(() -> map.moveTo(other.map, moves)).hasMessageContaining("frozen");
+        return;
+      }
+      map.moveTo(other.map, moves);
+      model.keySet().stream()
+          .filter(moves)
+          .toList()
+          .forEach(k -> other.model.put(k, model.remove(k)));
+    }
+
+    private void freezeOrClose() {
+      if (frozen == null) {
+        frozen = map.freeze();
+        whenFrozen = entries(model);
+      } else {
+        frozen.close();
+        frozen = null;
+      }
+    }
+
+    void check() {
+      List<Map.Entry<Integer, Integer>> seen = new ArrayList<>();
+      map.forEach((key, value) -> seen.add(Map.entry(key, value)));
+      assertThat(seen).isEqualTo(entries(model));
+      assertThat(map.size()).isEqualTo(model.size());
+      if (frozen != null) {
+        assertThat(entries(frozen.asMap())).isEqualTo(whenFrozen);
+      }
+    }
+
+    private static List<Map.Entry<Integer, Integer>> entries(SortedMap<Integer, Integer> map) {
+      return map.entrySet().stream()
+          .map(each -> Map.entry(each.getKey(), each.getValue()))
+          .toList();
+    }
+  }
+
+  @Test
+  void map_agreesWithItsModel_whileFrozenEntriesStay() {
+    for (long seed = 1; seed <= 10; seed++) {
+      Random random = new Random(seed);
+      List<Modelled> maps =
+          List.of(new Modelled(Comparator.naturalOrder()), new Modelled(Comparator.reverseOrder()));
+      for (int step = 0; step < 1_500; step++) {
+        int chosen = random.nextInt(2);
+        maps.get(chosen).act(random, step, maps.get(1 - chosen));
+        maps.forEach(Modelled::check);
+      }
+    }
+  }
+
+  @Test
+  @SuppressWarnings("NullAway")
+  void misuse_isRefused_withoutAChange() {
+    FrozenMap<String, String> map = FrozenMap.create();
+    map.put("a", "1");
+    assertThatThrownBy(() -> map.put("a", null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> map.update("a", old -> null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> map.moveTo(map, key -> true)).hasMessageContaining("cannot be moved");
+    FrozenMap.Frozen<String, String> frozen = map.freeze();
+    assertThatThrownBy(map::freeze).hasMessageContaining("still frozen");
+    assertThatThrownBy(() -> frozen.asMap().entrySet().iterator().next().setValue("2"))
+        .isInstanceOf(UnsupportedOperationException.class);
+    frozen.close();
+    assertThatThrownBy(frozen::asMap).hasMessageContaining("closed");
+    assertThat(map.freeze().asMap()).isEqualTo(Map.of("a", "1"));
+  }
+}
