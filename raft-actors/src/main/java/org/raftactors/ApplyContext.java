@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Log position, time and randomness of a command: the same on every replica. */
+/** Log position, keys, time and randomness of a command: the same on every replica. */
 public interface ApplyContext {
 
   /**
@@ -30,6 +30,20 @@ public interface ApplyContext {
    */
   default long generation() {
     return 1;
+  }
+
+  /**
+   * Tells whether the partition owns a key at this command. A command must touch only the state of
+   * keys that the partition owns, because requests for other keys never come here. The answer is
+   * the same on every replica and in every replay, and changes with splits and merges.
+   *
+   * <p>A partition that was created by name, and a partition of plain actors, owns every key.
+   *
+   * @param key as clients give it with their requests
+   * @return true if requests for the key go to this partition
+   */
+  default boolean owns(String key) {
+    return true;
   }
 
   /**

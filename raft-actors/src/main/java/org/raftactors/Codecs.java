@@ -1,7 +1,12 @@
 package org.raftactors;
 
+import java.util.Optional;
+import java.util.function.Function;
+import org.raftactors.codec.KeyedCodec;
+
 /**
- * The codecs of a state machine.
+ * The codecs of a state machine. They can also {@linkplain #withKeys(Function, Function) name the
+ * key} of each command and query, so that callers give no key.
  *
  * @param command for what goes into the log
  * @param query for what is read
@@ -10,4 +15,54 @@ package org.raftactors;
  * @param <Q> queries
  * @param <R> results
  */
-public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result) {}
+public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result) {
+
+  /**
+   * Names the key of each command and each query. Callers then need not give a key, and a client
+   * refuses a request that is given another key. The functions run on the caller's thread, and must
+   * give the same key for a value in every process and in every version of the application. Nothing
+   * that is stored or sent changes.
+   *
+   * @param keyOfCommand gives the key whose state a command touches
+   * @param keyOfQuery gives the key whose state a query reads
+   * @return codecs that write the same bytes, and know the keys
+   */
+  public Codecs<C, Q, R> withKeys(
+      Function<? super C, String> keyOfCommand, Function<? super Q, String> keyOfQuery) {
+    return new Codecs<>(
+        new KeyedCodec<>(command, keyOfCommand), new KeyedCodec<>(query, keyOfQuery), result);
+  }
+
+  /**
+   * Names the key of each command, for an application whose queries do not contain their keys. See
+   * {@link #withKeys(Function, Function)}.
+   *
+   * @param keyOfCommand gives the key whose state a command touches
+   * @return codecs that write the same bytes, and know the keys of commands
+   */
+  public Codecs<C, Q, R> withKeys(Function<? super C, String> keyOfCommand) {
+    return new Codecs<>(new KeyedCodec<>(command, keyOfCommand), query, result);
+  }
+
+  /**
+   * Finds the key of a command.
+   *
+   * @param value a command
+   * @return empty if these codecs do not know the keys of commands
+   * @throws IllegalArgumentException if the key function returns null
+   */
+  public Optional<String> keyOfCommand(C value) {
+    return KeyedCodec.keyOf(command, value);
+  }
+
+  /**
+   * Finds the key of a query.
+   *
+   * @param value a query
+   * @return empty if these codecs do not know the keys of queries
+   * @throws IllegalArgumentException if the key function returns null
+   */
+  public Optional<String> keyOfQuery(Q value) {
+    return KeyedCodec.keyOf(query, value);
+  }
+}

@@ -1,5 +1,6 @@
 package org.raftactors;
 
+import org.raftactors.codec.KeyedCodec;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
@@ -98,7 +99,7 @@ public final class ReadBack {
    */
   private static <C> boolean isAnother(Codec<C> codec, C command, byte[] bytes, C read) {
     return read.equals(decode(codec, command, bytes))
-        && !(codec instanceof CborCodec<C> cbor && cbor.areSameInUtc(command, read));
+        && !(KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor && cbor.areSameInUtc(command, read));
   }
 
   private static String difference(Object command, Object read) {

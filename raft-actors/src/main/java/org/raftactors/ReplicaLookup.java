@@ -36,6 +36,16 @@ public interface ReplicaLookup {
   }
 
   /**
+   * Gives the keys that the partition was created with, which {@link ApplyContext#owns} uses until
+   * a split or merge changes them. It is the same for all replicas, and never changes.
+   *
+   * @return empty if the partition owns every key
+   */
+  default Optional<KeyRange> initialRange() {
+    return Optional.empty();
+  }
+
+  /**
    * Tells whether the replica stands in the very first election of its partition without waiting
    * for a timeout. Asked at each start, and without effect once the replica has seen an election.
    *

@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.time.Instant;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
@@ -15,16 +16,17 @@ public final class EntryContext implements ApplyContext {
 
   private final long partition;
   private final long generation;
+  private final Predicate<String> owned;
   private LogEntry entry;
 
   /**
-   * The context of a first entry.
+   * The context of a first entry, in a partition that owns every key.
    *
    * @param partition the partition
    * @param first the entry
    */
   public EntryContext(PartitionId partition, LogEntry first) {
-    this(partition, Fence.INITIAL.generation(), first);
+    this(partition, Fence.INITIAL.generation(), key -> true, first);
   }
 
   /**
@@ -32,9 +34,11 @@ public final class EntryContext implements ApplyContext {
    *
    * @param partition the partition
    * @param generation in force at the entry
+   * @param owned tells the keys of the partition in that generation
    * @param first the entry
    */
-  public EntryContext(PartitionId partition, long generation, LogEntry first) {
+  public EntryContext(PartitionId partition, long generation, Predicate<String> owned, LogEntry first) {
+    this.owned = owned;
     this.generation = generation;
     this.partition = partition.value();
     this.entry = first;
@@ -61,6 +65,11 @@ public final class EntryContext implements ApplyContext {
   }
 
   @Override
+  public boolean owns(String key) {
+    return owned.test(key);
+  }
+
+  @Override
   public Instant timestamp() {
     return Instant.ofEpochMilli(entry.timestampMillis());
   }
@@ -77,7 +86,7 @@ public final class EntryContext implements ApplyContext {
   /** The context of one command of a hosted entry. */
   public ApplyContext of(Body body, int place) {
     return new HostedContext(
-        entry, generation, body, place, place == 0 ? seed() : mix(seed() ^ place));
+        entry, generation, owned, body, place, place == 0 ? seed() : mix(seed() ^ place));
   }
 
   private long seed() {

@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
 import org.raftactors.core.hosted.Body;
@@ -13,11 +14,12 @@ import org.raftactors.core.log.LogEntry;
  *
  * @param entry the entry
  * @param generation in force there
+ * @param owned tells the keys of the partition there
  * @param body its commands
  * @param placeInEntry of the command, from 0
  * @param seed of its randomness, another for each command
  */
-record HostedContext(LogEntry entry, long generation, Body body, int placeInEntry, long seed)
+record HostedContext(LogEntry entry, long generation, Predicate<String> owned, Body body, int placeInEntry, long seed)
     implements ApplyContext {
 
   @Override
@@ -28,6 +30,11 @@ record HostedContext(LogEntry entry, long generation, Body body, int placeInEntr
   @Override
   public long term() {
     return entry.term();
+  }
+
+  @Override
+  public boolean owns(String key) {
+    return owned.test(key);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.raftactors.codec.KeyedCodec;
 import org.raftactors.core.log.LogEntry;
 
 /**
@@ -15,7 +16,7 @@ final class Undecodable extends Exception {
   Undecodable(ReplicaBlueprint<?, ?, ?> blueprint, LogEntry entry, Throwable cause) {
     super(
         "its codec "
-            + blueprint.codecs().command().getClass().getName()
+            + KeyedCodec.withoutKeys(blueprint.codecs().command()).getClass().getName()
             + " cannot read the command of "
             + entry.payload().length()
             + " bytes there: "

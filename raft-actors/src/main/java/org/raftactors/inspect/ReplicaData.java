@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.raftactors.Codec;
+import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
@@ -29,8 +31,18 @@ public final class ReplicaData {
   private final StoredLog log;
   private final ReadOnlySnapshots files;
   private final List<SnapshotInfo> snapshots;
+  private final Supplier<Optional<KeyRange>> initialRange;
+
+  private ReplicaData(ReplicaData other, Supplier<Optional<KeyRange>> initialRange) {
+    this.spec = other.spec;
+    this.log = other.log;
+    this.files = other.files;
+    this.snapshots = other.snapshots;
+    this.initialRange = initialRange;
+  }
 
   private ReplicaData(ReplicaSpec spec, StoredLog log, ReadOnlySnapshots files) throws IOException {
+    this.initialRange = Optional::empty;
     this.spec = spec;
     this.log = log;
     this.files = files;
@@ -72,6 +84,23 @@ public final class ReplicaData {
             spec,
             StoredLog.on(found.snapshots.get(0).header().base(), spec.partition(), journal),
             found.files);
+  }
+
+  /**
+   * Names the keys that the partition was created with, so that {@link
+   * org.raftactors.ApplyContext#owns} answers in {@link #asOf} as it did at the replica. The
+   * replicas of a node's data know their keys already.
+   *
+   * @param range gives what {@link org.raftactors.ReplicaLookup#initialRange} gave the replica; it
+   *     is called only if the state machine asks for a key
+   * @return the same data with that range
+   */
+  public ReplicaData withInitialRange(Supplier<Optional<KeyRange>> range) {
+    return new ReplicaData(this, range);
+  }
+
+  Optional<KeyRange> initialRange() {
+    return initialRange.get();
   }
 
   /** {@return its partition} */

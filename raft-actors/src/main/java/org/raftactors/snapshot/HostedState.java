@@ -2,6 +2,8 @@ package org.raftactors.snapshot;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
@@ -65,6 +67,21 @@ public final class HostedState {
   /** {@return the key range; empty if no split or merge has changed it} */
   public Optional<Span> range() {
     return Optional.ofNullable(range);
+  }
+
+  /**
+   * Tells which keys the partition owns until the next split or merge.
+   *
+   * @param initial gives the range that the partition was created with, which is empty for all
+   *     keys; called only if a key is tested, and no split or merge has changed the range
+   * @return a test that later changes of this state do not affect
+   */
+  public Predicate<String> ownedKeys(Supplier<Optional<KeyRange>> initial) {
+    Span present = range;
+    return key ->
+        present != null
+            ? KeyRange.of(present).contains(key)
+            : initial.get().map(keys -> keys.contains(key)).orElse(true);
   }
 
   /** {@return the fence at the last entry} */

@@ -271,7 +271,8 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
    * is applied once more, while the state is split and merged at random points and boundaries. Each
    * command goes to the part that owns its key, and must have the result that it had. Each part
    * must have the answers and the digest of an instance that has applied the commands of its keys
-   * alone.
+   * alone. {@link org.raftactors.ApplyContext#owns} tells the keys of the part there, and is true
+   * for all keys in the run itself.
    *
    * @param keyOfCommand gives the key that a command is proposed with
    * @param keyOfQuery gives the key that a query is read with
@@ -281,6 +282,24 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
       Function<? super C, String> keyOfCommand, Function<? super Q, String> keyOfQuery) {
     keys = new Plan.Keys<>(keyOfCommand, keyOfQuery);
     return this;
+  }
+
+  /**
+   * Does the same as {@link #splitsAndMerges(Function, Function)} with the keys that the codecs
+   * name. A run fails unless {@link Codecs#withKeys(Function, Function)} has named both kinds.
+   *
+   * @return this
+   */
+  public StateMachineSimulation<C, Q, R, M> splitsAndMerges() {
+    return splitsAndMerges(
+        command -> codecs.keyOfCommand(command).orElseThrow(StateMachineSimulation::withoutKeys),
+        query -> codecs.keyOfQuery(query).orElseThrow(StateMachineSimulation::withoutKeys));
+  }
+
+  private static IllegalStateException withoutKeys() {
+    return new IllegalStateException(
+        "splitsAndMerges() needs codecs that name the keys of commands and queries: call"
+            + " Codecs.withKeys, or give both functions to splitsAndMerges");
   }
 
   /**

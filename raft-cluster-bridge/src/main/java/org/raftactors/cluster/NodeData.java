@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -98,7 +100,7 @@ public final class NodeData implements AutoCloseable {
    * @throws IOException if they cannot be listed
    */
   public List<ReplicaData> replicas() throws IOException {
-    return files.replicas();
+    return files.replicas().stream().map(this::withKeys).toList();
   }
 
   /**
@@ -111,12 +113,25 @@ public final class NodeData implements AutoCloseable {
   public ReplicaData replica(PartitionId partition) throws IOException {
     return files
         .replica(partition)
+        .map(this::withKeys)
         .orElseThrow(
             () ->
                 new UnreadableDataException(
                     "%s holds no replica of partition %d"
                         .formatted(files.directory(), partition.value()),
                     null));
+  }
+
+  /** The range is read only when it is needed, so that a damaged map hinders nothing else. */
+  private ReplicaData withKeys(ReplicaData replica) {
+    return replica.withInitialRange(
+        () -> {
+          try {
+            return files.initialRange(replica.partition());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /**
@@ -148,13 +163,9 @@ public final class NodeData implements AutoCloseable {
    */
   public boolean holds(PartitionId partition, PastState<?, ?> state, String key)
       throws IOException {
-    KeySpace keys = new KeySpace(files.record().partitions());
-    return state
-        .range()
-        .map(range -> range.contains(key))
-        .orElse(
-            partition.value() > keys.partitions()
-                || keys.initialPartition(keys.position(key)).equals(partition));
+    Optional<KeyRange> range =
+        state.range().isPresent() ? state.range() : files.initialRange(partition);
+    return range.map(keys -> keys.contains(key)).orElse(partition.value() > 0);
   }
 
   /**

@@ -43,6 +43,11 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     }
 
     @Override
+    public boolean owns(String key) {
+      return context.owns(key);
+    }
+
+    @Override
     public Instant timestamp() {
       return context.timestamp();
     }

@@ -71,7 +71,7 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
   void apply(StateMachine<C, Q, R> part, KeyRange range, AppliedLog.Entry entry) {
     Keyed command = new Keyed(keyOf(entry), entry);
     applied.add(command);
-    String difference = difference(part, command);
+    String difference = difference(part, range, command);
     part.endBatch(entry.index());
     if (difference != null) {
       States.close(shareOf(range)); // the command itself may be to blame
@@ -79,9 +79,9 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
-  private @Nullable String difference(StateMachine<C, Q, R> machine, Keyed command) {
+  private @Nullable String difference(StateMachine<C, Q, R> machine, KeyRange range, Keyed command) {
     AppliedLog.Entry entry = command.entry();
-    byte[] result = states.resultOf(machine, entry);
+    byte[] result = states.resultOf(machine, range::contains, entry);
     return Arrays.equals(result, entry.result())
         ? null
         : "the command %s of key \"%s\" at index %d has the result %s instead of %s"
@@ -96,9 +96,12 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
   private M shareOf(KeyRange range) {
     M share = fresh();
     for (Keyed command : applied) {
-      String difference = range.contains(command.key()) ? difference(share, command) : null;
+      String difference = range.contains(command.key()) ? difference(share, range, command) : null;
       if (difference != null) {
-        violated("a result depends on the commands of other keys: without them, " + difference);
+        violated(
+            "a result depends on the commands of other keys: without them, "
+                + difference
+                + ". ApplyContext.owns is false for those keys in a part");
       }
     }
     if (!applied.isEmpty()) {

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
 import org.raftactors.Token;
@@ -13,6 +14,7 @@ import org.raftactors.actor.EntryContext;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.Fence;
 import org.raftactors.stream.LogFeed;
 
 /** Applies what the replicas have applied in other instances, and compares instances. */
@@ -99,6 +101,11 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   /** Applies an entry, and returns its encoded result. */
   byte[] resultOf(StateMachine<C, Q, R> machine, AppliedLog.Entry entry) {
+    return resultOf(machine, key -> true, entry);
+  }
+
+  /** Applies an entry in a partition that owns only some keys, and returns its encoded result. */
+  byte[] resultOf(StateMachine<C, Q, R> machine, Predicate<String> owned, AppliedLog.Entry entry) {
     byte[] bytes = entry.command();
     LogEntry logEntry =
         new LogEntry(
@@ -108,7 +115,7 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
             EntryKind.COMMAND,
             Payload.of(bytes));
     C command = plan.codecs().command().decode(bytes, 0, bytes.length);
-    R result = machine.apply(new EntryContext(PARTITION, logEntry), command);
+    R result = machine.apply(new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry), command);
     return plan.codecs().result().encode(result);
   }
 

@@ -31,6 +31,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Genesis;
+import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
@@ -310,6 +311,7 @@ public final class Hosting {
     ReplicaLookup lookup =
         refs.lookup(
             partition.id(),
+            InitialKeys.of(Objects.requireNonNull(cluster).partitions(), partition),
             isNewChild ? Optional.empty() : starts.defer(partition, spec, hasJournal),
             () -> sleepers.watch(partition.id()),
             new ReplicaReshapes(partition.id(), spec.self(), children, merges),

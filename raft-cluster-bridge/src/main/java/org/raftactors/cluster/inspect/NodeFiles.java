@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -26,6 +27,7 @@ import org.raftactors.cluster.rollback.NotesActor;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
@@ -168,6 +170,11 @@ public final class NodeFiles implements AutoCloseable {
           .close();
     }
     return Optional.ofNullable(map.get());
+  }
+
+  /** Returns the keys that a partition was created with, which are empty if it takes all keys. */
+  public Optional<KeyRange> initialRange(PartitionId partition) throws IOException {
+    return InitialKeys.of(record().partitions(), partition);
   }
 
   /**

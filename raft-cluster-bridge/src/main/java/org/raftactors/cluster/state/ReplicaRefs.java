@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.DeferredStart;
+import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
@@ -78,6 +79,7 @@ public final class ReplicaRefs {
   /** The surroundings of this node's replica of a partition. */
   public ReplicaLookup lookup(
       PartitionId partition,
+      Optional<KeyRange> initialRange,
       Optional<DeferredStart> start,
       Supplier<Optional<SleepWatch>> sleep,
       ReshapeWatch watch,
@@ -86,6 +88,11 @@ public final class ReplicaRefs {
       @Override
       public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
         return ReplicaRefs.this.find(partition, replica);
+      }
+
+      @Override
+      public Optional<KeyRange> initialRange() {
+        return initialRange;
       }
 
       @Override
