@@ -13,6 +13,17 @@ import org.raftactors.core.membership.ReplicaId;
 public sealed interface ProposalResult<R> {
 
   /**
+   * {@return this interface with its type argument, for {@code ActorContext.ask} and {@code
+   * messageAdapter}}
+   *
+   * @param <R> results of the state machine
+   */
+  @SuppressWarnings("unchecked") // a class literal cannot have a type argument
+  static <R> Class<ProposalResult<R>> messageClass() {
+    return (Class<ProposalResult<R>>) (Class<?>) ProposalResult.class;
+  }
+
+  /**
    * The command is durable on a majority and was applied.
    *
    * @param result result of the state machine

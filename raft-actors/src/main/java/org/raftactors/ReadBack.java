@@ -99,7 +99,8 @@ public final class ReadBack {
    */
   private static <C> boolean isAnother(Codec<C> codec, C command, byte[] bytes, C read) {
     return read.equals(decode(codec, command, bytes))
-        && !(KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor && cbor.areSameInUtc(command, read));
+        && !(KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor
+            && cbor.areSameInUtc(command, read));
   }
 
   private static String difference(Object command, Object read) {

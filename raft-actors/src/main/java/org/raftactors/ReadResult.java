@@ -13,6 +13,17 @@ import org.raftactors.core.membership.ReplicaId;
 public sealed interface ReadResult<R> {
 
   /**
+   * {@return this interface with its type argument, for {@code ActorContext.ask} and {@code
+   * messageAdapter}}
+   *
+   * @param <R> results of the state machine
+   */
+  @SuppressWarnings("unchecked") // a class literal cannot have a type argument
+  static <R> Class<ReadResult<R>> messageClass() {
+    return (Class<ReadResult<R>>) (Class<?>) ReadResult.class;
+  }
+
+  /**
    * The read was served at the demanded level.
    *
    * @param result answer of the state machine

@@ -334,6 +334,34 @@ public final class RejectCause {
           "The replica's codec cannot decode the query. The client belongs to another"
               + " application, or to a newer version of the application.");
 
+  /** A message has no key, or another key than the codecs name. */
+  public static final RejectCause WRONG_KEY =
+      lasting(
+          "wrong-key",
+          RejectReason.TOO_LARGE,
+          "The request has another key than Codecs.withKeys names, or neither names a key.");
+
+  /** The client's codec or key function has thrown an exception at a message. */
+  public static final RejectCause NOT_ENCODED =
+      lasting(
+          "not-encoded",
+          RejectReason.TOO_LARGE,
+          "The client's codec or key function failed. The client's log has the stack trace.");
+
+  /** The request id of a message was used for another command before. */
+  public static final RejectCause REQUEST_ID_REUSED =
+      lasting(
+          "request-id-reused",
+          RejectReason.TOO_LARGE,
+          "The request id was used for another command before.");
+
+  /** The client's codec cannot decode the answer to a read that was sent as a message. */
+  public static final RejectCause ANSWER_UNREADABLE =
+      lasting(
+          "answer-unreadable",
+          RejectReason.UNAVAILABLE,
+          "The client's codec cannot decode the answer. The client's log has the stack trace.");
+
   private final String code;
   private final RejectReason reason;
   private final boolean retryCanHelp;

@@ -37,7 +37,8 @@ public final class EntryContext implements ApplyContext {
    * @param owned tells the keys of the partition in that generation
    * @param first the entry
    */
-  public EntryContext(PartitionId partition, long generation, Predicate<String> owned, LogEntry first) {
+  public EntryContext(
+      PartitionId partition, long generation, Predicate<String> owned, LogEntry first) {
     this.owned = owned;
     this.generation = generation;
     this.partition = partition.value();

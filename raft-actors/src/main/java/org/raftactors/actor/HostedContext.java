@@ -19,7 +19,13 @@ import org.raftactors.core.log.LogEntry;
  * @param placeInEntry of the command, from 0
  * @param seed of its randomness, another for each command
  */
-record HostedContext(LogEntry entry, long generation, Predicate<String> owned, Body body, int placeInEntry, long seed)
+record HostedContext(
+    LogEntry entry,
+    long generation,
+    Predicate<String> owned,
+    Body body,
+    int placeInEntry,
+    long seed)
     implements ApplyContext {
 
   @Override

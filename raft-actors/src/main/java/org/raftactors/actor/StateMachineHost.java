@@ -218,7 +218,11 @@ final class StateMachineHost<C, Q, R> {
     }
     List<LogEntry> entries = batch.entries();
     EntryContext context =
-        new EntryContext(blueprint.spec().partition(), source.fence().generation(), hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange), entries.get(0));
+        new EntryContext(
+            blueprint.spec().partition(),
+            source.fence().generation(),
+            hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange),
+            entries.get(0));
     @Nullable Object[] results = new Object[entries.size()];
     int count = 0;
     try {

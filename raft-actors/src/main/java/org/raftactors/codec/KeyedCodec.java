@@ -7,8 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.Codec;
 
 /**
- * A codec that also knows the key of each value. It carries the application's key function to
- * every place that gets the codecs, and does not change the bytes.
+ * A codec that also knows the key of each value. It carries the application's key function to every
+ * place that gets the codecs, and does not change the bytes.
  *
  * @param plain encodes and decodes
  * @param keyOf gives the key of a value

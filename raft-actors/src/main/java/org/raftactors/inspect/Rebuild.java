@@ -139,7 +139,12 @@ final class Rebuild<C, Q, R> {
     for (int i = 0; i < body.commands().size(); i++) {
       Command bytes = body.commands().get(i);
       ApplyContext context =
-          new EntryContext(replica.partition(), hosted.fence().generation(), hosted.ownedKeys(replica::initialRange), entry).of(body, i);
+          new EntryContext(
+                  replica.partition(),
+                  hosted.fence().generation(),
+                  hosted.ownedKeys(replica::initialRange),
+                  entry)
+              .of(body, i);
       C command =
           call(
               "the codec cannot read",

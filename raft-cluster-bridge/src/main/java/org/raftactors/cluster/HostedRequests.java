@@ -25,6 +25,7 @@ import org.raftactors.core.hosted.HybridClock;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Turns the requests of sessions, ids, tickets and timers into hosted entries, and the answers into
@@ -103,28 +104,34 @@ final class HostedRequests<C, R> {
     return engine.exactlyOnce().deadline();
   }
 
+  ProcessEnvironment process() {
+    return engine.process();
+  }
+
   HostedSender newSession() {
     return engine.sender(gate, true);
   }
 
   CompletionStage<ProposalResult<R>> propose(
       HostedSender session, String key, C command, Duration within) {
-    return plain(session, key, body(command), within).thenApply(end -> outcome(end, this::result));
+    return plain(session, key, body(key, command), within)
+        .thenApply(end -> outcome(end, this::result));
   }
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id, Duration within) {
-    return once(key, body(command), id, within).thenApply(end -> outcome(end, this::result));
+    return once(key, body(key, command), id, within).thenApply(end -> outcome(end, this::result));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       HostedSender session, String key, List<? extends C> commands, Duration within) {
-    return plain(session, key, batch(commands), within)
+    return plain(session, key, batch(key, commands), within)
         .thenApply(end -> outcome(end, this::results));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       String key, List<? extends C> commands, RequestId id, Duration within) {
-    return once(key, batch(commands), id, within).thenApply(end -> outcome(end, this::results));
+    return once(key, batch(key, commands), id, within)
+        .thenApply(end -> outcome(end, this::results));
   }
 
   CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
@@ -138,7 +145,7 @@ final class HostedRequests<C, R> {
       throw new IllegalArgumentException(
           "time to live " + timeToLive + " must be from 1 ms to 365 days");
     }
-    Body body = body(command);
+    Body body = body(key, command);
     Id id =
         new Id(
             clock.next(engine.process().currentTimeMillis()),
@@ -181,7 +188,7 @@ final class HostedRequests<C, R> {
       throw new IllegalArgumentException("due time " + due + " must not be after " + LATEST_TIMER);
     }
     long millis = due.isBefore(Instant.EPOCH) ? 0 : due.plusNanos(999_999).toEpochMilli();
-    Body body = body(command);
+    Body body = body(key, command);
     Id timer = RequestId.hash(name);
     Id request = randomId();
     long keep = keepMillis(within);
@@ -251,15 +258,16 @@ final class HostedRequests<C, R> {
         sender, owned, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
   }
 
-  private Body body(C command) {
-    return Body.of(encoded(command));
+  private Body body(String key, C command) {
+    return Body.of(encoded(key, command));
   }
 
-  private Body batch(List<? extends C> commands) {
-    return Body.listOf(commands.stream().map(this::encoded).toList());
+  private Body batch(String key, List<? extends C> commands) {
+    return Body.listOf(commands.stream().map(command -> encoded(key, command)).toList());
   }
 
-  private Command encoded(C command) {
+  private Command encoded(String key, C command) {
+    RequestKeys.checkCommand(codecs, command, key, scope.keys());
     return Command.of(typeOf.apply(command), ReadBack.encode(codecs.command(), command));
   }
 

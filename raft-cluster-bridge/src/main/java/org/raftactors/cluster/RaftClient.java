@@ -4,21 +4,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
-import org.jspecify.annotations.Nullable;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codecs;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.system.MappedPartition;
 
 /**
  * Proposes commands to the partitions of their keys, and reads, from any node: it finds the leader,
@@ -41,7 +37,8 @@ import org.raftactors.cluster.system.MappedPartition;
  * release without them.
  *
  * <p><b>Commands</b> are read back before they are sent, on the calling thread: what no replica
- * could apply, is an {@link IllegalArgumentException}.
+ * could apply, is an {@link IllegalArgumentException}. So is a request under another key than
+ * {@link Codecs#withKeys} names, or without a key if the codecs name none.
  *
  * <p><b>Order.</b> The commands that one client proposes to one partition are applied in the order
  * in which {@code propose} was called, until a replica rejects one, as it does when leadership
@@ -74,39 +71,52 @@ public final class RaftClient<C, Q, R> {
   private static final Duration LONGEST = Duration.ofDays(1);
 
   private final ClientHost host;
-  private final ClientEngine engine;
-  private final Codecs<C, Q, R> codecs;
-
+  private final ActorSystem<?> system;
+  private final PlainRequests<C, Q, R> plain;
   private final HostedRequests<C, R> hosted;
   private final boolean typed;
-  private final Results<R> results;
-
-  /** The partition that gets all requests; null if they go by their keys. */
-  private final @Nullable MappedPartition named;
 
   RaftClient(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
     this.host = host;
-    this.engine = engine;
-    this.codecs = codecs;
+    this.system = engine.system();
+    this.plain = new PlainRequests<>(host, engine, codecs, null);
     this.hosted = new HostedRequests<>(engine, host, codecs);
     this.typed = false;
-    this.results = new Results<>(codecs.result());
-    this.named = null;
   }
 
   private RaftClient(
       RaftClient<C, Q, R> other,
+      PlainRequests<C, Q, R> plain,
       HostedRequests<C, R> hosted,
-      boolean typed,
-      @Nullable MappedPartition named) {
-
+      boolean typed) {
     this.host = other.host;
-    this.engine = other.engine;
-    this.codecs = other.codecs;
+    this.system = other.system;
+    this.plain = plain;
     this.hosted = hosted;
     this.typed = typed;
-    this.results = other.results;
-    this.named = named;
+  }
+
+  /** {@return this client as an actor reference for {@link RaftRequest}s; it starts no actor} */
+  public ActorRef<RaftRequest<C, Q, R>> ref() {
+    return RequestRef.of(system, this, null);
+  }
+
+  /**
+   * {@return this client as an actor reference whose requests all have the given deadline}
+   *
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   */
+  public ActorRef<RaftRequest<C, Q, R>> ref(Duration within) {
+    return RequestRef.of(system, this, checked(within));
+  }
+
+  /**
+   * {@return the outcome of a command that is proposed under the key that the codecs name}
+   *
+   * @param command the command, encoded on the calling thread
+   */
+  public CompletionStage<ProposalResult<R>> propose(C command) {
+    return propose(keys().ofCommand(command), command);
   }
 
   /**
@@ -129,22 +139,17 @@ public final class RaftClient<C, Q, R> {
    * @return the outcome
    */
   public CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
-    if (typed) {
-      return hosted.proposeTyped(key, command, within);
-    }
-    KeySpace keys = host.keys();
-    long position = named != null ? 0 : keys.position(key);
-    Optional<ProposalResult<R>> refusal =
-        engine.refusalWhileFull(named != null ? named.id() : engine.ownerOf(position));
-    if (refusal.isPresent()) {
-      return CompletableFuture.completedFuture(refusal.get());
-    }
-    byte[] bytes = ReadBack.encode(codecs.command(), command);
+    return typed ? hosted.proposeTyped(key, command, within) : plain.propose(key, command, within);
+  }
 
-    if (named != null) {
-      return engine.propose(named.id(), bytes, checked(within)).thenApply(results::decoded);
-    }
-    return engine.propose(keys, position, bytes, checked(within)).thenApply(results::decoded);
+  /**
+   * {@return the outcome of a command that is applied once for its id, under the codecs' key}
+   *
+   * @param command the command, encoded on the calling thread
+   * @param id names the request among those for its key
+   */
+  public CompletionStage<ProposalResult<R>> proposeOnce(C command, RequestId id) {
+    return propose(keys().ofCommand(command), command, id);
   }
 
   /**
@@ -229,12 +234,12 @@ public final class RaftClient<C, Q, R> {
    * @return a new session, which never fails with {@link SessionExpiredException}
    */
   public RaftSession<C, R> renewingSession() {
-    return new RaftSession<>(hosted, hosted.newSession().renewing());
+    return new RaftSession<>(hosted, keys(), hosted.newSession().renewing());
   }
 
   /** {@return a new session like {@link #renewingSession}, except that its expiry is final} */
   public RaftSession<C, R> session() {
-    return new RaftSession<>(hosted, hosted.newSession());
+    return new RaftSession<>(hosted, keys(), hosted.newSession());
   }
 
   /**
@@ -246,7 +251,7 @@ public final class RaftClient<C, Q, R> {
    */
   public RaftClient<C, Q, R> typed(Function<? super C, String> typeOf) {
     return new RaftClient<>(
-        this, hosted.typed(Objects.requireNonNull(typeOf, "typeOf")), true, named);
+        this, plain, hosted.typed(Objects.requireNonNull(typeOf, "typeOf")), true);
   }
 
   /**
@@ -258,12 +263,8 @@ public final class RaftClient<C, Q, R> {
    * @throws IllegalArgumentException if this node knows no such partition, or it has no name
    */
   public RaftClient<C, Q, R> forPartition(PartitionId partition) {
-    MappedPartition found = find(partition);
-    if (found.name().isEmpty()) {
-      throw new IllegalArgumentException(
-          "partition " + partition + " has no name: commands reach it by their keys only");
-    }
-    return new RaftClient<>(this, hosted.forPartition(partition), typed, found);
+    return new RaftClient<>(
+        this, plain.forPartition(partition), hosted.forPartition(partition), typed);
   }
 
   /**
@@ -396,6 +397,16 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
+   * {@return the answer to a query that is read under the key that the codecs name}
+   *
+   * @param query the query, encoded on the calling thread
+   * @param level required freshness of the answer
+   */
+  public CompletionStage<ReadResult<R>> read(Q query, ReadLevel level) {
+    return read(keys().ofQuery(query), query, level);
+  }
+
+  /**
    * Reads, with the deadline of {@code raft-actors.node.client.deadline}.
    *
    * @param key decides about the partition
@@ -418,13 +429,7 @@ public final class RaftClient<C, Q, R> {
    */
   public CompletionStage<ReadResult<R>> read(
       String key, Q query, ReadLevel level, Duration within) {
-    if (named != null) {
-      return read(named, query, level, within);
-    }
-    KeySpace keys = host.keys();
-    return engine
-        .read(keys, keys.position(key), codecs.query().encode(query), level, checked(within))
-        .thenApply(results::decoded);
+    return plain.read(key, query, level, within);
   }
 
   /**
@@ -441,23 +446,15 @@ public final class RaftClient<C, Q, R> {
    */
   public CompletionStage<ReadResult<R>> read(
       PartitionId partition, Q query, ReadLevel level, Duration within) {
-    return read(find(partition), query, level, within);
+    return plain.read(partition, query, level, within);
   }
 
-  private CompletionStage<ReadResult<R>> read(
-      MappedPartition partition, Q query, ReadLevel level, Duration within) {
-    return engine
-        .read(partition, codecs.query().encode(query), level, checked(within))
-        .thenApply(results::decoded);
+  RequestKeys<C, Q> keys() {
+    return plain.keys();
   }
 
-  private MappedPartition find(PartitionId partition) {
-    ApplicationHost.checkOwner(host.map(), partition, Optional.empty());
-    MappedPartition found = host.map().partitions().get(partition);
-    if (found == null) {
-      throw host.noSuchPartition(partition);
-    }
-    return found;
+  HostedRequests<C, R> hosted() {
+    return hosted;
   }
 
   static Duration checked(Duration within) {

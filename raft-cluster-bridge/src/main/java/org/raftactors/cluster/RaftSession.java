@@ -30,12 +30,25 @@ import org.raftactors.cluster.client.HostedSender;
  */
 public final class RaftSession<C, R> implements AutoCloseable {
   private final HostedRequests<C, R> hosted;
+  private final RequestKeys<C, ?> keyOf;
   private final HostedSender sender;
   private volatile boolean closed;
 
-  RaftSession(HostedRequests<C, R> hosted, HostedSender sender) {
+  RaftSession(HostedRequests<C, R> hosted, RequestKeys<C, ?> keyOf, HostedSender sender) {
+    this.keyOf = keyOf;
     this.hosted = hosted;
     this.sender = sender;
+  }
+
+  /**
+   * Proposes a command under the key that {@link org.raftactors.Codecs#withKeys} names, with the
+   * deadline of {@code raft-actors.node.client.exactly-once}.
+   *
+   * @param command the command, encoded on the calling thread
+   * @return the outcome
+   */
+  public CompletionStage<ProposalResult<R>> propose(C command) {
+    return propose(keyOf.ofCommand(command), command);
   }
 
   /**

@@ -79,7 +79,8 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
-  private @Nullable String difference(StateMachine<C, Q, R> machine, KeyRange range, Keyed command) {
+  private @Nullable String difference(
+      StateMachine<C, Q, R> machine, KeyRange range, Keyed command) {
     AppliedLog.Entry entry = command.entry();
     byte[] result = states.resultOf(machine, range::contains, entry);
     return Arrays.equals(result, entry.result())

@@ -115,7 +115,9 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
             EntryKind.COMMAND,
             Payload.of(bytes));
     C command = plan.codecs().command().decode(bytes, 0, bytes.length);
-    R result = machine.apply(new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry), command);
+    R result =
+        machine.apply(
+            new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry), command);
     return plan.codecs().result().encode(result);
   }
 

@@ -30,6 +30,7 @@ import org.raftactors.remoting.LargeMessages;
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
 public final class ClientEngine {
 
+  private final ActorSystem<?> system;
   private final ClientEnvironment environment;
   private final Routing routing;
   private final PendingRead.Client reading;
@@ -57,6 +58,7 @@ public final class ClientEngine {
   public ClientEngine(
       ActorSystem<?> system, ClientSettings settings, Routes routes, int maxRequestBytes) {
     ProcessEnvironment process = ProcessEnvironment.of(system);
+    this.system = system;
     this.environment =
         new ClientEnvironment(
             settings,
@@ -156,6 +158,11 @@ public final class ClientEngine {
       counters.count(result);
     }
     return result;
+  }
+
+  /** Returns the actor system in which this client runs. */
+  public ActorSystem<?> system() {
+    return system;
   }
 
   /** Returns the environment of the process in which this client runs. */

@@ -1,0 +1,109 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Codecs;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadBack;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.system.MappedPartition;
+
+/**
+ * Sends reads, and the proposals that need no session or id, and decodes their results. Arguments
+ * are checked and encoded on the calling thread. Used by many threads.
+ */
+final class PlainRequests<C, Q, R> {
+  private final ClientHost host;
+  private final ClientEngine engine;
+  private final Codecs<C, Q, R> codecs;
+  private final Results<R> results;
+  private final RequestKeys<C, Q> keys;
+
+  /** The partition that gets all requests; null if their keys select the partition. */
+  private final @Nullable MappedPartition named;
+
+  PlainRequests(
+      ClientHost host,
+      ClientEngine engine,
+      Codecs<C, Q, R> codecs,
+      @Nullable MappedPartition named) {
+    this.host = host;
+    this.engine = engine;
+    this.codecs = codecs;
+    this.results = new Results<>(codecs.result());
+    this.keys = new RequestKeys<>(codecs, named != null);
+    this.named = named;
+  }
+
+  /** Returns a view whose requests all go to a partition that was created by name. */
+  PlainRequests<C, Q, R> forPartition(PartitionId partition) {
+    MappedPartition found = find(partition);
+    if (found.name().isEmpty()) {
+      throw new IllegalArgumentException(
+          "partition " + partition + " has no name: commands reach it by their keys only");
+    }
+    return new PlainRequests<>(host, engine, codecs, found);
+  }
+
+  RequestKeys<C, Q> keys() {
+    return keys;
+  }
+
+  CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
+    RequestKeys.checkCommand(codecs, command, key, List.of());
+    KeySpace space = host.keys();
+    long position = named != null ? 0 : space.position(key);
+    Optional<ProposalResult<R>> refusal =
+        engine.refusalWhileFull(named != null ? named.id() : engine.ownerOf(position));
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(refusal.get());
+    }
+    byte[] bytes = ReadBack.encode(codecs.command(), command);
+    Duration deadline = RaftClient.checked(within);
+    if (named != null) {
+      return engine.propose(named.id(), bytes, deadline).thenApply(results::decoded);
+    }
+    return engine.propose(space, position, bytes, deadline).thenApply(results::decoded);
+  }
+
+  CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level, Duration within) {
+    keys.checkQuery(query, key);
+    if (named != null) {
+      return read(named, query, level, within);
+    }
+    KeySpace space = host.keys();
+    byte[] bytes = codecs.query().encode(query);
+    return engine
+        .read(space, space.position(key), bytes, level, RaftClient.checked(within))
+        .thenApply(results::decoded);
+  }
+
+  CompletionStage<ReadResult<R>> read(
+      PartitionId partition, Q query, ReadLevel level, Duration within) {
+    return read(find(partition), query, level, within);
+  }
+
+  private CompletionStage<ReadResult<R>> read(
+      MappedPartition partition, Q query, ReadLevel level, Duration within) {
+    return engine
+        .read(partition, codecs.query().encode(query), level, RaftClient.checked(within))
+        .thenApply(results::decoded);
+  }
+
+  private MappedPartition find(PartitionId partition) {
+    ApplicationHost.checkOwner(host.map(), partition, Optional.empty());
+    MappedPartition found = host.map().partitions().get(partition);
+    if (found == null) {
+      throw host.noSuchPartition(partition);
+    }
+    return found;
+  }
+}

@@ -1,0 +1,24 @@
+package org.raftactors.cluster;
+
+import org.raftactors.ProposalResult;
+
+/** Ends a {@link RaftFlow} at a command that was rejected, or whose outcome is unknown. */
+public final class ProposalFailedException extends RuntimeException {
+
+  private static final long serialVersionUID = 1L;
+
+  private final transient ProposalResult<?> outcome;
+
+  ProposalFailedException(ProposalResult<?> outcome) {
+    super(
+        "the flow has stopped at a command that ended as "
+            + outcome
+            + ". No later command for its key was sent");
+    this.outcome = outcome;
+  }
+
+  /** {@return the outcome of the command, which is {@code Rejected} or {@code Unknown}} */
+  public ProposalResult<?> outcome() {
+    return outcome;
+  }
+}

@@ -1,0 +1,188 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.Supervision;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.FlowWithContext;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Codecs;
+import org.raftactors.ProposalResult;
+import org.raftactors.ProposalResult.Committed;
+import org.raftactors.process.Stages;
+
+/**
+ * Makes Pekko Streams flows that propose commands with back-pressure. A flow emits the outcome of
+ * each command in the order of its input. The client's codecs must {@linkplain Codecs#withKeys name
+ * the keys}.
+ *
+ * <pre>{@code
+ * deposits.via(RaftFlow.of(client).commands()).runWith(Sink.ignore(), system);
+ * }</pre>
+ *
+ * <p><b>Order.</b> The commands of a key are applied once each, in their order, and without a gap.
+ * A command is sent only when the command before it for that key is committed, so one key gets one
+ * command for each round trip. Commands for different keys are in flight together. The flow retries
+ * a command across changes of the leader, splits and overload, and slows its source meanwhile.
+ *
+ * <p><b>Failure.</b> The stream fails with a {@link ProposalFailedException} at the first command
+ * that is rejected for good, or is not known to be committed by its deadline. An exception of a
+ * codec or a key function fails it in the same way. The outcomes of all earlier commands are
+ * emitted first, and no later command for that key is sent. Later commands for other keys may have
+ * been applied, so a stream that resumes from its last outcome needs {@link #commandsWithIds}.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+public final class RaftFlow<C, R> {
+
+  private static final int DEFAULT_IN_FLIGHT = 256;
+
+  private final RaftClient<C, ?, R> client;
+  private final int maxInFlight;
+  private final Duration within;
+
+  private RaftFlow(RaftClient<C, ?, R> client, int maxInFlight, Duration within) {
+    this.client = client;
+    this.maxInFlight = maxInFlight;
+    this.within = within;
+  }
+
+  /**
+   * Begins with 256 commands in flight, and the deadline of {@code
+   * raft-actors.node.client.exactly-once}.
+   *
+   * @param client proposes the commands
+   * @param <C> commands
+   * @param <R> results
+   * @return a maker of flows, which can be used any number of times
+   * @throws IllegalArgumentException if the client's codecs do not name the keys of commands
+   */
+  public static <C, R> RaftFlow<C, R> of(RaftClient<C, ?, R> client) {
+    client.keys().requireForCommands();
+    return new RaftFlow<>(client, DEFAULT_IN_FLIGHT, client.hosted().deadline());
+  }
+
+  /**
+   * {@return the same with another bound}
+   *
+   * @param commands the most commands that a stream has taken and not yet emitted; at least 1
+   */
+  public RaftFlow<C, R> withMaxInFlight(int commands) {
+    if (commands < 1) {
+      throw new IllegalArgumentException("maxInFlight = " + commands + ": must be at least 1");
+    }
+    return new RaftFlow<>(client, commands, within);
+  }
+
+  /**
+   * {@return the same with another deadline}
+   *
+   * @param deadline how long a command is retried from its first attempt on: more than zero; a day
+   *     at most counts
+   */
+  public RaftFlow<C, R> withDeadline(Duration deadline) {
+    return new RaftFlow<>(client, maxInFlight, RaftClient.checked(deadline));
+  }
+
+  /** {@return a flow from commands to their outcomes} */
+  public Flow<C, Committed<R>, NotUsed> commands() {
+    return Flow.<C>create()
+        .map(command -> Pair.create(command, NotUsed.getInstance()))
+        .via(this.<NotUsed>pairs(null))
+        .map(Pair::first);
+  }
+
+  /**
+   * {@return a flow that passes the context of each command on with its outcome}
+   *
+   * @param <X> contexts, such as the offsets of a message queue
+   */
+  public <X> FlowWithContext<C, X, Committed<R>, X, NotUsed> commandsWithContext() {
+    return FlowWithContext.fromPairs(this.<X>pairs(null));
+  }
+
+  /**
+   * {@return a flow with contexts that gives each command a request id} A command that an earlier
+   * stream has applied is not applied again, and gets its first result. That holds for {@code
+   * raft-actors.node.client.exactly-once.id-time-to-live}.
+   *
+   * @param idOf gives the same id whenever an element is read from its source again
+   * @param <X> contexts, such as the offsets of a message queue
+   */
+  public <X> FlowWithContext<C, X, Committed<R>, X, NotUsed> commandsWithIds(
+      BiFunction<? super C, ? super X, RequestId> idOf) {
+    return FlowWithContext.fromPairs(this.<X>pairs(Objects.requireNonNull(idOf, "idOf")));
+  }
+
+  private <X> Flow<Pair<C, X>, Pair<Committed<R>, X>, NotUsed> pairs(
+      @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
+    return Flow.fromMaterializer((materializer, attributes) -> this.<X>run(materializer, idOf))
+        .mapMaterializedValue(any -> NotUsed.getInstance());
+  }
+
+  private <X> Flow<Pair<C, X>, Pair<Committed<R>, X>, NotUsed> run(
+      Materializer materializer, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
+    OrderedProposals<R> proposals =
+        new OrderedProposals<>(
+            within, client.hosted().process()::nanoTime, (pause, retry) -> materializer.system().scheduler().scheduleOnce(pause, retry, materializer.executionContext()));
+    return Flow.<Pair<C, X>>create()
+        .mapAsync(maxInFlight, pair -> propose(proposals, pair, idOf))
+        .map(Supplier::get)
+        .watchTermination(
+            (none, ended) -> {
+              var unused = Stages.plain(ended).whenComplete((done, failure) -> proposals.stop());
+              return none;
+            })
+        // A stream that resumed after a failure would skip a command of its key.
+        .addAttributes(ActorAttributes.withSupervisionStrategy(error -> Supervision.stop()));
+  }
+
+  /** The stage never fails, since mapAsync would then drop the outcomes of earlier commands. */
+  private <X> CompletionStage<Supplier<Pair<Committed<R>, X>>> propose(
+      OrderedProposals<R> proposals,
+      Pair<C, X> pair,
+      @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
+    C command = pair.first();
+    return CompletableFuture.completedFuture(command)
+        .thenCompose(
+            any -> {
+              try {
+                String key = client.keys().ofCommand(command);
+                return proposals.propose(key, attempt(key, pair, idOf));
+              } catch (RuntimeException | Error e) {
+                proposals.takeNoMore(); // the command may belong to any key
+                throw e;
+              }
+            })
+        .handle(
+            (committed, failure) ->
+                () -> {
+                  if (failure != null) {
+                    throw Stages.cause(failure) instanceof RuntimeException unchecked
+                        ? unchecked
+                        : new IllegalStateException("the command was not proposed", failure);
+                  }
+                  return Pair.create(committed, pair.second());
+                });
+  }
+
+  private <X> Function<Duration, CompletionStage<ProposalResult<R>>> attempt(
+      String key, Pair<C, X> pair, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
+    C command = pair.first();
+    if (idOf == null) {
+      return left -> client.hosted().proposeTyped(key, command, left);
+    }
+    RequestId id = Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
+    return left -> client.propose(key, command, id, left);
+  }
+}

@@ -1,0 +1,152 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.FunctionRef;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.UnknownReason;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.Stages;
+import org.slf4j.LoggerFactory;
+import scala.runtime.BoxedUnit;
+
+/**
+ * Passes each {@link RaftRequest} to a client on the sender's thread, and tells the outcome.
+ *
+ * <p>No actor stands between sender and client. An actor would need a mailbox, which either has no
+ * bound or drops requests without an answer, and it would encode all commands on one thread. The
+ * reference is not registered anywhere, so it is garbage like any object when nobody holds it.
+ */
+final class RequestRef<C, Q, R> {
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(RequestRef.class));
+
+  private final RaftClient<C, Q, R> client;
+
+  /** Null for the deadlines of the settings. */
+  private final @Nullable Duration within;
+
+  private RequestRef(RaftClient<C, Q, R> client, @Nullable Duration within) {
+    this.client = client;
+    this.within = within;
+  }
+
+  @SuppressWarnings("unchecked") // the typed reference takes nothing else
+  static <C, Q, R> ActorRef<RaftRequest<C, Q, R>> of(
+      ActorSystem<?> system, RaftClient<C, Q, R> client, @Nullable Duration within) {
+    RequestRef<C, Q, R> receiver = new RequestRef<>(client, within);
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    ActorRefProvider provider = classic.provider();
+    return Adapter.toTyped(
+        new FunctionRef(
+            provider.tempPath("raft-client"),
+            provider,
+            classic,
+            (sender, message) -> {
+              if (message instanceof RaftRequest.Write<?, ?, ?> write) {
+                receiver.write((RaftRequest.Write<C, Q, R>) write);
+              } else if (message instanceof RaftRequest.Read<?, ?, ?> read) {
+                receiver.read((RaftRequest.Read<C, Q, R>) read);
+              } else {
+                classic.deadLetters().tell(message, sender);
+              }
+              return BoxedUnit.UNIT;
+            }));
+  }
+
+  private void write(RaftRequest.Write<C, Q, R> write) {
+    CompletionStage<ProposalResult<R>> outcome;
+    try {
+      outcome = propose(write);
+    } catch (Throwable e) {
+      write.replyTo().tell(notSent(write, e).asProposalResult());
+      return;
+    }
+    var unused =
+        outcome.whenComplete(
+            (result, failure) ->
+                write.replyTo().tell(failure == null ? result : failed(write, failure)));
+  }
+
+  private CompletionStage<ProposalResult<R>> propose(RaftRequest.Write<C, Q, R> write) {
+    C command = write.command();
+    String key = write.key().orElseGet(() -> client.keys().ofCommand(command));
+    Optional<RequestId> id = write.id();
+    if (id.isEmpty() && !write.inOrder()) {
+      return within == null ? client.propose(key, command) : client.propose(key, command, within);
+    }
+    Duration deadline = Objects.requireNonNullElse(within, client.hosted().deadline());
+    return id.isPresent()
+        ? client.propose(key, command, id.get(), deadline)
+        : client.hosted().proposeTyped(key, command, deadline);
+  }
+
+  private ProposalResult<R> failed(RaftRequest<C, Q, R> request, Throwable failure) {
+    Throwable cause = Objects.requireNonNull(Stages.cause(failure));
+    if (cause instanceof RequestIdReusedException) {
+      return ProposalResult.Rejected.of(RejectCause.REQUEST_ID_REUSED, Duration.ZERO);
+    } else if (cause instanceof UpgradeRequiredException) {
+      return ProposalResult.Rejected.of(
+          RejectCause.LEVEL_NOT_RAISED,
+          String.valueOf(cause.getMessage()),
+          Optional.empty(),
+          Duration.ofSeconds(1));
+    }
+    logUnreadable(request, cause);
+    return new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+  }
+
+  private void read(RaftRequest.Read<C, Q, R> read) {
+    CompletionStage<ReadResult<R>> answer;
+    try {
+      String key = read.key().orElseGet(() -> client.keys().ofQuery(read.query()));
+      answer =
+          within == null
+              ? client.read(key, read.query(), read.level())
+              : client.read(key, read.query(), read.level(), within);
+    } catch (Throwable e) {
+      read.replyTo().tell(notSent(read, e).asReadResult());
+      return;
+    }
+    var unused =
+        answer.whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                read.replyTo().tell(result);
+              } else {
+                logUnreadable(read, Objects.requireNonNull(Stages.cause(failure)));
+                read.replyTo()
+                    .tell(ReadResult.Rejected.of(RejectCause.ANSWER_UNREADABLE, Duration.ZERO));
+              }
+            });
+  }
+
+  private static Rejection notSent(RaftRequest<?, ?, ?> request, Throwable thrown) {
+    ApplicationFailures.rethrowIfFatal(thrown);
+    RejectCause cause =
+        thrown instanceof RequestKeys.WrongKey ? RejectCause.WRONG_KEY : RejectCause.NOT_ENCODED;
+    LOG.about(cause)
+        .warn("{} is rejected. {}", request, cause.description(), LogText.redact(thrown));
+    return ProposalResult.Rejected.of(cause, Duration.ZERO);
+  }
+
+  private static void logUnreadable(RaftRequest<?, ?, ?> request, Throwable thrown) {
+    LOG.warn(
+        "{} was served, but the client's codec cannot decode its result",
+        request,
+        LogText.redact(thrown));
+  }
+}
