@@ -44,6 +44,11 @@ public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result)
     return new Codecs<>(new KeyedCodec<>(command, keyOfCommand), query, result);
   }
 
+  /** {@return true if {@link #keyOfCommand} finds keys} */
+  public boolean namesKeysOfCommands() {
+    return command instanceof KeyedCodec;
+  }
+
   /**
    * Finds the key of a command.
    *

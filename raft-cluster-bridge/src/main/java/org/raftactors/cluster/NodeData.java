@@ -18,6 +18,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
@@ -155,7 +156,7 @@ public final class NodeData implements AutoCloseable {
   /**
    * Tells whether a key belonged to a partition at some index. Splits and merges change that.
    *
-   * @param partition any; one that goes by its name holds every key
+   * @param partition any; a partition that was created by name holds every key
    * @param state of that partition
    * @param key as it is given to {@link RaftClient}
    * @return false if the state knows nothing of the key, since another partition held it
@@ -163,8 +164,14 @@ public final class NodeData implements AutoCloseable {
    */
   public boolean holds(PartitionId partition, PastState<?, ?> state, String key)
       throws IOException {
-    Optional<KeyRange> range =
-        state.range().isPresent() ? state.range() : files.initialRange(partition);
+    Optional<KeyRange> range = state.range();
+    if (range.isEmpty()) {
+      int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
+      range =
+          level < ClusterMap.THIRD_RELEASE_LEVEL // without named applications, no map is needed
+              ? InitialKeys.of(files.record().partitions(), partition)
+              : files.initialRange(partition);
+    }
     return range.map(keys -> keys.contains(key)).orElse(partition.value() > 0);
   }
 

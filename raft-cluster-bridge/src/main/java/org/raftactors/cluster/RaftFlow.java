@@ -134,7 +134,13 @@ public final class RaftFlow<C, R> {
       Materializer materializer, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
     OrderedProposals<R> proposals =
         new OrderedProposals<>(
-            within, client.hosted().process()::nanoTime, (pause, retry) -> materializer.system().scheduler().scheduleOnce(pause, retry, materializer.executionContext()));
+            within,
+            client.hosted().process()::nanoTime,
+            (pause, retry) ->
+                materializer
+                    .system()
+                    .scheduler()
+                    .scheduleOnce(pause, retry, materializer.executionContext()));
     return Flow.<Pair<C, X>>create()
         .mapAsync(maxInFlight, pair -> propose(proposals, pair, idOf))
         .map(Supplier::get)

@@ -3,7 +3,6 @@ package org.raftactors.cluster;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.Codecs;
-import org.raftactors.codec.KeyedCodec;
 
 /** Finds the keys of requests by {@link Codecs#withKeys}, and checks the keys that callers give. */
 final class RequestKeys<C, Q> {
@@ -37,7 +36,7 @@ final class RequestKeys<C, Q> {
 
   /** Throws unless {@link #ofCommand} can find keys. */
   void requireForCommands() {
-    if (!(codecs.command() instanceof KeyedCodec) && !optional) {
+    if (!codecs.namesKeysOfCommands() && !optional) {
       throw missing("commands");
     }
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.InitialKeys;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
@@ -53,6 +55,7 @@ public final class NodeFiles implements AutoCloseable {
   private final Optional<Path> snapshotDirectory;
   private final ReadOnlyStore store;
   private final Map<String, ReplicaData> read = new HashMap<>();
+  private @Nullable Map<PartitionId, MappedPartition> laterPartitions;
   private @Nullable Membership membership;
 
   private record Membership(String node, NodeRecord record) {}
@@ -174,7 +177,42 @@ public final class NodeFiles implements AutoCloseable {
 
   /** Returns the keys that a partition was created with, which are empty if it takes all keys. */
   public Optional<KeyRange> initialRange(PartitionId partition) throws IOException {
-    return InitialKeys.of(record().partitions(), partition);
+    int partitions = record().partitions();
+    if (partition.value() <= partitions) {
+      return InitialKeys.of(partitions, partition);
+    }
+    if (laterPartitions == null) {
+      laterPartitions = mapped();
+    }
+    MappedPartition mapped = laterPartitions.get(partition);
+    if (mapped == null) {
+      throw new UnreadableDataException(
+          "the keys of partition %d are unknown, because no map of the cluster in %s lists it"
+              .formatted(partition.value(), directory()),
+          null);
+    }
+    return InitialKeys.of(partitions, mapped);
+  }
+
+  /**
+   * Collects the partitions of all maps in the log. The last entries count too, because a commit is
+   * noted late, and a partition that has a replica here was committed.
+   */
+  private Map<PartitionId, MappedPartition> mapped() throws IOException {
+    Map<PartitionId, MappedPartition> found = new HashMap<>();
+    Optional<ReplicaData> system = replica(ClusterMap.SYSTEM);
+    if (system.isPresent()) {
+      Consumer<ClusterMap> note =
+          map -> map.partitions().all().forEach(each -> found.put(each.id(), each));
+      system
+          .get()
+          .asOfUncommitted(
+              system.get().last().index(),
+              SystemMachine.CODECS.command(),
+              partition -> new SystemMachine(note))
+          .close();
+    }
+    return found;
   }
 
   /**

@@ -84,79 +84,81 @@ public final class ReplicaRefs {
       Supplier<Optional<SleepWatch>> sleep,
       ReshapeWatch watch,
       Optional<Birth> birth) {
-    return new ReplicaLookup() {
-      @Override
-      public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
-        return ReplicaRefs.this.find(partition, replica);
-      }
+    return new Lookup(this, self, state, partition, initialRange, start, sleep, watch, birth);
+  }
 
-      @Override
-      public Optional<KeyRange> initialRange() {
-        return initialRange;
-      }
+  private record Lookup(
+      ReplicaRefs refs,
+      NodeId self,
+      NodeState state,
+      PartitionId partition,
+      Optional<KeyRange> initialRange,
+      Optional<DeferredStart> start,
+      Supplier<Optional<SleepWatch>> sleep,
+      ReshapeWatch watch,
+      Optional<Birth> birth)
+      implements ReplicaLookup {
+    @Override
+    public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
+      return refs.find(partition, replica);
+    }
 
-      @Override
-      public Optional<DeferredStart> deferredStart() {
-        return start;
-      }
+    @Override
+    public Optional<DeferredStart> deferredStart() {
+      return start;
+    }
 
-      @Override
-      public Optional<String> node() {
-        return Optional.of(self.value());
-      }
+    @Override
+    public Optional<String> node() {
+      return Optional.of(self.value());
+    }
 
-      @Override
-      public Optional<SleepWatch> sleepWatch() {
-        return sleep.get();
-      }
+    @Override
+    public Optional<SleepWatch> sleepWatch() {
+      return sleep.get();
+    }
 
-      @Override
-      public ReshapeWatch reshapeWatch() {
-        return watch;
-      }
+    @Override
+    public ReshapeWatch reshapeWatch() {
+      return watch;
+    }
 
-      @Override
-      public Optional<Birth> birth() {
-        return birth;
-      }
+    @Override
+    public boolean campaignsFirst() {
+      MappedPartition mapped = state.map().partition(partition);
+      return mapped != null && state.deferred().leadsFirst(mapped, self);
+    }
 
-      @Override
-      public boolean campaignsFirst() {
-        MappedPartition mapped = state.map().partition(partition);
-        return mapped != null && state.deferred().leadsFirst(mapped, self);
-      }
+    @Override
+    public boolean isDrained() {
+      MappedNode own = state.map().node(self);
+      return own != null && !own.mayLead();
+    }
 
-      @Override
-      public boolean isDrained() {
-        MappedNode own = state.map().node(self);
-        return own != null && !own.mayLead();
-      }
+    @Override
+    public boolean admitsHostedEntries() {
+      return state.map().level() >= ClusterMap.HOSTED_LEVEL;
+    }
 
-      @Override
-      public boolean admitsHostedEntries() {
-        return state.map().level() >= ClusterMap.HOSTED_LEVEL;
-      }
+    @Override
+    public boolean admitsThirdReleaseEntries() {
+      return state.map().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
+    }
 
-      @Override
-      public boolean admitsThirdReleaseEntries() {
-        return state.map().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
-      }
+    @Override
+    public boolean beganWithHostedState() {
+      return state.releases().gate().wasRestoredHosted(partition);
+    }
 
-      @Override
-      public boolean beganWithHostedState() {
-        return state.releases().gate().wasRestoredHosted(partition);
-      }
+    @Override
+    public void holdsHostedState() {
+      state.releases().gate().dataNeedsIt();
+    }
 
-      @Override
-      public void holdsHostedState() {
-        state.releases().gate().dataNeedsIt();
-      }
-
-      @Override
-      public void holdsThirdReleaseState() {
-        state.releases().gate().dataNeeds(ClusterMap.THIRD_RELEASE_LEVEL);
-      }
-    };
+    @Override
+    public void holdsThirdReleaseState() {
+      state.releases().gate().dataNeeds(ClusterMap.THIRD_RELEASE_LEVEL);
+    }
   }
 
   @SuppressWarnings("ReferenceEquality") // each change makes a new one, perhaps of the same version

@@ -20,7 +20,9 @@ public final class InitialKeys {
    * @return empty if the partition takes every key, or was made by a split, whose seed has a range
    */
   public static Optional<KeyRange> of(int partitions, MappedPartition partition) {
-    return of(partitions, partition.id());
+    return partition.part().isPresent()
+        ? of(partition.part().get().count(), new PartitionId(partition.part().get().index()))
+        : of(partitions, partition.id());
   }
 
   /** Returns the range of one of the cluster's first partitions, and is empty for all others. */

@@ -192,9 +192,9 @@ class MessagesTest {
     client(new Codecs<>(BROKEN, text, text)).ref().tell(RaftRequest.write("a", "a:", probe.ref()));
     assertThat(cause(probe)).isEqualTo(RejectCause.NOT_ENCODED);
 
-    ref.tell(RaftRequest.writeOnce("mistakes:a", RequestId.of("id"), probe.ref()));
+    ref.tell(RaftRequest.writeOnce("mistakes:a", RequestId.of("id", new byte[] {1}), probe.ref()));
     probe.expectMessageClass(ProposalResult.Committed.class, PATIENCE);
-    ref.tell(RaftRequest.writeOnce("mistakes:b", RequestId.of("id"), probe.ref()));
+    ref.tell(RaftRequest.writeOnce("mistakes:b", RequestId.of("id", new byte[] {2}), probe.ref()));
     assertThat(cause(probe)).isEqualTo(RejectCause.REQUEST_ID_REUSED);
 
     var unreadable = client(new Codecs<>(text, text, BROKEN)).ref();
@@ -226,8 +226,7 @@ class MessagesTest {
   @Test
   void refThatNobodyHolds_isGarbage() {
     RaftClient<String, String, String> client = client(Notes.CODECS);
-    WeakReference<Object> ref =
-        new WeakReference<>(Adapter.toClassic(client.ref()));
+    WeakReference<Object> ref = new WeakReference<>(Adapter.toClassic(client.ref()));
 
     System.gc();
 
