@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -322,7 +323,7 @@ final class NodeLifecycle {
       if (state.isPassing()) {
         RefusedStart.shutDown(system, reason, true);
       } else {
-        shutDown(new RaftNode.Refused(reason));
+        RefusedStart.shutDownLater(system, reason);
       }
     }
   }
@@ -366,8 +367,19 @@ final class NodeLifecycle {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(), "raft-hand-over", this::handOver);
+    if (settings.formCluster()) {
+      shutdown.addTask(
+          CoordinatedShutdown.PhaseBeforeClusterShutdown(), "raft-stop", this::stopReplicas);
+      return;
+    }
+    // A guest serves until shards and singletons have moved, and may have been elected meanwhile.
+    String phase = CoordinatedShutdown.PhaseClusterExitingDone();
+    Duration half = Duration.ofNanos(shutdown.timeout(phase).toNanos() / 2);
+    Duration within = Collections.min(List.of(half, settings.handOverTimeout()));
     shutdown.addTask(
-        CoordinatedShutdown.PhaseBeforeClusterShutdown(), "raft-stop", this::stopReplicas);
+        phase,
+        "raft-stop",
+        () -> HandOver.beforeStop(system, state, within).thenCompose(done -> stopReplicas()));
   }
 
   private synchronized CompletionStage<Done> handOver() {

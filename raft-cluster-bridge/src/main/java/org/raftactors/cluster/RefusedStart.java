@@ -2,12 +2,18 @@ package org.raftactors.cluster;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.settings.HostCluster;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.settings.RefusalSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * The end of a process whose node cannot start: the actor system is shut down, then the process
  * ends with the exit code of {@link RaftNode.Refused}, if that is to end it, or with that of {@link
  * RaftNode.NotStarted} if the next start may succeed. An application that ends the process itself,
- * as soon as its actor system has terminated, keeps its own exit code.
+ * as soon as its actor system has terminated, keeps its own exit code. With {@code
+ * terminate-when-refused = off}, the node only logs the reason.
  */
 final class RefusedStart {
 
@@ -34,6 +41,11 @@ final class RefusedStart {
 
   /** Between two looks at what the application does, which may end the process by itself. */
   private static final long LOOK_MILLIS = 500;
+
+  private static final long FIRST_REMINDER_MILLIS = 2_000;
+  private static final long REMINDER_MILLIS = 600_000;
+
+  private static final String GRACE = NodeSettings.PATH + ".exit-grace";
 
   private static final String THREAD = "raft-node-exit";
 
@@ -56,7 +68,7 @@ final class RefusedStart {
   static void shutDown(ActorSystem<?> system, String reason, boolean passing) {
     LOG.error("the node cannot start: {}", reason);
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    if (shutdown.getShutdownReason().isPresent()) {
+    if (shutdown.getShutdownReason().isPresent() || isLeftToItsOwner(system)) {
       return;
     }
     Config how = exit(system.settings().config());
@@ -70,6 +82,23 @@ final class RefusedStart {
     var unused = shutdown.runAll(new RaftNode.NotStarted(reason, passing));
   }
 
+  /** Shuts the actor system down for a node that had started before it was refused. */
+  static void shutDownLater(ActorSystem<?> system, String reason) {
+    RaftNode.Refused refused = new RaftNode.Refused(reason);
+    if (isLeftToItsOwner(system)) {
+      LOG.error("{}", refused);
+    } else {
+      LOG.error("shutting down: {}", refused);
+      var unused = CoordinatedShutdown.get(system).runAll(refused);
+    }
+  }
+
+  private static boolean isLeftToItsOwner(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    return !RefusalSettings.readOrDefaults(config).terminates()
+        || HostCluster.isOtherMember(config);
+  }
+
   private static Config exit(Config config) {
     Config general = config.getConfig(SHUTDOWN);
     String path = ConfigUtil.joinPath("reason-overrides", RaftNode.Refused.class.getName());
@@ -79,12 +108,9 @@ final class RefusedStart {
   private static void exit(ActorSystem<?> system, int code, int made) {
     try {
       system.getWhenTerminated().toCompletableFuture().get(TERMINATION_SECONDS, TimeUnit.SECONDS);
-      do {
-        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-        if (NODES.get() != made) {
-          return;
-        }
-      } while (isApplicationRunning());
+      if (!awaitApplication(system, code, made)) {
+        return;
+      }
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the actor system did not terminate in time", e);
     } catch (InterruptedException e) {
@@ -93,16 +119,47 @@ final class RefusedStart {
     System.exit(code);
   }
 
-  /**
-   * Tells whether the process would go on without this class: a thread of somebody else is no
-   * daemon.
-   */
-  private static boolean isApplicationRunning() {
+  /** Waits for the application's threads. Returns false if the application makes another node. */
+  private static boolean awaitApplication(ActorSystem<?> system, int code, int made)
+      throws InterruptedException {
+    Optional<Duration> grace =
+        RefusalSettings.readOrDefaults(system.settings().config()).exitGrace();
+    long limit = grace.map(Duration::toMillis).orElse(Long.MAX_VALUE);
+    for (long waited = LOOK_MILLIS; ; waited += LOOK_MILLIS) {
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      if (NODES.get() != made) {
+        return false;
+      }
+      List<String> threads = applicationThreads();
+      if (threads.isEmpty()) {
+        return true;
+      } else if (waited >= limit) {
+        LOG.warn(
+            "the process ends with code {}, although the threads {} still run after {} = {} ms",
+            code,
+            threads,
+            GRACE,
+            limit);
+        return true;
+      } else if (waited % REMINDER_MILLIS == FIRST_REMINDER_MILLIS) {
+        LOG.warn(
+            "The actor system has terminated, because its node cannot start. The process ends with"
+                + " code {} when the threads {} have ended. {} = {} limits this wait",
+            code,
+            threads,
+            GRACE,
+            system.settings().config().getValue(GRACE).unwrapped());
+      }
+    }
+  }
+
+  /** Names the threads that would keep the process alive without this class. */
+  private static List<String> applicationThreads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .anyMatch(
-            thread ->
-                !thread.isDaemon()
-                    && !thread.getName().equals(THREAD)
-                    && !thread.getName().equals("DestroyJavaVM"));
+        .filter(thread -> !thread.isDaemon())
+        .map(Thread::getName)
+        .filter(name -> !name.equals(THREAD) && !name.equals("DestroyJavaVM"))
+        .sorted()
+        .toList();
   }
 }

@@ -76,11 +76,17 @@ class PreconditionsTest {
   }
 
   @Test
-  void seedNodes_areRefused_whileTheNodeFormsTheCluster() {
-    expectRefusal(
-        "pekko.cluster.seed-nodes = [\"pekko://conditions@127.0.0.1:1\"]",
-        "pekko.cluster.seed-nodes",
-        "form-cluster");
+  void memberThatIsNoNode_keepsItsActorSystem_whenItAsksForTheNode() {
+    String member = "raft-actors.node { node-id = \"\", form-cluster = off }";
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(), "conditions", NodeConfigs.of("n1", roster, directory, member));
+    try {
+      assertThatThrownBy(() -> RaftNode.get(system)).hasMessageContaining("node-id");
+      assertThat(CoordinatedShutdown.get(system).getShutdownReason()).isEmpty();
+    } finally {
+      ActorTestKit.shutdown(system, TestCluster.LONG);
+    }
   }
 
   @Test

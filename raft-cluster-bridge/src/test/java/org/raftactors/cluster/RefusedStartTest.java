@@ -75,6 +75,13 @@ class RefusedStartTest {
   }
 
   @Test
+  void process_namesTheThreadsThatKeepItAlive_untilTheGraceEnds() throws Exception {
+    String settings = "raft-actors.node.exit-grace = 2500ms\n";
+    Process busy = start("busy", INCLUDE + NODE + settings, SmallService.KEEPS_A_THREAD);
+    assertEnds(busy, "busy", 78, "when the threads [main] have ended");
+  }
+
+  @Test
   void process_endsWith75_whileItsStoreIsLocked() throws Exception {
     Path store = Files.createDirectory(directory.resolve("store"));
     try (FileChannel file =

@@ -1,11 +1,16 @@
 package org.raftactors.cluster;
 
 import com.typesafe.config.ConfigFactory;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A program with a node, as the README shows it. */
 final class SmallService {
+
+  /** The argument with which the main thread never ends. */
+  static final String KEEPS_A_THREAD = "thread";
 
   private SmallService() {}
 
@@ -24,7 +29,9 @@ final class SmallService {
                 system.terminate();
               }
             });
-    if (arguments.length > 0) {
+    if (List.of(arguments).contains(KEEPS_A_THREAD)) {
+      new CompletableFuture<>().join();
+    } else if (arguments.length > 0) {
       system.getWhenTerminated().toCompletableFuture().join();
       System.exit(Integer.parseInt(arguments[0]));
     }

@@ -103,7 +103,7 @@ class ConfigurationPageTest {
           new Job(
               "Ending the process",
               "See [exit codes](limits.md#exit-codes-of-a-node).",
-              "pekko\\.coordinated-shutdown"));
+              "pekko\\.coordinated-shutdown|node\\.(terminate|exit)"));
 
   private static final Job INTERNAL =
       new Job(
@@ -142,6 +142,16 @@ class ConfigurationPageTest {
         "What raft-node-tls.conf sets",
         "A node with TLS includes this file instead. It includes `raft-node.conf`, and adds these"
             + " settings.");
+    file(
+        "raft-guest.conf",
+        "What raft-guest.conf sets",
+        "Every member of an [existing Pekko application](existing-application.md) includes this"
+            + " file instead of `raft-node.conf`.");
+    file(
+        "raft-guest-tls.conf",
+        "What raft-guest-tls.conf sets",
+        "With TLS, every member includes this file instead. It includes `raft-guest.conf`, and adds"
+            + " these settings.");
     file(
         "application.conf",
         "The key-value service",

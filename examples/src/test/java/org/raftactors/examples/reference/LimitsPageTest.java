@@ -127,7 +127,7 @@ class LimitsPageTest {
 
       ## Exit codes of a node
 
-      These codes apply to a service that includes `raft-node.conf`. The example `kv-node` has [its own table](#kv-node).
+      These codes apply to a service that includes `raft-node.conf` or `raft-guest.conf`. The example `kv-node` has [its own table](#kv-node).
 
       | Code | Meaning | What a supervisor should do |
       |---|---|---|

@@ -155,6 +155,16 @@ enum Code {
    * of its partitions.
    */
   NODE_DRAINED,
+  /**
+   * The node has been in another Pekko cluster than other nodes for {@code split-grace}. Partitions
+   * serve as usual, but the application's singletons and shards may run twice.
+   */
+  TWO_PEKKO_CLUSTERS,
+  /**
+   * The nodes form a Pekko cluster of their own, although the settings suggest that the application
+   * forms a Pekko cluster, too.
+   */
+  OWN_PEKKO_CLUSTER,
   /** The node's clock differs from the clocks of the other nodes by 5 s or more. */
   CLOCK_OFFSET,
   /**

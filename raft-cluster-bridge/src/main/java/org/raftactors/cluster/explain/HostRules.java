@@ -3,6 +3,8 @@ package org.raftactors.cluster.explain;
 import java.util.List;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding.Severity;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.settings.HostCluster;
 
 /** Finds out what is wrong with a node as a whole: its start, disk, load, clock and certificate. */
 record HostRules(Survey survey, Explanation.Node node, Findings findings) {
@@ -31,6 +33,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       life(answer.facts().life());
       answer.facts().disk().ifPresent(this::disk);
       tls(answer.facts().tls());
+      answer.facts().formation().ifPresent(this::formation);
       clock(answer.clockAheadMillis());
     }
   }
@@ -170,6 +173,25 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
     if (!tls.plainText().isEmpty()) {
       warning(Code.PLAIN_TEXT, "listens beyond loopback without TLS: " + Words.all(tls.plainText()))
           .remedy("Switch TLS on, or declare plain text in raft-actors.security.");
+    }
+  }
+
+  private void formation(NodeFacts.Formation formation) {
+    if (!formation.apart().isEmpty()) {
+      warning(
+              Code.TWO_PEKKO_CLUSTERS,
+              "is in another Pekko cluster than %s, so singletons and shards may run twice"
+                  .formatted(Words.all(formation.apart().stream().map(NodeId::value).toList())))
+          .remedy(
+              "If the application forms the Pekko cluster, check its seed nodes or its discovery."
+                  + " Restart the members of the smaller Pekko cluster, one node at a time.");
+    }
+    if (!formation.signs().isEmpty()) {
+      warning(
+              Code.OWN_PEKKO_CLUSTER,
+              "forms a Pekko cluster with the other nodes and ignores a later join, although "
+                  + Words.all(formation.signs()))
+          .remedy(HostCluster.REMEDY);
     }
   }
 

@@ -19,6 +19,7 @@ import org.raftactors.cluster.NodeId;
  * @param tables empty if its release does not tell
  * @param placement empty unless it leads the system partition
  * @param belonging empty from release 0.2.0
+ * @param formation empty from release 0.2.0
  */
 public record NodeFacts(
     NodeId node,
@@ -30,7 +31,16 @@ public record NodeFacts(
     List<Event> events,
     Optional<Tables> tables,
     Optional<PlacementFacts> placement,
-    Optional<Belonging> belonging) {
+    Optional<Belonging> belonging,
+    Optional<Formation> formation) {
+
+  /**
+   * The node's place in its Pekko cluster.
+   *
+   * @param signs suggest that the application has another Pekko cluster than the nodes form
+   * @param apart the nodes that are in another Pekko cluster than this node
+   */
+  public record Formation(List<String> signs, List<NodeId> apart) {}
 
   /**
    * The cluster of the node, and the nodes that it does not listen to.
@@ -172,6 +182,7 @@ public record NodeFacts(
         List.of(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -189,7 +200,8 @@ public record NodeFacts(
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        belonging);
+        belonging,
+        Optional.empty());
   }
 
   /** Returns the id of the node's cluster; empty if it has none yet, or does not tell. */

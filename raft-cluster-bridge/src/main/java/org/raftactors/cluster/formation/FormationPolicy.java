@@ -67,6 +67,7 @@ public final class FormationPolicy {
   private final long joinPatience;
   private final long splitGrace;
   private final Map<NodeId, Heard> heard = new TreeMap<>();
+  private final Map<NodeId, Long> apartSince = new TreeMap<>();
 
   private long leadingTerm;
   private long leadingSince;
@@ -127,6 +128,33 @@ public final class FormationPolicy {
             .filter(each -> each != null && each.view().standing() != ClusterView.Standing.LEFT)
             .count();
     return others >= majority.getAsInt();
+  }
+
+  /**
+   * Returns the nodes that have been in another Pekko cluster than this node for the whole grace.
+   *
+   * @param own view of this node
+   * @param now monotonic nanoseconds
+   */
+  public List<NodeId> apart(ClusterView own, long now) {
+    heard.forEach(
+        (node, last) -> {
+          if (own.standing() == ClusterView.Standing.MEMBER && isApart(own, last.view())) {
+            apartSince.putIfAbsent(node, now);
+          } else {
+            apartSince.remove(node);
+          }
+        });
+    apartSince.keySet().removeIf(node -> !isHeard(node, now));
+    return apartSince.entrySet().stream()
+        .filter(each -> now - each.getValue() >= splitGrace)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private boolean isHeard(NodeId node, long now) {
+    Heard last = heard.get(node);
+    return last != null && now - last.at() <= presence;
   }
 
   private Decision joinOrForm(ClusterView own, long now) {

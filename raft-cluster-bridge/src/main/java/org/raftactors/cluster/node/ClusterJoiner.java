@@ -127,7 +127,9 @@ final class ClusterJoiner {
 
   /** Passes Pekko's verdicts on as advice, and ends a process that has shut out the majority. */
   void tick(long now) {
-    incarnations.see(view().members(), cluster.reachable());
+    ClusterView view = view();
+    incarnations.see(view.members(), cluster.reachable());
+    show(policy.apart(view, now));
     state.presence().suspect(incarnations.suspected());
     List<NodeId> shutOut =
         incarnations.quarantinedMajority(state.holders(), now - settings.splitGrace().toNanos());
@@ -136,6 +138,21 @@ final class ClusterJoiner {
           "nodes %s were downed here, and the rest is no majority: only a new process can be with them again"
               .formatted(shutOut));
     }
+  }
+
+  /** Nodes that form their Pekko cluster repair a division themselves, and log that instead. */
+  private void show(List<NodeId> apart) {
+    if (!settings.formCluster() && !state.apart().containsAll(apart)) {
+      context
+          .getLog()
+          .warn(
+              "Node {} is in another Pekko cluster than {}, so singletons and shards may run twice."
+                  + " Partitions serve as usual. Check the seed nodes or the discovery, and restart"
+                  + " the members of the smaller Pekko cluster",
+              settings.self(),
+              apart);
+    }
+    state.showApart(apart);
   }
 
   /** Does what is to be done; returns the node to give way to, if that is it. */
@@ -150,7 +167,12 @@ final class ClusterJoiner {
         .forEach(member -> cluster.remove(member.address()));
     FormationPolicy.Decision decision = policy.decide(view(), now);
     if (decision instanceof FormationPolicy.Decision.Form) {
-      context.getLog().info("node {} forms the Pekko cluster", settings.self());
+      context
+          .getLog()
+          .info(
+              "node {} forms the Pekko cluster. Pekko ignores a later join by the application,"
+                  + " which needs raft-guest.conf",
+              settings.self());
       cluster.join(cluster.self());
     } else if (decision instanceof FormationPolicy.Decision.Join join) {
       context.getLog().info("node {} joins the Pekko cluster of {}", settings.self(), join.via());
@@ -189,10 +211,16 @@ final class ClusterJoiner {
             .anyMatch(node -> addresses.of(addresses.locate(node)).equals(address));
   }
 
-  /** Advice, for the log: elections go by the partitions' own heartbeats. */
+  /**
+   * Advice, for the log: elections go by the partitions' own heartbeats. Other members are left to
+   * Pekko.
+   */
   void reachability(ClusterEvent.ReachabilityEvent event) {
     Member member = event.member();
-    String node = nodeAt(member.address()).map(NodeId::value).orElse("(none of ours)");
+    NodeId node = nodeAt(member.address()).orElse(null);
+    if (node == null) {
+      return;
+    }
     Monitor monitor = Monitor.get(context.getSystem());
     if (event instanceof ClusterEvent.UnreachableMember) {
       monitor.report(Level.WARN, "node " + node + " at " + member.address() + " is unreachable");

@@ -7,6 +7,7 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.Roster;
@@ -31,7 +32,8 @@ public final class Preconditions {
 
   private static final String INCLUDE =
       "put include classpath(\"raft-node.conf\") at the top of the configuration file (include"
-          + " \"raft-node\" finds nothing in a file that -Dconfig.file names without a folder)";
+          + " \"raft-node\" finds nothing in a file that -Dconfig.file names without a folder), or"
+          + " raft-guest.conf if the application forms its Pekko cluster itself";
 
   private Preconditions() {}
 
@@ -40,7 +42,8 @@ public final class Preconditions {
     checkAddress(system, settings);
     checkCompression(system.settings().config());
     checkStoreQueue(system.settings().config());
-    checkFormation(system.settings().config(), settings);
+    HostCluster.checkRole(system.settings().config());
+    HostCluster.warnings(system.settings().config()).forEach(LOG::warn);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");
     checkEncryption(system, bind.isEmpty() ? system.address().getHost().orElse("") : bind);
     String unreachable = LoopbackCheck.problem(bind, settings, InetAddress::getByName);
@@ -82,7 +85,7 @@ public final class Preconditions {
       if (!encrypted || !config.getString(ENGINES).equals(RemotingTls.class.getName())) {
         String key = encrypted ? ENGINES : TRANSPORT;
         throw new IllegalArgumentException(
-            "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: include classpath(\"raft-node-tls.conf\") instead of raft-node.conf"
+            "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: include classpath(\"raft-node-tls.conf\") instead of raft-node.conf, or raft-guest-tls.conf instead of raft-guest.conf"
                 .formatted(key, config.getString(key)));
       }
     } else if (!encrypted) {
@@ -147,16 +150,6 @@ public final class Preconditions {
               + " must be off: with it, remoting may drop all messages to this node that were sent"
               + " before its start was done, and all later ones, too: "
               + INCLUDE);
-    }
-  }
-
-  private static void checkFormation(Config config, NodeSettings settings) {
-    if (settings.formCluster() && !config.getStringList("pekko.cluster.seed-nodes").isEmpty()) {
-      throw new IllegalArgumentException(
-          "pekko.cluster.seed-nodes = "
-              + config.getStringList("pekko.cluster.seed-nodes")
-              + " must be empty while raft-actors.node.form-cluster is on: the nodes find each"
-              + " other by raft-actors.node.initial-nodes");
     }
   }
 }

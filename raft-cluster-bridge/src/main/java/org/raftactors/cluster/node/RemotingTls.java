@@ -29,8 +29,8 @@ public final class RemotingTls implements SSLEngineProvider {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "raft-node-tls.conf needs raft-actors.security.tls.certificate, key and"
-                            + " ca"));
+                        "raft-node-tls.conf and raft-guest-tls.conf need"
+                            + " raft-actors.security.tls.certificate, key and ca"));
   }
 
   /** Gets the address of this node: remoting does not tell that of the other side. */

@@ -49,7 +49,8 @@ public record NodeSettings(
     PlacementSettings placement,
     ReshapeSettings reshape) {
 
-  private static final String PATH = "raft-actors.node";
+  /** The section of the node's settings. */
+  public static final String PATH = "raft-actors.node";
 
   /** Longer than the 5.5 s after which remoting retries a connection. */
   private static final Duration FOUNDING_DELAY = Duration.ofSeconds(6);
@@ -74,6 +75,8 @@ public record NodeSettings(
     "hand-over-timeout",
     "describe-timeout",
     "form-cluster",
+    "terminate-when-refused",
+    "exit-grace",
     "split-grace",
     "dispatcher",
     "journal",
@@ -108,6 +111,7 @@ public record NodeSettings(
             reader.duration("join-timeout", Duration.ofSeconds(1), Duration.ofDays(1)));
     checkRoster(reader, self, roster, join);
     foundingDelay(config);
+    RefusalSettings.read(config);
     Duration minute = Duration.ofMinutes(1);
     return new NodeSettings(
         self,
@@ -122,7 +126,7 @@ public record NodeSettings(
         reader.duration("repair-after", Duration.ofSeconds(1), Duration.ofDays(100)),
         reader.duration("hand-over-timeout", tenMillis, minute),
         reader.duration("describe-timeout", tenMillis, minute),
-        reader.flag("form-cluster"),
+        HostCluster.isFormedByNodes(config),
         reader.duration("split-grace", tenMillis, Duration.ofHours(1)),
         ClientSettings.read(config),
         SleepSettings.read(config),

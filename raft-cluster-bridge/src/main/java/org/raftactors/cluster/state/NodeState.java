@@ -92,6 +92,7 @@ public final class NodeState {
   private volatile boolean created;
   private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
+  private volatile List<NodeId> apart = List.of();
   private final Map<String, String> lost = new ConcurrentHashMap<>();
   private volatile Map<PartitionId, ActorRef<RaftPartition.Command>> partitions = Map.of();
 
@@ -332,6 +333,15 @@ public final class NodeState {
 
   public void waitFor(String reason) {
     waitsFor = reason;
+  }
+
+  /** The nodes that have been in another Pekko cluster than this node for some time. */
+  public List<NodeId> apart() {
+    return apart;
+  }
+
+  public void showApart(List<NodeId> nodes) {
+    apart = nodes;
   }
 
   /** The releases that the nodes run. */

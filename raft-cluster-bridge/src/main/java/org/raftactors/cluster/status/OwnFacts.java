@@ -23,6 +23,7 @@ import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.explain.ReplicaFacts;
+import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.state.SystemLeadership;
@@ -90,7 +91,11 @@ record OwnFacts(
                         : Optional.empty(),
                     Optional.of(
                         new NodeFacts.Belonging(
-                            state.clusterId(), state.presence().ignored().recent()))));
+                            state.clusterId(), state.presence().ignored().recent())),
+                    Optional.of(
+                        new NodeFacts.Formation(
+                            HostCluster.signsOfAnotherCluster(system.settings().config()),
+                            state.apart()))));
   }
 
   /**

@@ -49,6 +49,7 @@ final class Scene {
     long clockAheadMillis;
     Optional<NodeFacts.Tables> tables = Optional.empty();
     Optional<PlacementFacts> placement = Optional.empty();
+    Optional<NodeFacts.Formation> formation = Optional.empty();
     final List<NodeFacts.Ignored> ignored = new ArrayList<>();
     final Map<Integer, String> objections = new HashMap<>();
     final Map<Integer, Long> silenceMillis = new HashMap<>();
@@ -120,7 +121,8 @@ final class Scene {
             List.of(),
             node.tables,
             node.placement,
-            Optional.of(new NodeFacts.Belonging("c", node.ignored))),
+            Optional.of(new NodeFacts.Belonging("c", node.ignored)),
+            node.formation),
         node.clockAheadMillis);
   }
 

@@ -29,6 +29,7 @@ import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
@@ -69,7 +70,7 @@ final class Run {
 
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
-    return Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
+    return Guests.addTo(Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS))));
   }
 
   static Outcome of(Schedule schedule) {

@@ -34,6 +34,10 @@ public final class Exits {
     site.world().count("exit with " + exit.code());
     if (exit.code() == Machine.RESTART_CODE && exit.reason().contains("another Pekko cluster")) {
       checkMajorityRemains(exit);
+    } else if (exit.code() == Machine.RESTART_CODE
+        && exit.reason().equals("ClusterDowningReason after the resolver's verdict")) {
+      // existing-application.md: a guest that the application's resolver downs ends with code 75.
+      site.world().count("exit of a guest that the resolver has downed");
     } else if (exit.reason().equals("ClusterDowningReason")
         && site.marks(exit.machine()).contains(Mark.DISMISSED)) {
       // The others down an unreachable node that has left. Its supervisor restarts it after code

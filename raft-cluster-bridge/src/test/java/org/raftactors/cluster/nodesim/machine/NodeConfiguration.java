@@ -15,26 +15,35 @@ public final class NodeConfiguration {
   /** The directory of the node on each simulated machine. */
   public static final String DIRECTORY = "/data/node";
 
-  private static final Config BASE =
-      SimulatedSystems.adapt(
-          withoutClusterSerializers(
-              SimulatedStores.plugins()
-                  .withFallback(
-                      ConfigFactory.parseMap(
-                          Map.of(
-                              "raft-actors.persistence.rocksdb.store.directory",
-                              DIRECTORY,
-                              "raft-actors.security.plain-text",
-                              "allowed")))
-                  .withFallback(RaftNode.defaults())
-                  .withFallback(ConfigFactory.defaultReferenceUnresolved())
-                  .resolve()));
+  private static final Config BASE = base(RaftNode.defaults());
+  private static final Config GUEST = base(ConfigFactory.parseResources("raft-guest.conf"));
 
   private NodeConfiguration() {}
 
   /** Returns the complete configuration with some settings replaced. */
   public static Config with(Map<String, ?> settings) {
-    return ConfigFactory.parseMap(settings).withFallback(BASE);
+    return ConfigFactory.parseMap(settings).withFallback(isGuest(settings) ? GUEST : BASE);
+  }
+
+  /** Tells whether a node with these settings includes {@code raft-guest.conf}. */
+  static boolean isGuest(Map<String, ?> settings) {
+    return settings.containsKey("pekko.cluster.roles");
+  }
+
+  private static Config base(Config included) {
+    return SimulatedSystems.adapt(
+        withoutClusterSerializers(
+            SimulatedStores.plugins()
+                .withFallback(
+                    ConfigFactory.parseMap(
+                        Map.of(
+                            "raft-actors.persistence.rocksdb.store.directory",
+                            DIRECTORY,
+                            "raft-actors.security.plain-text",
+                            "allowed")))
+                .withFallback(included)
+                .withFallback(ConfigFactory.defaultReferenceUnresolved())
+                .resolve()));
   }
 
   /** Pekko Cluster is modelled, so its serializers would only slow down each start. */

@@ -86,6 +86,10 @@ public final class NodeProcess {
     system = SimulatedSystems.start(process, endpoint.address().system(), config, endpoint);
     endpoint.serve(system);
     membership.leaveAtShutdown();
+    if (NodeConfiguration.isGuest(machine.settings())) {
+      membership.belongToTheApplication();
+      membership.follow(config);
+    }
     var unusedExit = system.getWhenTerminated().thenRunAsync(this::exit, process);
     node = RaftNode.get(system);
     var unusedStart = node.start(application).thenRun(() -> started = true);
@@ -173,7 +177,8 @@ public final class NodeProcess {
             .getShutdownReason()
             .orElse(CoordinatedShutdown.unknownReason());
     int code = ExitCodes.of(reason, system.settings().config());
+    boolean resolved = SimulatedMembership.of(endpoint).wasDownedByResolver();
     kill();
-    machine.exited(code, reason.toString(), stopRequested);
+    machine.exited(code, reason + (resolved ? " after the resolver's verdict" : ""), stopRequested);
   }
 }

@@ -67,6 +67,17 @@ abstract class MembershipContract {
           "pekko.coordinated-shutdown.phases.cluster-exiting-done.timeout", "60s",
           "pekko.cluster.failure-detector.acceptable-heartbeat-pause", "10s");
 
+  private static final Map<String, String> RESOLVER =
+      Map.of(
+          "pekko.cluster.downing-provider-class",
+          "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider",
+          "pekko.cluster.split-brain-resolver.stable-after",
+          "2s",
+          "pekko.cluster.split-brain-resolver.down-all-when-unstable",
+          "off");
+
+  abstract Address address(int place);
+
   /** Starts a process at one of three addresses. A lower place has a lower address. */
   abstract Peer start(int place, Map<String, String> settings);
 
@@ -241,6 +252,35 @@ abstract class MembershipContract {
     assertThat(a.members()).contains(leaving.id);
     a.membership.down(leaving.address());
     awaitCluster(a);
+  }
+
+  @Test
+  void firstSeedNode_formsACluster_unlessAnotherSeedNodeIsInOne() {
+    Map<String, String> seeds =
+        Map.of(
+            "pekko.cluster.seed-nodes.0", address(0).toString(),
+            "pekko.cluster.seed-nodes.1", address(1).toString());
+    Peer second = start(1, seeds);
+    Peer first = start(0, seeds);
+    awaitCluster(first, second);
+
+    kill(first);
+
+    awaitCluster(start(0, seeds), second);
+  }
+
+  @Test
+  void resolver_keepsTheMajorityOrTheLowerHalf() {
+    List<Peer> all = form(RESOLVER, 3);
+    Peer last = all.get(2);
+
+    kill(all.get(0));
+    awaitCluster(all.get(1), last);
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(last.system);
+    kill(all.get(1));
+
+    await("the half without the lowest address ends", last::hasEnded);
+    assertThat(shutdown.getShutdownReason()).contains(CoordinatedShutdown.clusterDowningReason());
   }
 
   private Peer start(int place) {

@@ -37,7 +37,7 @@ class ModelMembershipContractTest extends MembershipContract {
             machine + "#" + ++starts,
             clock,
             new SimulatedDisk(machine, clock::millis).newProcess());
-    Address address = new Address("pekko", "contract", "10.0.0." + (place + 1), 2551);
+    Address address = address(place);
     Endpoint endpoint = network.listen(process, machine, address);
     SimulatedMembership membership = SimulatedMembership.of(endpoint);
     ActorSystem<Void> system =
@@ -45,8 +45,14 @@ class ModelMembershipContractTest extends MembershipContract {
             process, address.system(), NodeConfiguration.with(settings), endpoint);
     endpoint.serve(system);
     membership.leaveAtShutdown();
+    membership.follow(system.settings().config());
     var unused = system.getWhenTerminated().thenRunAsync(process::kill, process);
     return new Peer(membership.selfMember().uniqueAddress(), membership, system, process::kill);
+  }
+
+  @Override
+  Address address(int place) {
+    return new Address("pekko", "contract", "10.0.0." + (place + 1), 2551);
   }
 
   @Override

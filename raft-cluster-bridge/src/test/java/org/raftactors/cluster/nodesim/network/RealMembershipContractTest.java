@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
@@ -70,6 +71,11 @@ class RealMembershipContractTest extends MembershipContract {
     Membership membership = Membership.of(system);
     return new Peer(
         membership.selfMember().uniqueAddress(), membership, system, () -> terminate(system));
+  }
+
+  @Override
+  Address address(int place) {
+    return new Address("pekko", "contract", "127.0.0.1", ports.get(place));
   }
 
   private void terminate(ActorSystem<?> system) {

@@ -1,6 +1,8 @@
 package org.raftactors.cluster.nodesim.network;
 
+import com.typesafe.config.Config;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,8 @@ public final class SimulatedMembership implements Membership {
   private @Nullable Address joining;
   private long joinAt;
   private boolean terminated;
+  private boolean guest;
+  private boolean downedByResolver;
 
   private SimulatedMembership(Endpoint endpoint) {
     this.endpoint = endpoint;
@@ -84,6 +88,22 @@ public final class SimulatedMembership implements Membership {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(endpoint.system());
     shutdown.addTask(CoordinatedShutdown.PhaseClusterExiting(), "leave", this::leave);
     shutdown.addTask(CoordinatedShutdown.PhaseClusterExitingDone(), "exit", this::exit);
+  }
+
+  /** Joins the seed nodes and runs the split brain resolver, if the configuration has them. */
+  public void follow(Config config) {
+    SeedNodes.start(this, process, config);
+    SimulatedResolver.start(this, process, config);
+  }
+
+  /** From now on, the run fails if the node joins a cluster or downs a member by itself. */
+  public void belongToTheApplication() {
+    guest = true;
+  }
+
+  /** Tells whether any member's resolver has downed this process, even if it does not know. */
+  public boolean wasDownedByResolver() {
+    return downedByResolver;
   }
 
   /** Waits until the leader lets this member exit. The time-out of the phase limits the wait. */
@@ -124,6 +144,11 @@ public final class SimulatedMembership implements Membership {
 
   @Override
   public void join(Address address) {
+    refuseToGuests("joins " + address);
+    joinVia(address);
+  }
+
+  void joinVia(Address address) {
     if (states.isEmpty() && address.equals(self.address())) {
       states.put(self, State.UP);
     } else {
@@ -135,6 +160,56 @@ public final class SimulatedMembership implements Membership {
 
   @Override
   public void down(Address address) {
+    refuseToGuests("downs " + address);
+    markDown(address);
+  }
+
+  private void refuseToGuests(String action) {
+    if (guest) {
+      endpoint.network().world().fail("guests", "the guest " + process.name() + " " + action);
+    }
+  }
+
+  /** Carries out a decision of the resolver. */
+  void resolve(Collection<UniqueAddress> losers) {
+    endpoint
+        .network()
+        .world()
+        .trace()
+        .add(
+            process.name(),
+            "its resolver downs " + losers.stream().map(UniqueAddress::address).toList());
+    endpoint
+        .network()
+        .world()
+        .count(losers.contains(self) ? "resolver downs its own side" : "resolver downs others");
+    for (UniqueAddress loser : losers) {
+      markDown(loser.address());
+      Endpoint there = endpoint.network().at(loser.address());
+      if (there != null && of(there).self.equals(loser)) {
+        of(there).downedByResolver = true;
+      }
+    }
+    gossipWithAll();
+  }
+
+  /** Returns the members that are up or leaving, in the order of their addresses. */
+  List<UniqueAddress> active() {
+    return states.keySet().stream().filter(this::isActive).toList();
+  }
+
+  /** Returns the active members that an active member cannot reach. */
+  List<UniqueAddress> missedBy(UniqueAddress observer) {
+    Observation last = observations.get(observer);
+    return last == null ? List.of() : last.unreachable.stream().filter(this::isActive).toList();
+  }
+
+  /** Tells whether this process has yet to join a cluster. */
+  boolean isOutside() {
+    return states.isEmpty() && !terminated;
+  }
+
+  private void markDown(Address address) {
     states.replaceAll(
         (member, state) ->
             member.address().equals(address) && isMember(member) ? State.DOWN : state);
@@ -163,7 +238,7 @@ public final class SimulatedMembership implements Membership {
       contact.states.put(self, State.UP);
       merge(contact);
     } else {
-      contact.down(self.address()); // The join succeeds once the earlier process is removed.
+      contact.markDown(self.address()); // The join succeeds once the earlier process is removed.
       earlier.forEach(
           old -> contact.heardAt.put(old, contact.process.nanoTime() - UNREACHABLE_AFTER));
     }
@@ -258,7 +333,7 @@ public final class SimulatedMembership implements Membership {
    * members exit, and removes the members that have exited, or are downed and unreachable.
    */
   private void lead() {
-    List<UniqueAddress> active = states.keySet().stream().filter(this::isActive).toList();
+    List<UniqueAddress> active = active();
     if (active.isEmpty()
         || !active.get(0).equals(self)
         || active.stream().anyMatch(member -> unreachable.contains(member) || !answers(member))) {
@@ -301,7 +376,7 @@ public final class SimulatedMembership implements Membership {
     }
   }
 
-  private @Nullable SimulatedMembership answering(Address address) {
+  @Nullable SimulatedMembership answering(Address address) {
     Endpoint other = endpoint.network().at(address);
     boolean answers =
         other != null

@@ -1,0 +1,138 @@
+package org.raftactors.cluster.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigUtil;
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.settings.SettingsReader;
+
+/**
+ * What the configuration tells about the Pekko cluster of a node. Either the nodes form that
+ * cluster, or the application does. In the second case, a node is a <em>guest</em>.
+ */
+public final class HostCluster {
+
+  /** The role by which a split brain resolver tells the guests from the other members. */
+  public static final String ROLE = "raft-node";
+
+  /** The advice for a node that may form a Pekko cluster beside that of the application. */
+  public static final String REMEDY =
+      "If the application forms a Pekko cluster, include raft-guest.conf instead of raft-node.conf."
+          + " If the nodes are meant to form it, set raft-actors.node.form-cluster = on in your own"
+          + " configuration.";
+
+  private static final String FORM = "form-cluster";
+  private static final String SEEDS = "pekko.cluster.seed-nodes";
+  private static final String ROLES = "pekko.cluster.roles";
+  private static final String DOWNING = "pekko.cluster.downing-provider-class";
+  private static final String RESOLVER = "pekko.cluster.split-brain-resolver.";
+  private static final String PEKKOS_RESOLVER =
+      "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider";
+
+  private HostCluster() {}
+
+  /** Tells whether the nodes form the Pekko cluster. With seed nodes, Pekko itself does that. */
+  public static boolean isFormedByNodes(Config config) {
+    return asksToForm(config) && config.getStringList(SEEDS).isEmpty();
+  }
+
+  /** Tells whether this is a member of the application's cluster that is not meant to be a node. */
+  public static boolean isOtherMember(Config config) {
+    try {
+      return config.getString(NodeSettings.PATH + ".node-id").isEmpty()
+          && !isFormedByNodes(config)
+          && !config.getStringList(ROLES).contains(ROLE);
+    } catch (ConfigException | IllegalArgumentException wrongSetting) {
+      return false;
+    }
+  }
+
+  /**
+   * Lists the signs that the application has a Pekko cluster of its own, although the nodes form
+   * one. Pekko ignores a later join, so the application would then run in two Pekko clusters.
+   *
+   * @return nothing for a guest, or if the application itself has switched the forming on
+   */
+  public static List<String> signsOfAnotherCluster(Config config) {
+    String source = config.getValue(NodeSettings.PATH + "." + FORM).origin().resource();
+    List<String> signs = new ArrayList<>();
+    if (!isFormedByNodes(config) || !"reference.conf".equals(source)) {
+      return signs;
+    }
+    if (!config.getString(DOWNING).isEmpty()) {
+      signs.add(DOWNING + " is set");
+    }
+    if (!config.getStringList(ROLES).isEmpty()) {
+      signs.add(ROLES + " is set");
+    }
+    if (config.hasPath("pekko.management.cluster.bootstrap")) {
+      signs.add("the application has Cluster Bootstrap");
+    }
+    if (config.hasPath("pekko.cluster.sharding")) {
+      signs.add("the application has Cluster Sharding");
+    }
+    return signs;
+  }
+
+  /**
+   * Refuses a node that the split brain resolver would not count as a node.
+   *
+   * @throws IllegalArgumentException naming the settings and the rule
+   */
+  public static void checkRole(Config config) {
+    List<String> roles = config.getStringList(ROLES);
+    for (String key : List.of(RESOLVER + "keep-majority.role", activeRoleKey(config))) {
+      if (namesTheRole(config, key) && !roles.contains(ROLE)) {
+        throw new IllegalArgumentException(
+            "%s = %s must contain \"%s\" on a member that runs a node, because %s counts the nodes by that role"
+                .formatted(ROLES, roles, ROLE, key));
+      }
+    }
+  }
+
+  /** Lists what a node should say about its Pekko cluster when it starts. */
+  public static List<String> warnings(Config config) {
+    List<String> warnings = new ArrayList<>();
+    List<String> signs = signsOfAnotherCluster(config);
+    if (!signs.isEmpty()) {
+      warnings.add(
+          "The Raft nodes form a Pekko cluster of their own, although %s. Pekko ignores a later join, so singletons and shards may run twice. %s"
+              .formatted(String.join(" and ", signs), REMEDY));
+    }
+    if (isFormedByNodes(config)) {
+      return warnings;
+    }
+    if (asksToForm(config)) {
+      warnings.add(
+          "%s.%s = on has no effect, because %s is set: the node joins the application's Pekko cluster. Include raft-guest.conf instead of raft-node.conf, which shortens the time that shards and singletons have to move at a shutdown."
+              .formatted(NodeSettings.PATH, FORM, SEEDS));
+    }
+    String provider = config.getString(DOWNING);
+    boolean countsNodes =
+        provider.equals(PEKKOS_RESOLVER) && namesTheRole(config, activeRoleKey(config));
+    if (!provider.isEmpty() && !countsNodes) {
+      warnings.add(
+          "The split brain resolver (%s) is not set to count only the Raft nodes, so it may shut down the side that has most of the replicas. Give the nodes the role \"%s\", and set %skeep-majority.role to that role on every member, as raft-guest.conf does. With another strategy, set the role of that strategy."
+              .formatted(
+                  provider.equals(PEKKOS_RESOLVER) ? strategy(config) : provider, ROLE, RESOLVER));
+    }
+    return warnings;
+  }
+
+  private static boolean asksToForm(Config config) {
+    return SettingsReader.of(config, NodeSettings.PATH).flag(FORM);
+  }
+
+  private static String strategy(Config config) {
+    return config.getString(RESOLVER + "active-strategy");
+  }
+
+  private static String activeRoleKey(Config config) {
+    return RESOLVER + ConfigUtil.joinPath(strategy(config), "role");
+  }
+
+  private static boolean namesTheRole(Config config, String key) {
+    return config.hasPath(key) && config.getString(key).equals(ROLE);
+  }
+}

@@ -1,0 +1,191 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeStatus;
+import org.raftactors.cluster.nodesim.judges.Chronicle;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Guests;
+import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/** Nodes in and beside the Pekko cluster of an application, in virtual time. */
+@Tag("long")
+class GuestScenariosTest {
+
+  private static final Shape THREE =
+      new Shape(3, 0, 1_000_000, Map.of("raft-actors.node.partitions", 1));
+
+  private final World world = new World(1);
+  private Site site;
+
+  @AfterEach
+  void closeWorld() {
+    world.close();
+  }
+
+  @Test
+  void guest_servesWhileShardsAndSingletonsHandOver() {
+    found(Guests.of(THREE, true));
+    startAll();
+    Machine leaving = site.machines().get(1);
+    awaitOneCluster();
+    List<ProposalResult<String>> lastWrites = new ArrayList<>();
+    NodeProcess process = leaving.process();
+    for (String phase : List.of("cluster-sharding-shutdown-region", "cluster-exiting")) {
+      CoordinatedShutdown.get(process.system())
+          .addTask(
+              phase,
+              "last-write",
+              () ->
+                  process
+                      .client()
+                      .propose("a", "a " + phase)
+                      .thenApply(lastWrites::add)
+                      .thenApply(added -> Done.getInstance()));
+    }
+
+    leaving.stop();
+
+    await("it has ended", () -> leaving.process() == null);
+    assertThat(lastWrites).hasSize(2).hasOnlyElementsOfType(ProposalResult.Committed.class);
+  }
+
+  @Test
+  void guestThatIsCutOff_isDownedAndRestarted_whileTheOthersServe() {
+    found(Guests.of(THREE, true));
+    startAll();
+    Machine first = site.machines().get(0);
+    Machine second = site.machines().get(1);
+    awaitOneCluster();
+    List<Machine.Exit> exits = new ArrayList<>();
+    site.machines().forEach(machine -> machine.onExit(exits::add));
+
+    cutOffTheFirst();
+
+    await("the others remove it", () -> !exits.isEmpty() && members(second) == 2);
+    site.network().heal();
+    ProposalResult<String> write = call(second, at -> at.client().propose("a", "a 1"));
+    assertThat(write).isInstanceOf(ProposalResult.Committed.class);
+    await("it is a member again", () -> members(second) == 3);
+    assertThat(exits)
+        .singleElement()
+        .matches(exit -> exit.machine() == first && exit.code() == Machine.RESTART_CODE);
+  }
+
+  @Test
+  void guestsInTwoPekkoClusters_saySo_untilTheSmallerOneIsRestarted() {
+    found(Guests.of(THREE, false));
+    startAll();
+    Machine first = site.machines().get(0);
+    Machine second = site.machines().get(1);
+    awaitOneCluster();
+    cutOffTheFirst();
+    first.kill();
+    first.start(); // The first seed node hears no other seed node, and forms a cluster.
+    await("it has formed a cluster", () -> members(first) == 1);
+
+    site.network().heal();
+    world.runFor(Duration.ofSeconds(30));
+
+    assertThat(findings(second)).contains("two-pekko-clusters");
+    assertThat(world.trace().lines())
+        .filteredOn(line -> line.contains("Node n1 is in another Pekko cluster than"))
+        .isNotEmpty()
+        .hasSizeLessThan(3);
+    first.kill();
+    first.start();
+    world.runFor(Duration.ofSeconds(30));
+    assertThat(findings(second)).isEmpty();
+  }
+
+  @Test
+  void nodesThatFormAClusterBesideAResolver_saySo() {
+    found(new Shape(1, 0, 1_000_000, Map.of("pekko.cluster.downing-provider-class", "a.Resolver")));
+    startAll();
+
+    assertThat(findings(site.machines().get(0))).contains("own-pekko-cluster");
+    assertThat(world.trace().lines()).anyMatch(line -> line.matches(".*WARN.*raft-guest.conf.*"));
+  }
+
+  @Test
+  void refusedNode_leavesTheActorSystemRunning_ifItsOwnerSaysSo() {
+    found(Guests.of(THREE, false));
+    Machine refused = site.machines().get(0);
+    refused.settings().put("pekko.cluster.roles", List.of("web"));
+    refused.settings().put("raft-actors.node.terminate-when-refused", false);
+
+    refused.start();
+    world.runFor(Duration.ofSeconds(30));
+
+    assertThat(refused.isUp()).isTrue();
+    assertThat(call(refused, at -> at.node().health()).problems())
+        .singleElement()
+        .asString()
+        .contains("the node was refused", "pekko.cluster.roles = [web]");
+  }
+
+  private void found(Shape shape) {
+    site = new Site(world, shape, new Chronicle(world, "first")::observer);
+    site.addFounders();
+  }
+
+  private void startAll() {
+    site.machines().forEach(Machine::start);
+    await("all have started", () -> site.serving().size() == site.machines().size());
+  }
+
+  private void awaitOneCluster() {
+    await("all are members", () -> site.machines().stream().allMatch(at -> members(at) == 3));
+  }
+
+  private void cutOffTheFirst() {
+    site.network().add(Network.Fault.cut(Set.of("n1"), Set.of("n2", "n3")));
+    site.network().add(Network.Fault.cut(Set.of("n2", "n3"), Set.of("n1")));
+  }
+
+  private static long members(Machine at) {
+    return at.isUp() && at.process().hasNode()
+        ? at.process().node().nodes().stream().filter(NodeStatus::member).count()
+        : 0;
+  }
+
+  private List<String> findings(Machine at) {
+    return call(at, process -> process.node().cluster().explain()).findings().stream()
+        .map(Finding::code)
+        .toList();
+  }
+
+  private <T> T call(Machine at, Function<NodeProcess, CompletionStage<T>> call) {
+    NodeProcess process = at.process();
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    process.process().execute(() -> call.apply(process).thenAccept(answer::complete));
+    await("the call is answered", answer::isDone);
+    return answer.join();
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    assertThat(world.runUntil(condition, Duration.ofMinutes(2)))
+        .as(() -> what + "\n" + String.join("\n", world.trace().lines()))
+        .isTrue();
+  }
+}
