@@ -44,7 +44,9 @@ public final class JoinProtocol implements ClusterEntry {
     }
     boolean isFirstStart = false;
     for (RecordEvent event : durable) {
-      String problem = problem(event);
+      // A survivor's first start follows its recovery, whether or not that names founders.
+      boolean isActivation = isFirstStart && event instanceof RecordEvent.Activated;
+      String problem = problem(event, isActivation);
       if (!problem.isEmpty()) {
         return refuse(problem);
       }
@@ -59,7 +61,7 @@ public final class JoinProtocol implements ClusterEntry {
         : begin();
   }
 
-  private String problem(RecordEvent event) {
+  private String problem(RecordEvent event, boolean isActivation) {
     if (event.version() > RecordEvent.NEWEST) {
       return BootstrapErrors.version(own, event);
     } else if (event instanceof RecordEvent.Joined joined) {
@@ -69,9 +71,7 @@ public final class JoinProtocol implements ClusterEntry {
     } else if (event instanceof RecordEvent.Left left) {
       return BootstrapErrors.left(own, left.clusterId());
     }
-    return event instanceof RecordEvent.Activated && !founders.isEmpty()
-        ? ""
-        : BootstrapErrors.version(own, event);
+    return isActivation ? "" : BootstrapErrors.version(own, event);
   }
 
   private List<BootstrapOutput> begin() {

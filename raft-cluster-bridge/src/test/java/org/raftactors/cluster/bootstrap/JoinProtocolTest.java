@@ -63,6 +63,19 @@ class JoinProtocolTest {
   }
 
   @Test
+  void survivor_startsAgain_afterARecoveryOfChangedRanges() {
+    NodeRecord recovered =
+        new NodeRecord("recovered-1", 4, Map.of("n4", "s4"), "", Optional.of(List.of("c")));
+    // A plan names no founders if a split or merge has changed any range.
+    disk.add(new RecordEvent.Recovered(RecordEvent.WITH_MAP, "n4", recovered, List.of()));
+    write(start());
+    List<BootstrapOutput> firstStart = node.persisted(0);
+
+    assertThat(firstStart).contains(new BootstrapOutput.Start(recovered, Map.of()));
+    assertThat(start()).isEqualTo(firstStart);
+  }
+
+  @Test
   void replicasRun_onlyOnceTheRecordIsDurable() {
     assertThat(start()).isEmpty();
     assertThat(node.isSeeking()).isTrue();
