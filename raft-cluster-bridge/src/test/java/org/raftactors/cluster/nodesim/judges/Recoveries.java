@@ -135,6 +135,7 @@ public final class Recoveries {
       } else if (loss.compareTo(Loss.PARTIAL) < 0) {
         fail(outcome + ", which does not report the certain loss of [" + kept + "] in " + log);
       }
+      site.world().trace().remark("recovery", log + " cannot be used for " + key);
       site.world().count("recovery that was excused from using a log");
     }
     Set<String> entries = new HashSet<>();

@@ -2,9 +2,11 @@ package org.raftactors.cluster.nodesim.losses;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.faults.SnapshotFault;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -34,7 +36,9 @@ public final class Aftermath {
   public static Schedule addTo(Schedule schedule) {
     Aftermath added = new Aftermath(schedule);
     List<Action> seen = new ArrayList<>();
-    for (Step step : schedule.steps()) {
+    // Only the first loss of a run takes place, so the other steps belong to the earliest step.
+    Comparator<Step> inTime = Comparator.comparingInt(Step::round).thenComparing(Step::at);
+    for (Step step : schedule.steps().stream().sorted(inTime).toList()) {
       if (!seen.contains(step.action())) {
         seen.add(step.action());
         added.surround(step);
@@ -74,6 +78,9 @@ public final class Aftermath {
     boolean splits = random.nextInt(3) > 0;
     List<Trigger> triggers = splits ? OF_A_SPLIT : OF_A_MERGE;
     Trigger trigger = triggers.get(random.nextInt(triggers.size()));
+    if (trigger == Trigger.LACKS_A_LOG) {
+      add(loss.round(), at, SnapshotFault.FAILING_SNAPSHOTS, Trigger.NONE);
+    }
     add(loss.round(), at, splits ? PartitionCall.SPLIT : PartitionCall.MERGE, Trigger.NONE);
     add(loss.round(), at, loss.action(), trigger);
   }
