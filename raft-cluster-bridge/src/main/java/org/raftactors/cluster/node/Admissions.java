@@ -229,11 +229,22 @@ final class Admissions {
                 request.node(),
                 request.store(),
                 Optional.ofNullable(cluster),
-                Optional.ofNullable(cluster).map(any -> whereabouts()),
+                Optional.ofNullable(cluster).map(any -> whereaboutsFor(request)),
                 false,
                 refusal != null,
                 text,
                 Optional.ofNullable(refusal).map(JoinRefusal::name)));
+  }
+
+  /**
+   * A node that is being taken in only compares its settings with the address of the node that
+   * answers. If this node has just moved, the map still has an address that another node may have
+   * taken, so the joining node gets the present address.
+   */
+  private Whereabouts whereaboutsFor(JoinRequest request) {
+    return request.cluster().isPresent()
+        ? whereabouts()
+        : whereabouts().with(setup.addresses().self(setup.settings().self()));
   }
 
   private Whereabouts whereabouts() {

@@ -66,6 +66,19 @@ public record Whereabouts(
         .map(each -> new RosterNode(each.id(), each.host(), each.port()));
   }
 
+  /** Returns a copy in which one node has another address. */
+  public Whereabouts with(RosterNode moved) {
+    List<MappedNode> changed =
+        nodes.stream()
+            .map(
+                each ->
+                    each.id().equals(moved.id())
+                        ? each.at(moved.host(), moved.port(), each.level())
+                        : each)
+            .toList();
+    return new Whereabouts(version, changed, system, holders, level);
+  }
+
   /** Tells whether these name the same, perhaps as of another version. */
   public boolean saysAsMuchAs(Whereabouts other) {
     return level == other.level
