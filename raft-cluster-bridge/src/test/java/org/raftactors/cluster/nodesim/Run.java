@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.faults.DataLoss;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
+import org.raftactors.cluster.nodesim.faults.OldCopies;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.faults.SpaceFault;
 import org.raftactors.cluster.nodesim.judges.Convergence;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
+import org.raftactors.cluster.nodesim.judges.Explanations;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.losses.AddressFault;
@@ -43,6 +47,8 @@ final class Run {
               ProcessFault.values(),
               NetworkFault.values(),
               DiskFault.values(),
+              SpaceFault.values(),
+              DataLoss.values(),
               AddressFault.values(),
               LossFault.first(),
               BackupAction.values())
@@ -65,6 +71,7 @@ final class Run {
     clusters.begin(site);
     judgeProgressAnew();
     var unused = new Exits(site);
+    var unusedOldCopies = new OldCopies(site);
     var unusedCopies = new Copies(site, Clients.KEYS);
   }
 
@@ -105,6 +112,7 @@ final class Run {
       clusters.load(false);
       progress.demandAlsoAfterARestart(round);
       new Plans(site).demandTheirEnd();
+      new Explanations(site, progress, round).demandTheTruth();
       if (losses.rebuildIfStruck()) {
         judgeProgressAnew();
       }

@@ -12,7 +12,6 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -117,7 +116,7 @@ public final class Convergence {
         problems.add(machine + " has not called discard for " + partition.id());
       }
     }
-    for (String file : machine.disk().files(NodeConfiguration.DIRECTORY)) {
+    for (String file : machine.disk().files(machine.room().snapshotDirectory())) {
       if (file.contains("/snapshots/staged-") || belongsToAnEndedReplica(file, view)) {
         problems.add(machine + " still has the file " + file);
       }

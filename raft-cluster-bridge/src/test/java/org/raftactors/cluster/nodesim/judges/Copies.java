@@ -8,6 +8,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
+import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.core.membership.Configuration;
 
@@ -27,6 +28,19 @@ public final class Copies {
     this.site = site;
     site.world()
         .every(Duration.ofMillis(250), () -> View.newest(site).ifPresent(view -> look(view, keys)));
+  }
+
+  /** Tells whether each partition keeps a majority without a machine, now and after its moves. */
+  public static boolean canSpare(Site site, Machine machine) {
+    View view = View.newest(site).orElse(null);
+    return view != null
+        && view.partitions().stream().allMatch(each -> each.replicationFactor() >= 3)
+        && view.allPartitions().stream()
+            .map(id -> site.logs().of(view.cluster(), id))
+            .noneMatch(
+                logs ->
+                    logs.configurations().isEmpty()
+                        || logs.lacksMajorityWithout(each -> each == machine));
   }
 
   private void look(View view, List<String> keys) {

@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -14,6 +15,8 @@ public final class Exits {
   /** The operator's mistakes with {@code replaces}, in the words of the refusals. */
   private static final List<String> REFUSED_REPLACEMENTS =
       List.of("was heard a moment ago", "there is no such node", "is leaving: wait until");
+
+  private static final int REFUSED_CODE = 78;
 
   private final Site site;
 
@@ -43,6 +46,10 @@ public final class Exits {
       // The others down an unreachable node that has left. Its supervisor restarts it after code
       // 75, and the next process learns that the node has left.
       site.world().count("exit of a dismissed node that was downed");
+    } else if (site.marks(exit.machine()).contains(Mark.LOST_DISK) && exit.code() == REFUSED_CODE) {
+      site.world().count("refusal of a lost disk"); // disks.md, "Lost and restored disks"
+    } else if (exit.reason().contains("within raft-actors.node.join-timeout")) {
+      exit.machine().restartAfterExit(); // Members judges whether the join had to succeed.
     } else if (isGone(exit)) {
       site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
@@ -83,7 +90,8 @@ public final class Exits {
     boolean isBug =
         Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
             .anyMatch(each -> each.getClass().getName().contains(".invariant."));
-    if (isBug || !site.marks(machine).contains(Mark.STALLED)) {
+    Set<Mark> marks = site.marks(machine);
+    if (isBug || !(marks.contains(Mark.STALLED) || marks.contains(Mark.RAN_OUT_OF_SPACE))) {
       site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);
     }
   }

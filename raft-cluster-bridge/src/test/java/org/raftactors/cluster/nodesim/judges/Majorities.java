@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
@@ -14,6 +15,7 @@ import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.core.membership.Configuration;
@@ -49,6 +51,21 @@ final class Majorities {
       return site.logs().of(cluster, SYSTEM).commitIndexOn(machine);
     }
 
+    Optional<ClusterPartition> partition(PartitionId id) {
+      return partitions.stream().filter(each -> each.id().equals(id)).findAny();
+    }
+
+    Optional<ClusterPartition> ownerOf(String key) {
+      return partitions.stream()
+          .filter(each -> each.range().filter(range -> range.contains(key)).isPresent())
+          .findAny();
+    }
+
+    /** Returns the ids of the partitions, including the system partition. */
+    List<PartitionId> allPartitions() {
+      return Stream.concat(Stream.of(SYSTEM), partitions.stream().map(ClusterPartition::id)).toList();
+    }
+
     List<PartitionPlan> plans() {
       return partitions.stream().flatMap(each -> each.plan().stream()).distinct().toList();
     }
@@ -56,6 +73,8 @@ final class Majorities {
 
   private final Site site;
   private final View view;
+  private final Hindrances hindrances;
+  private final List<Machine> doubting;
 
   /** All groups of healthy machines without faults between them, beginning with the largest. */
   private final List<List<Machine>> groups = new ArrayList<>(List.of(List.of()));
@@ -63,6 +82,8 @@ final class Majorities {
   Majorities(Site site, View view) {
     this.site = site;
     this.view = view;
+    this.doubting = site.machines().stream().filter(each -> Hindrances.doubtsItsLogEnd(site, each)).toList();
+    this.hindrances = new Hindrances(site, view.cluster());
     for (Machine machine : site.machines()) {
       for (List<Machine> group : List.copyOf(groups)) {
         if (isHealthy(machine) && group.stream().allMatch(other -> isSound(machine, other))) {
@@ -77,8 +98,44 @@ final class Majorities {
     return machine.isWanted()
         && view.nodes().contains(machine.nodeId())
         && (machine.process() == null || machine.process().process().isRunning())
-        && !site.marks(machine).contains(Mark.BAD_DISK)
+        && hasWorkingDisk(site, machine)
         && isSound(machine, machine);
+  }
+
+  static boolean hasWorkingDisk(Site site, Machine machine) {
+    return !site.marks(machine).contains(Mark.BAD_DISK)
+        && !site.marks(machine).contains(Mark.LOST_DISK)
+        && machine.room().isEnoughForTheStore();
+  }
+
+  /** Tells whether requests or their answers are all lost between two machines. */
+  boolean isCut(Machine one, Machine other) {
+    return site.network().isCut(one.name(), other.name(), Port.REMOTING)
+        || site.network().isCut(other.name(), one.name(), Port.REMOTING);
+  }
+
+  /**
+   * requests.md, "When the network is cut": no node forwards requests, and a leader stays as long
+   * as it reaches a majority. A machine that is cut from such a voter is not connected.
+   */
+  boolean isCutFromAPossibleLeader(Machine machine, PartitionId partition) {
+    return voters(partition).stream()
+        .filter(voter -> runs(voter) && isCut(machine, voter))
+        .anyMatch(voter -> reachesAMajority(voter, partition));
+  }
+
+  private static boolean runs(Machine machine) {
+    return machine.process() == null ? machine.isWanted() : machine.isUp();
+  }
+
+  private boolean reachesAMajority(Machine voter, PartitionId partition) {
+    DiskLogs.Partition logs = logs(partition);
+    return logs.configurations().stream()
+        .map(Configuration::voters)
+        .anyMatch(
+            voters ->
+                2 * logs.machinesOf(voters).stream().filter(each -> runs(each) && !isCut(each, voter)).count()
+                    > voters.size());
   }
 
   private boolean isSound(Machine one, Machine other) {
@@ -91,12 +148,49 @@ final class Majorities {
 
   /** Returns a largest group that is a working majority of all these partitions, or no machines. */
   List<Machine> groupFor(List<PartitionId> partitions) {
-    List<Machine> starting = site.machines().stream().filter(this::canStart).toList();
-    return groups.stream()
-        .filter(starting::containsAll)
-        .filter(group -> partitions.stream().allMatch(each -> isMajority(group, each)))
+    return groupsFor(partitions, any -> true).findFirst().orElse(List.of());
+  }
+
+  /** Returns a largest group that can carry a plan out, or no machines. */
+  List<Machine> groupFor(PartitionPlan plan) {
+    return groupToChange(neededBy(plan), each -> !hindrances.holdsUp(each, plan));
+  }
+
+  /** Returns a working majority of these partitions in which each machine reaches the leaders. */
+  List<Machine> groupToChange(List<PartitionId> partitions, Predicate<Machine> usable) {
+    return groupsFor(partitions, usable)
+        .filter(group -> group.stream().allMatch(each -> reachesLeaders(each, partitions)))
         .findFirst()
         .orElse(List.of());
+  }
+
+  private boolean reachesLeaders(Machine machine, List<PartitionId> partitions) {
+    return partitions.stream().noneMatch(each -> isCutFromAPossibleLeader(machine, each));
+  }
+
+  /** Returns all machines that belong to some working majority that a partition needs to serve. */
+  List<Machine> ableToServe(ClusterPartition partition) {
+    PartitionPlan plan = partition.plan().orElse(null);
+    List<PartitionId> own = List.of(partition.id());
+    // reshaping.md, "Failures during a plan": the keys of a split or merge wait while its other
+    // partition or the system partition has no majority.
+    if (plan != null && plan.kind() != PartitionPlan.Kind.MOVE) {
+      return groupToChange(
+          Stream.concat(own.stream(), neededBy(plan).stream()).toList(),
+          each -> !hindrances.holdsUp(each, plan));
+    }
+    return groupsFor(own, each -> plan == null || !hindrances.holdsUp(each, plan))
+        .flatMap(List::stream)
+        .distinct()
+        .filter(each -> reachesLeaders(each, own))
+        .toList();
+  }
+
+  private Stream<List<Machine>> groupsFor(List<PartitionId> partitions, Predicate<Machine> usable) {
+    List<Machine> starting = site.machines().stream().filter(this::canStart).filter(usable).toList();
+    return groups.stream()
+        .filter(starting::containsAll)
+        .filter(group -> partitions.stream().allMatch(each -> isMajority(group, each)));
   }
 
   /** Returns the machines that hold a voter in any configuration that may be in force. */
@@ -109,7 +203,7 @@ final class Majorities {
   }
 
   /** Returns the partitions whose majorities a plan needs. */
-  List<PartitionId> neededBy(PartitionPlan plan) {
+  private List<PartitionId> neededBy(PartitionPlan plan) {
     return switch (plan.kind()) {
       case REMOVAL ->
           plan.stage() == PartitionPlan.Stage.GIVING_UP
@@ -133,11 +227,13 @@ final class Majorities {
             voters -> {
               List<Machine> present =
                   logs.machinesOf(voters).stream().filter(group::contains).toList();
-              // disks.md, "After a power cut": a voter that doubts the end of its log waits for
-              // all voters.
-              return present.stream().anyMatch(each -> site.marks(each).contains(Mark.POWER_CUT))
-                  ? present.size() == voters.size()
-                  : 2 * present.size() > voters.size();
+              List<Machine> storing =
+                  present.stream()
+                      .filter(each -> !hindrances.cannotCatchUp(each, present, partition))
+                      .toList();
+              long sure = storing.stream().filter(each -> !doubting.contains(each)).count();
+              return 2 * sure > voters.size()
+                  || (present.size() == voters.size() && 2 * storing.size() > voters.size());
             });
   }
 
@@ -158,7 +254,7 @@ final class Majorities {
    * operating.md, "Later starts": after a start or a resumption, a node waits for a majority of all
    * nodes, or of the nodes that hold voters.
    */
-  private boolean canStart(Machine machine) {
+  boolean canStart(Machine machine) {
     Set<String> holders = new TreeSet<>();
     voters(SYSTEM).forEach(each -> holders.add(each.nodeId()));
     view.partitions().forEach(each -> holders.addAll(listedVoters(each.id())));

@@ -3,140 +3,167 @@ package org.raftactors.cluster.nodesim.judges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.raftactors.cluster.ClusterNode;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges that plans end in a calm. A plan whose partitions and system partition have a working
- * majority must end by itself, or after one of the ways out that an operator has.
+ * majority must end by itself, or after one of the ways out that an operator has. A named partition
+ * must be removable even without its majority.
  */
 public final class Plans {
 
+  /** Something that an operator can try. The attempt is false if it does not apply to the plan. */
+  private record WayOut(String name, BiPredicate<Machine, PartitionPlan> attempt) {}
+
   private final Site site;
   private final World world;
+  private final List<WayOut> waysOut =
+      List.of(
+          new WayOut("itself", (at, plan) -> true),
+          new WayOut("cancel", Plans::cancel),
+          new WayOut("stay", (at, plan) -> keepLeavingNodes(at)),
+          new WayOut("remove", Plans::remove),
+          new WayOut("leaveAnyway", this::dismissADeadNode),
+          new WayOut("a new node", this::addNodes));
 
   public Plans(Site site) {
     this.site = site;
     this.world = site.world();
   }
 
-  /** Demands that each open plan ends, unless it lacks a majority that it needs. */
+  /** Demands that each open plan, join and leave ends, unless it lacks a majority that it needs. */
   public void demandTheirEnd() {
     for (PartitionPlan plan : View.newest(site).map(View::plans).orElse(List.of())) {
-      if (asked(plan).isEmpty()) {
-        world.count("plan without a majority");
-      } else if (ends(plan)) {
-        world.count("plan ended by itself");
-      } else if (endsWhenCancelled(plan)) {
-        world.count("plan ended by cancel");
-      } else if (endsWithNewNodes(plan)) {
-        world.count("plan ended by new nodes");
+      if (asked(plan).isPresent()) {
+        demandTheEnd(plan);
       } else {
-        world.fail("plans end", asked(plan) + " still knows " + plan + " after all ways out");
+        world.count("plan without a majority");
+        demandTheRemoval(plan);
+      }
+    }
+    new Members(site).demandTheEndOfChanges();
+  }
+
+  private void demandTheEnd(PartitionPlan plan) {
+    for (WayOut way : waysOut) {
+      Optional<Machine> at = asked(plan);
+      if (at.isEmpty()
+          || (way.attempt.test(at.get(), plan) && comesTrue(() -> asked(plan).isEmpty()))) {
+        world.count("plan ended by " + way.name);
+        return;
+      }
+    }
+    world.fail("plans end", asked(plan) + " still knows " + plan + " after all ways out");
+    world.runFor(Duration.ZERO);
+  }
+
+  /** elastic.md: "You can remove a named partition even if it has no leader." */
+  private void demandTheRemoval(PartitionPlan plan) {
+    Supplier<Optional<Machine>> listing =
+        () ->
+            groupFor(site, List.of(Majorities.SYSTEM)).stream()
+                .filter(site.serving()::contains)
+                .filter(at -> nameOf(at, plan).isPresent())
+                .findFirst();
+    for (int attempts = 0; listing.get().isPresent(); attempts++) {
+      if (attempts == 2) {
+        world.fail("plans end", "the partition of " + plan + " cannot be removed");
         world.runFor(Duration.ZERO);
       }
-    }
-    for (Machine machine : List.copyOf(site.machines())) {
-      if (site.marks(machine).contains(Mark.DISMISSED)) {
-        demandTheEndOfLeaving(new NodeId(machine.nodeId()));
-      }
+      world.count("removal without a majority");
+      remove(listing.get().orElseThrow(), plan);
+      comesTrue(() -> listing.get().isEmpty());
     }
   }
 
-  /** A node that cannot leave, for want of other nodes or of majorities, must be able to stay. */
-  private void demandTheEndOfLeaving(NodeId node) {
-    if (!isLeaving(node)) {
-      return;
-    }
-    if (Convergence.comesTrue(world, () -> !isLeaving(node), Progress.PATIENCE)) {
-      world.count("leaving ended by itself");
-      return;
-    }
-    withSystemMajority()
-        .ifPresent(
-            at -> {
-              var unused = Calls.send(at, "stay " + node, cluster -> cluster.stay(node));
-            });
-    if (Convergence.comesTrue(world, () -> !isLeaving(node), Progress.PATIENCE)) {
-      world.count("leaving ended by stay");
-    } else {
-      world.fail("plans end", node + " can neither leave nor stay");
-      world.runFor(Duration.ZERO);
-    }
+  private boolean comesTrue(BooleanSupplier condition) {
+    return Convergence.comesTrue(world, condition, Progress.PATIENCE);
   }
 
-  private boolean isLeaving(NodeId node) {
-    Machine at = withSystemMajority().orElse(null);
-    if (at == null) {
-      return false;
-    }
-    RaftCluster cluster = at.process().node().cluster();
-    var nodes =
-        CompletableFuture.supplyAsync(cluster::nodes, at.process().process())
-            .thenCompose(stage -> stage);
-    return world.runUntil(nodes::isDone, Duration.ofSeconds(10))
-        && nodes.join().stream()
-            .anyMatch(
-                each -> each.node().equals(node) && each.state() == ClusterNode.State.LEAVING);
-  }
-
-  private Optional<Machine> withSystemMajority() {
-    return View.newest(site).stream()
-        .flatMap(view -> new Majorities(site, view).groupFor(List.of(Majorities.SYSTEM)).stream())
-        .filter(site.serving()::contains)
-        .findFirst();
-  }
-
-  private boolean endsWhenCancelled(PartitionPlan plan) {
+  private static boolean cancel(Machine at, PartitionPlan plan) {
     var unused =
-        Calls.send(
-            asked(plan).orElseThrow(),
-            "cancel " + plan.id(),
-            cluster -> cluster.partitions().cancel(plan.id()));
-    return ends(plan);
+        Calls.send(at, "cancel " + plan.id(), cluster -> cluster.partitions().cancel(plan.id()));
+    return true;
   }
 
-  /** Replaces the nodes of the plan's partitions that are down. */
-  private boolean endsWithNewNodes(PartitionPlan plan) {
-    View view = View.of(asked(plan).orElseThrow());
-    for (Machine machine : List.copyOf(site.machines())) {
-      boolean takesPart =
-          view.partitions().stream()
-              .filter(each -> each.plan().filter(open -> open.id() == plan.id()).isPresent())
-              .flatMap(each -> each.replicas().stream())
-              .anyMatch(replica -> replica.node().value().equals(machine.nodeId()));
-      if (takesPart && !machine.isUp()) {
-        NodeCall.join(site, machine);
-      }
+  private boolean keepLeavingNodes(Machine at) {
+    List<Machine> leaving =
+        List.copyOf(site.machines()).stream().filter(new Members(site)::isLeaving).toList();
+    for (Machine machine : at.isUp() ? leaving : List.<Machine>of()) {
+      NodeId node = new NodeId(machine.nodeId());
+      var unused = Calls.send(at, "stay " + node, cluster -> cluster.stay(node));
     }
-    return ends(plan);
+    return !leaving.isEmpty();
   }
 
-  private boolean ends(PartitionPlan plan) {
-    return Convergence.comesTrue(world, () -> asked(plan).isEmpty(), Progress.PATIENCE);
+  private static boolean remove(Machine at, PartitionPlan plan) {
+    Optional<String> name = nameOf(at, plan);
+    if (name.isPresent()) {
+      var unused =
+          Calls.send(at, "remove " + name.get(), cluster -> cluster.partitions().remove(name.get()));
+    }
+    return name.isPresent();
+  }
+
+  private static Optional<String> nameOf(Machine at, PartitionPlan plan) {
+    return View.of(at).partition(plan.partition()).flatMap(ClusterPartition::name);
+  }
+
+  private boolean dismissADeadNode(Machine at, PartitionPlan plan) {
+    List<Machine> dead = deadNodesOf(at, plan);
+    return !dead.isEmpty() && NodeCall.leaveAnyway(site, at, dead.get(0));
+  }
+
+  /** Replaces the dead nodes of the plan's partitions, or else adds a spare node. */
+  private boolean addNodes(Machine at, PartitionPlan plan) {
+    List<Machine> dead = deadNodesOf(at, plan);
+    dead.forEach(machine -> NodeCall.join(site, machine));
+    if (dead.isEmpty()) {
+      NodeCall.join(site, null);
+    }
+    return true;
+  }
+
+  private List<Machine> deadNodesOf(Machine at, PartitionPlan plan) {
+    List<String> nodes =
+        View.of(at).partitions().stream()
+            .filter(each -> each.plan().filter(open -> open.id() == plan.id()).isPresent())
+            .flatMap(each -> each.replicas().stream())
+            .map(replica -> replica.node().value())
+            .toList();
+    return site.machines().stream()
+        .filter(each -> nodes.contains(each.nodeId()) && !site.serving().contains(each))
+        .toList();
   }
 
   /** Returns a node that has the majorities for a plan, and for which the plan is still open. */
   private Optional<Machine> asked(PartitionPlan plan) {
     return View.newest(site)
         .flatMap(
-            view -> {
-              Majorities majorities = new Majorities(site, view);
-              return view.plans().stream()
-                  .filter(open -> open.id() == plan.id())
-                  .flatMap(open -> majorities.groupFor(majorities.neededBy(open)).stream())
-                  .filter(site.serving()::contains)
-                  .findFirst();
-            });
+            view ->
+                view.plans().stream()
+                    .filter(open -> open.id() == plan.id())
+                    .flatMap(open -> new Majorities(site, view).groupFor(open).stream())
+                    .filter(site.serving()::contains)
+                    .findFirst());
+  }
+
+  /** Returns machines that can change these partitions together, or no machines. */
+  static List<Machine> groupFor(Site site, List<PartitionId> partitions) {
+    return View.newest(site)
+        .map(view -> new Majorities(site, view).groupToChange(partitions, any -> true))
+        .orElse(List.of());
   }
 }

@@ -3,10 +3,10 @@ package org.raftactors.cluster.nodesim.judges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
@@ -19,7 +19,7 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges progress without healing. If a majority of a partition's voters is up, connected and has
- * working disks, then a write and a linearizable read through each of these voters must succeed. In
+ * working disks with room, then a write and a linearizable read through each of these voters must succeed. In
  * a joint configuration, both sets of voters need such a majority.
  */
 public final class Progress {
@@ -28,7 +28,7 @@ public final class Progress {
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
-  private record Demand(String key, Machine machine) {
+  private record Demand(String key, Machine machine, ClusterPartition partition) {
     @Override
     public String toString() {
       return key + " through " + machine;
@@ -76,15 +76,45 @@ public final class Progress {
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
     if (!world.runUntil(open::isEmpty, PATIENCE)) {
-      // Plans go on in a calm, so a machine may have left, or may have given its voter away.
-      open.retainAll(demands());
+      view = View.newest(site).orElse(view);
+      Majorities majorities = new Majorities(site, view);
+      open.removeIf(each -> isExcused(each, majorities));
       if (!open.isEmpty()) {
         world.fail("progress", "no write and read of " + open + " within " + PATIENCE);
         world.runFor(Duration.ZERO);
       }
-      world.count("demand outdated by a plan");
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
+  }
+
+  /** Demands that each partition serves, through whichever node. */
+  void demandThroughAnyNode(String because) {
+    view = View.newest(site).orElse(view);
+    List<String> open = new ArrayList<>();
+    view.partitions().stream().map(this::keyOf).filter(Objects::nonNull).forEach(open::add);
+    for (long end = world.now() + PATIENCE.toNanos(); !open.isEmpty(); ) {
+      if (world.now() > end) {
+        world.fail("explanations", "no write and read of " + open + ", although " + because);
+      }
+      for (Machine machine : site.serving()) {
+        for (String key : List.copyOf(open)) {
+          var unused =
+              probe
+                  .apply(machine.process(), key)
+                  .thenAccept(done -> open.removeIf(each -> done && each.equals(key)));
+        }
+      }
+      world.runUntil(open::isEmpty, RETRY.multipliedBy(4));
+    }
+  }
+
+  /** Writes and reads a key of a partition. The result is also true if it has no such key. */
+  CompletableFuture<Boolean> mayServe(Machine at, PartitionId partition) {
+    return View.of(at)
+        .partition(partition)
+        .map(this::keyOf)
+        .map(key -> probe.apply(at.process(), key))
+        .orElse(CompletableFuture.completedFuture(true));
   }
 
   private List<Demand> demands() {
@@ -94,7 +124,7 @@ public final class Progress {
     for (ClusterPartition partition : view.partitions()) {
       String key = keyOf(partition);
       if (key != null) {
-        mustServe(majorities, partition).forEach(each -> demands.add(new Demand(key, each)));
+        mustServe(majorities, partition).forEach(each -> demands.add(new Demand(key, each, partition)));
       }
     }
     return demands;
@@ -124,38 +154,56 @@ public final class Progress {
   }
 
   /** Returns the voters through which a partition must serve at present. */
-  private List<Machine> mustServe(Majorities majorities, ClusterPartition partition) {
-    List<PartitionId> needed = new ArrayList<>(List.of(partition.id()));
-    // reshaping.md, "Failures during a plan": the keys of a split or merge wait while its other
-    // partition or the system partition has no majority.
-    partition
-        .plan()
-        .filter(plan -> plan.kind() != PartitionPlan.Kind.MOVE)
-        .ifPresent(plan -> needed.addAll(majorities.neededBy(plan)));
+  private static List<Machine> mustServe(Majorities majorities, ClusterPartition partition) {
     List<Machine> voters = majorities.voters(partition.id());
-    List<Machine> group = majorities.groupFor(needed);
-    List<Machine> informed =
-        majorities.groupFor(Stream.concat(needed.stream(), Stream.of(Majorities.SYSTEM)).toList());
-    return group.stream()
+    return majorities.ableToServe(partition).stream()
         .filter(each -> voters.isEmpty() || voters.contains(each))
-        .filter(each -> informed.contains(each) || knowsTheRange(each, majorities, partition))
         .toList();
   }
 
-  /** Without the system partition, a node cannot learn how a split or merge has ended. */
-  private boolean knowsTheRange(
-      Machine machine, Majorities majorities, ClusterPartition partition) {
-    int initialPartitions = (int) site.shape().settings().get("raft-actors.node.partitions");
-    long known =
-        machine.isUp() && machine.process().isStarted()
-            ? View.of(machine).partitions().stream()
-                .filter(each -> each.id().equals(partition.id()))
-                .mapToLong(ClusterPartition::generation)
-                .findAny()
-                .orElse(0)
-            : partition.generation() == 1 && partition.id().value() <= initialPartitions ? 1 : 0;
-    return known > 0
-        && majorities.logs(partition.id()).configurations().stream()
-            .allMatch(each -> each.fence().admits(known));
+  /** Applies the excuses that can become known only during the wait. Each cites the manual. */
+  private boolean isExcused(Demand demand, Majorities majorities) {
+    Machine machine = demand.machine();
+    ClusterPartition owner = view.ownerOf(demand.key()).orElse(demand.partition());
+    boolean isReshaped =
+        owner.generation() != demand.partition().generation()
+            || owner.plan().filter(plan -> plan.kind() != PartitionPlan.Kind.MOVE).isPresent();
+    String excuse = null;
+    if (!view.nodes().contains(machine.nodeId())) {
+      excuse = "the node has left"; // nodes.md, "Removing a node"
+    } else if (!majorities.canStart(machine)) {
+      excuse = "no majority of the nodes"; // operating.md, "Later starts"
+    } else if (majorities.isCutFromAPossibleLeader(machine, owner.id())) {
+      excuse = "cut from the leader"; // requests.md, "When the network is cut"
+    } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
+      excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
+    } else if (cannotLearnTheRange(demand, majorities)) {
+      excuse = "no node has the new range"; // the same section
+    }
+    if (excuse != null) {
+      world.count("excused: " + excuse);
+    }
+    return excuse != null;
+  }
+
+  /**
+   * Tells whether a node routes a key by an outdated map, and can get a newer map neither from the
+   * system partition nor from a node of the partition that the outdated map names.
+   */
+  private boolean cannotLearnTheRange(Demand demand, Majorities majorities) {
+    Machine machine = demand.machine();
+    if (!site.serving().contains(machine)
+        || majorities.groupToChange(List.of(Majorities.SYSTEM), any -> true).contains(machine)) {
+      return false;
+    }
+    ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElseThrow();
+    long generation = known.generation();
+    return majorities.logs(known.id()).configurations().stream()
+            .anyMatch(each -> !each.fence().admits(generation))
+        && site.serving().stream()
+            .filter(each -> site.network().isSound(each.name(), machine.name()))
+            .filter(each -> majorities.voters(known.id()).contains(each))
+            .flatMap(each -> View.of(each).ownerOf(demand.key()).stream())
+            .noneMatch(each -> each.generation() > generation);
   }
 }

@@ -2,12 +2,14 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.io.IOException;
 import java.nio.file.FileSystem;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.KeyRange;
@@ -16,6 +18,7 @@ import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.machine.Tool;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.recovery.PlannedPartition;
@@ -83,7 +86,11 @@ public final class Recoveries {
   private Void readRecovered(FileSystem disk, RecoveryPlan plan, ClusterHistory after)
       throws IOException {
     Ledger.Observer observer = after.replayOf(plan.id());
-    try (NodeFiles files = NodeFiles.open(disk.getPath(NodeConfiguration.DIRECTORY))) {
+    Optional<Path> snapshots =
+        Optional.ofNullable((String) site.shape().settings().get(Room.SNAPSHOT_SETTING))
+            .map(disk::getPath);
+    try (NodeFiles files =
+        NodeFiles.open(disk.getPath(NodeConfiguration.DIRECTORY), snapshots, Optional.empty())) {
       var map = files.map().orElseThrow();
       for (ReplicaData replica : files.replicas(plan.id())) {
         PartitionId id = replica.partition();

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.losses;
 import java.util.function.BiPredicate;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /** The losses of machines that no healing undoes. */
 public enum LossFault implements Action {
@@ -31,6 +32,7 @@ public enum LossFault implements Action {
 
   @Override
   public boolean perform(Occasion on) {
-    return fault.test(on.site().part(Losses.class), on);
+    // A replica without its state is a damaged copy, so no further copy may be lost.
+    return !on.site().anyHas(Mark.LOST_SNAPSHOTS) && fault.test(on.site().part(Losses.class), on);
   }
 }

@@ -1,7 +1,9 @@
 package org.raftactors.cluster.nodesim.losses;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.raftactors.cluster.nodesim.judges.Quorums;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -30,6 +32,7 @@ public final class Losses {
   /** The survivors that were stopped at the moment of the loss, and wait for the recovery. */
   private final List<Machine> held = new ArrayList<>();
 
+  private final Map<Machine, Machine> successors = new HashMap<>();
   private boolean struck;
   private int disasters;
 
@@ -43,6 +46,24 @@ public final class Losses {
 
   Addresses addresses() {
     return addresses;
+  }
+
+  /** Tells whether all machines of the current cluster still have their disks. */
+  public boolean hasLostNothing() {
+    return lost.isEmpty() && !struck;
+  }
+
+  /** Takes note of a machine that has lost its disk. */
+  public void replaceAtTheEnd(Machine machine) {
+    lost.add(machine);
+  }
+
+  /** Retires such a machine, and starts a successor unless a recovery is to follow. */
+  public void replaceNow(Machine machine) {
+    machine.retire();
+    if (!struck && lost.contains(machine)) {
+      successors.put(machine, NodeCall.join(site, machine));
+    }
   }
 
   boolean loseMinority(Occasion on) {
@@ -155,6 +176,9 @@ public final class Losses {
   }
 
   private void replace(Machine machine) {
+    if (successors.containsKey(machine)) {
+      Quorums.awaitReplacement(site, machine, successors.get(machine));
+    }
     for (int left = REPLACEMENT_ATTEMPTS; left > 0 && Quorums.isMember(site, machine); left--) {
       Machine successor = NodeCall.join(site, machine);
       Quorums.awaitReplacement(site, machine, successor);

@@ -10,7 +10,6 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.judges.Recoveries;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.operator.Restoring;
@@ -149,7 +148,7 @@ final class Rebuilding {
     try {
       boolean cleaned = Recovering.clean(machine, random);
       site.world().count(cleaned ? "old logs cleaned" : "old logs still needed");
-      for (String file : machine.disk().files(NodeConfiguration.DIRECTORY)) {
+      for (String file : machine.disk().files("/")) {
         if (cleaned && file.contains("/c-") && !file.contains("/c-" + recoveredId + "/")) {
           site.world().fail("recovery", machine + " still has " + file + " after its cleaning");
         }

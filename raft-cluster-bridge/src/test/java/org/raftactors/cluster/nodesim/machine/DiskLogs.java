@@ -31,6 +31,7 @@ public final class DiskLogs {
     private final Machine machine;
     private final String persistenceId;
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
+    private long baseIndex;
     private long commitHint;
     private long lastIndex;
     private boolean deleted;
@@ -119,6 +120,15 @@ public final class DiskLogs {
     /** Returns the highest number of voters that the partition had in each range generation. */
     public NavigableMap<Long, Integer> votersByGeneration() {
       return votersByGeneration;
+    }
+
+    /** Returns the index of the snapshot at which the log on a machine begins, or else 0. */
+    public long baseIndexOn(Machine machine) {
+      return logs.values().stream()
+          .filter(log -> log.machine == machine && !log.lost && !log.deleted)
+          .mapToLong(log -> log.baseIndex)
+          .max()
+          .orElse(0);
     }
 
     /** Returns the highest index that a log on a machine knows to be committed. */
@@ -225,6 +235,7 @@ public final class DiskLogs {
           each.fence().generation(), each.voters().size(), Math::max);
     }
     log.lastIndex = event.lastIndex();
+    log.baseIndex = base;
     log.commitHint = Math.max(base, event.commitHint());
     Configuration committed = log.configurations.floorEntry(log.commitHint).getValue();
     if (log.commitHint > partition.commitIndex && !committed.voters().isEmpty()) {

@@ -48,6 +48,7 @@ public final class Machine {
   private final List<Consumer<@Nullable Throwable>> crashListeners = new ArrayList<>();
   private final List<Runnable> lossListeners = new ArrayList<>();
   private final Set<PartitionId> discarded = new TreeSet<>();
+  private final Room room = new Room(this);
   private String host;
   private @Nullable NodeProcess process;
   private int starts;
@@ -104,6 +105,10 @@ public final class Machine {
 
   public SimulatedDisk disk() {
     return disk;
+  }
+
+  public Room room() {
+    return room;
   }
 
   public StoreDevice device() {

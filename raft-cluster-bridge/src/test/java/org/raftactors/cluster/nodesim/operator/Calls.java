@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
@@ -15,12 +16,13 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /** Sends the operator's requests to nodes, and writes their answers to the trace. */
 public final class Calls {
 
   private static final Duration LONGEST_REPEAT = Duration.ofSeconds(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(700);
 
   private final Occasion on;
   private final Machine asked;
@@ -74,7 +76,22 @@ public final class Calls {
 
   /** Sends the request. By mistake it may be sent again, at once or soon, and to any node. */
   <T> boolean send(String what, Function<RaftCluster, CompletionStage<T>> request) {
-    var unused = send(asked, what, request);
+    return send(what, request, calls -> true);
+  }
+
+  /** Sends a request that prepares another call, which follows if the answer comes soon. */
+  <T> boolean send(
+      String what, Function<RaftCluster, CompletionStage<T>> request, Predicate<Calls> next) {
+    World world = on.site().world();
+    long latest = world.now() + LONGEST_REPEAT.toNanos();
+    var unused =
+        send(asked, what, request)
+            .thenRun(
+                () -> {
+                  if (world.now() < latest) {
+                    later(PAUSE, next);
+                  }
+                });
     if (twice) {
       on.site()
           .world()
@@ -88,6 +105,11 @@ public final class Calls {
               });
     }
     return true;
+  }
+
+  /** Makes another call after some time, if a node runs then. */
+  void later(Duration delay, Predicate<Calls> next) {
+    on.site().world().after(delay, () -> of(on).ifPresent(next::test));
   }
 
   Occasion on() {
@@ -121,6 +143,14 @@ public final class Calls {
     return on.oneOf(fitting);
   }
 
+  /** Returns the nodes whose disks are too full to take a replica. */
+  List<NodeId> fullNodes() {
+    return on.site().serving().stream()
+        .filter(each -> !each.room().isEnoughForTheStore() || !each.room().isEnoughForSnapshots())
+        .map(each -> new NodeId(each.nodeId()))
+        .toList();
+  }
+
   /** Returns the nodes that serve at present. */
   List<NodeId> servingNodes() {
     return on.site().serving().stream().map(each -> new NodeId(each.nodeId())).toList();
@@ -128,13 +158,17 @@ public final class Calls {
 
   /**
    * Notes that partitions may get so few voters, or returns false if the operator must not ask for
-   * that. A power cut that destroys a write is harmless only among three or more copies.
+   * that. A fault that destroys a write is harmless only among three or more copies.
    */
-  boolean mayHaveVoters(int voters) {
-    if (voters < 3 && on.site().anyHas(Mark.POWER_CUT)) {
+  static boolean mayHaveVoters(Site site, int voters) {
+    if (voters < 3 && site.hasRiskedCopies()) {
       return false;
     }
-    on.site().allowVoters(voters);
+    site.allowVoters(voters);
     return true;
+  }
+
+  boolean mayHaveVoters(int voters) {
+    return mayHaveVoters(on.site(), voters);
   }
 }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.operator;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +15,17 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 public enum NodeCall implements Action {
   JOIN(calls -> join(calls, null)),
   REPLACE(NodeCall::replace),
+  /** A node joins, and then another node leaves. */
+  EXCHANGE(NodeCall::exchange),
+  /** Two nodes join, and then each partition gets three voters. */
+  GROW(NodeCall::grow),
   LEAVE(NodeCall::leave),
   STAY(NodeCall::stay),
   DRAIN(NodeCall::drain),
   REPLICATE(NodeCall::replicate);
 
   private static final int MOST_MACHINES = 8;
+  private static final Duration UNTIL_JOINED = Duration.ofSeconds(3);
 
   @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
   private final Predicate<Calls> call;
@@ -60,6 +66,16 @@ public enum NodeCall implements Action {
     return machine;
   }
 
+  private static boolean exchange(Calls calls) {
+    calls.later(UNTIL_JOINED, NodeCall::leave);
+    return join(calls, null);
+  }
+
+  private static boolean grow(Calls calls) {
+    calls.later(UNTIL_JOINED, next -> replicate(next, 3, any -> true));
+    return join(calls, null) && join(calls, null);
+  }
+
   /** Replaces a node that is down and may come back, or by mistake a node that runs. */
   private static boolean replace(Calls calls) {
     List<Machine> machines = calls.on().site().machines();
@@ -70,22 +86,43 @@ public enum NodeCall implements Action {
     return join(calls, down.isEmpty() ? null : calls.on().oneOf(down));
   }
 
+  /** Lets any node leave: by force, after lowering the replication factor, or just so. */
   private static boolean leave(Calls calls) {
     Site site = calls.on().site();
     Machine machine = calls.on().oneOf(site.machines());
     NodeId node = new NodeId(machine.nodeId());
+    int others = othersThatStay(site, machine);
+    site.marks(machine).add(Mark.DISMISSED);
+    Predicate<Calls> leave = next -> next.send("leave " + node, cluster -> cluster.leave(node));
+    return switch (calls.on().random().nextInt(4)) {
+      case 0 -> leave.test(calls);
+      case 1 -> replicate(calls, others, leave);
+      default ->
+          calls.mayHaveVoters(others)
+              ? calls.send("leaveAnyway " + node, cluster -> cluster.leaveAnyway(node))
+              : leave.test(calls);
+    };
+  }
+
+  /** Asks a node to dismiss another node by force, unless that would leave too few copies. */
+  public static boolean leaveAnyway(Site site, Machine at, Machine machine) {
+    if (!Calls.mayHaveVoters(site, othersThatStay(site, machine))) {
+      return false;
+    }
+    NodeId node = new NodeId(machine.nodeId());
+    site.marks(machine).add(Mark.DISMISSED);
+    var unused = Calls.send(at, "leaveAnyway " + node, cluster -> cluster.leaveAnyway(node));
+    return true;
+  }
+
+  private static int othersThatStay(Site site, Machine machine) {
     long others =
         site.machines().stream()
             .filter(each -> each != machine)
             .map(site::marks)
             .filter(marks -> !marks.contains(Mark.DISMISSED) && !marks.contains(Mark.JOINER))
             .count();
-    site.marks(machine).add(Mark.DISMISSED);
-    boolean anyway =
-        calls.on().random().nextBoolean() && calls.mayHaveVoters((int) Math.max(1, others));
-    return anyway
-        ? calls.send("leaveAnyway " + node, cluster -> cluster.leaveAnyway(node))
-        : calls.send("leave " + node, cluster -> cluster.leave(node));
+    return (int) Math.max(1, others);
   }
 
   private static boolean stay(Calls calls) {
@@ -107,8 +144,11 @@ public enum NodeCall implements Action {
   }
 
   private static boolean replicate(Calls calls) {
-    int factor = calls.on().oneOf(List.of(1, 2, 3, 3, 3, 5));
+    return replicate(calls, calls.on().oneOf(List.of(1, 2, 3, 3, 3, 5)), any -> true);
+  }
+
+  private static boolean replicate(Calls calls, int factor, Predicate<Calls> next) {
     return calls.mayHaveVoters(factor)
-        && calls.send("replicateAll " + factor + " times", cluster -> cluster.replicate(factor));
+        && calls.send("replicateAll " + factor + " times", cluster -> cluster.replicate(factor), next);
   }
 }

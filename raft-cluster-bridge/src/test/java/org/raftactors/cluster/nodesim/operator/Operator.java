@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.faults.DataLoss;
+import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.faults.SpaceFault;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
@@ -16,50 +19,136 @@ import org.raftactors.testkit.actors.Randoms;
 /** Adds the operator's calls to a schedule, and aims faults at the plans that these calls begin. */
 public final class Operator {
 
-  private Operator() {}
+  private static final List<Action> USUAL_CALLS =
+      List.of(
+          PartitionCall.SPLIT,
+          PartitionCall.MERGE,
+          PartitionCall.MERGE,
+          PartitionCall.MOVE,
+          PartitionCall.REMOVE,
+          NodeCall.LEAVE);
 
-  /** Returns a schedule with the calls that its seed draws. Half of the seeds draw no calls. */
+  /** The faults that most plans have to take into account. */
+  private static final List<Action> USUAL_FAULTS =
+      List.of(
+          ProcessFault.KILL,
+          ProcessFault.KILL,
+          ProcessFault.KILL,
+          SpaceFault.TIGHT_DISK,
+          SpaceFault.FULL_DISK,
+          SpaceFault.FULL_SNAPSHOT_DISK);
+
+  private static final List<Trigger> RESTARTS =
+      List.of(Trigger.STOPPING, Trigger.STARTING, Trigger.OTHER_IS_DOWN);
+
+  private final Schedule schedule;
+  private final RandomGenerator random;
+  private final List<Step> steps;
+
+  private Operator(Schedule schedule) {
+    this.schedule = schedule;
+    this.random = new Randoms(schedule.seed()).of("operator");
+    this.steps = new ArrayList<>(schedule.steps());
+  }
+
+  /** Returns a schedule with the calls that its seed draws. Half of the seeds draw no changes. */
   public static Schedule addTo(Schedule schedule) {
-    RandomGenerator random = new Randoms(schedule.seed()).of("operator");
-    if (random.nextBoolean()) {
-      return schedule;
+    Operator operator = new Operator(schedule);
+    schedule.steps().forEach(operator::provoke);
+    boolean changes = operator.random.nextBoolean();
+    if (changes) {
+      operator.addCalls();
     }
-    List<Action> calls =
-        new ArrayList<>(List.of(PartitionCall.SPLIT, PartitionCall.MERGE, PartitionCall.MOVE));
-    for (int kinds = random.nextInt(1, 5); kinds > 0; kinds--) {
-      calls.add(oneOf(List.of(PartitionCall.values()), random));
-      calls.add(oneOf(List.of(NodeCall.values()), random));
+    if (schedule.shape().nodes() == 1 && operator.random.nextBoolean()) {
+      operator.growAndWipe();
     }
-    List<Step> steps = new ArrayList<>(schedule.steps());
+    Shape shape = changes ? withEarlyRepairs(schedule.shape()) : schedule.shape();
+    return new Schedule(schedule.seed(), shape, schedule.rounds(), List.copyOf(operator.steps));
+  }
+
+  /** Often restarts a node for a step that waits for a node to stop or to start. */
+  private void provoke(Step step) {
+    if (RESTARTS.contains(step.trigger()) && random.nextBoolean()) {
+      Duration down = Duration.ofMillis(random.nextInt(100, 2_000));
+      steps.add(
+          new Step(steps.size(), step.round(), step.at(), ProcessFault.STOP, Trigger.NONE, down, 0));
+    }
+  }
+
+  /** A cluster grows from one node, and then a node is rebuilt with its usual settings. */
+  private void growAndWipe() {
+    addCall(0, Duration.ofSeconds(8), NodeCall.GROW, Trigger.NONE);
+    addFault(1, anyTime(), DataLoss.WIPED_DISK, Trigger.NONE);
+  }
+
+  private void addCalls() {
+    List<Action> calls = new ArrayList<>(USUAL_CALLS);
+    for (int kinds = random.nextInt(1, 4); kinds > 0; kinds--) {
+      calls.add(oneOf(List.of(PartitionCall.values())));
+      calls.add(oneOf(List.of(NodeCall.values())));
+    }
     for (int round = 0; round < schedule.rounds(); round++) {
-      for (int left = random.nextInt(2, 7); left > 0; left--) {
-        Duration at = Duration.ofMillis(random.nextLong(Schedule.STORM.toMillis()));
-        Action call = oneOf(calls, random);
-        steps.add(new Step(steps.size(), round, at, call, Trigger.NONE, Duration.ZERO, 0));
-        if (random.nextBoolean()) {
-          Step fault = oneOf(schedule.steps(), random);
-          Action aimed = random.nextInt(3) > 0 ? fault.action() : takingBack(call);
-          Trigger trigger = oneOf(triggersOf(call), random);
-          steps.add(
-              new Step(steps.size(), round, at, aimed, trigger, fault.lasts(), fault.rounds()));
+      for (int left = random.nextInt(2, 6); left > 0; left--) {
+        Duration at = anyTime();
+        Action call = oneOf(calls);
+        if (random.nextInt(5) == 0) { // The operator has not noticed a fault.
+          Duration earlier = Duration.ofMillis((long) (at.toMillis() * random.nextDouble()));
+          addFault(round, earlier, oneOf(USUAL_FAULTS), Trigger.NONE);
+        }
+        addCall(round, at, call, Trigger.NONE);
+        if (random.nextInt(3) > 0) {
+          aimAt(call, round, at);
         }
       }
     }
-    return new Schedule(
-        schedule.seed(), withEarlyRepairs(schedule.shape()), schedule.rounds(), List.copyOf(steps));
   }
 
-  private static Action takingBack(Action call) {
-    return call == NodeCall.LEAVE ? NodeCall.STAY : PartitionCall.CANCEL;
-  }
-
-  private static List<Trigger> triggersOf(Action call) {
-    if (call == PartitionCall.SPLIT || call == PartitionCall.REMOVE) {
-      return List.of(Trigger.PREPARING, Trigger.FINISHING, Trigger.GIVING_UP);
+  /** Aims a fault, a call that takes the change back, or both at a stage of the change. */
+  private void aimAt(Action call, int round, Duration at) {
+    List<Trigger> stages = stagesOf(call);
+    if (stages.isEmpty()) {
+      return;
     }
-    return call == PartitionCall.MERGE
-        ? List.of(Trigger.PREPARING, Trigger.COPYING, Trigger.ABSORBING, Trigger.FINISHING)
-        : List.of(Trigger.COPYING, Trigger.JOINT, Trigger.JOINT);
+    Trigger stage = oneOf(stages);
+    if (stage == Trigger.GIVING_UP) {
+      addCall(round, at, PartitionCall.CANCEL, stages.get(0));
+    }
+    if (random.nextInt(4) == 0) {
+      boolean leaves = call == NodeCall.LEAVE || call == NodeCall.EXCHANGE;
+      addCall(round, at, leaves ? NodeCall.STAY : PartitionCall.CANCEL, stage);
+    } else {
+      Step fault = oneOf(schedule.steps());
+      steps.add(
+          new Step(steps.size(), round, at, fault.action(), stage, fault.lasts(), fault.rounds()));
+    }
+  }
+
+  /** Returns the triggers that a call can bring about, beginning with the first stage. */
+  private static List<Trigger> stagesOf(Action call) {
+    if (call == PartitionCall.SPLIT) {
+      return List.of(Trigger.PREPARING, Trigger.FINISHING, Trigger.GIVING_UP);
+    } else if (call == PartitionCall.REMOVE) {
+      return List.of(Trigger.PREPARING, Trigger.GIVING_UP);
+    } else if (call == PartitionCall.MERGE) {
+      return List.of(
+          Trigger.COPYING, Trigger.ABSORBING, Trigger.ABSORBING, Trigger.FINISHING, Trigger.GIVING_UP);
+    }
+    boolean movesNothing =
+        List.of(PartitionCall.CREATE, PartitionCall.CANCEL, NodeCall.STAY, NodeCall.DRAIN).contains(call);
+    return movesNothing ? List.of() : List.of(Trigger.COPYING, Trigger.JOINT, Trigger.JOINT);
+  }
+
+  private void addCall(int round, Duration at, Action call, Trigger trigger) {
+    steps.add(new Step(steps.size(), round, at, call, trigger, Duration.ZERO, 0));
+  }
+
+  /** Adds a fault that lasts through the storm, and mostly through the calm as well. */
+  private void addFault(int round, Duration at, Action fault, Trigger trigger) {
+    steps.add(new Step(steps.size(), round, at, fault, trigger, Schedule.STORM, random.nextInt(3)));
+  }
+
+  private Duration anyTime() {
+    return Duration.ofMillis(random.nextLong(Schedule.STORM.toMillis() * 9 / 10));
   }
 
   /** Lets repairs, and the time-outs of moves, fall within a run. */
@@ -69,7 +158,7 @@ public final class Operator {
     return new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings);
   }
 
-  private static <T> T oneOf(List<T> things, RandomGenerator random) {
+  private <T> T oneOf(List<T> things) {
     return things.get(random.nextInt(things.size()));
   }
 }

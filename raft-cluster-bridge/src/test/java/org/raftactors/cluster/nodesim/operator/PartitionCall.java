@@ -47,10 +47,20 @@ public enum PartitionCall implements Action {
     return calls.send("split " + partition, cluster -> cluster.partitions().split(partition));
   }
 
+  /** Merges two neighbours, after a split if there is only one range. */
   private static boolean merge(Calls calls) {
+    if (ranges(calls).size() != 1) {
+      return mergeNeighbours(calls);
+    }
+    PartitionId only = ranges(calls).get(0).id();
+    return calls.send(
+        "split " + only, cluster -> cluster.partitions().split(only), PartitionCall::mergeNeighbours);
+  }
+
+  private static boolean mergeNeighbours(Calls calls) {
     List<ClusterPartition> ranges = ranges(calls);
     if (ranges.size() < 2) {
-      return split(calls);
+      return false;
     }
     int first = calls.on().random().nextInt(ranges.size() - 1);
     PartitionId one = ranges.get(first).id();
@@ -59,22 +69,30 @@ public enum PartitionCall implements Action {
         "merge " + one + " and " + other, cluster -> cluster.partitions().merge(one, other));
   }
 
-  /** Moves a replica, or makes room for a later move if each node has a replica. */
+  /** Moves a replica, after making room for that if each node has a replica. */
   private static boolean move(Calls calls) {
+    return movable(calls).isEmpty() && !calls.isCareless()
+        ? replicate(calls, Math.max(1, calls.servingNodes().size() - 1), PartitionCall::moveReplica)
+        : moveReplica(calls);
+  }
+
+  private static List<ClusterPartition> movable(Calls calls) {
     List<NodeId> serving = calls.servingNodes();
-    List<ClusterPartition> movable =
-        calls.partitions().stream().filter(each -> !nodesOf(each).containsAll(serving)).toList();
-    if (movable.isEmpty() && !calls.isCareless()) {
-      return replicate(calls, Math.max(1, serving.size() - 1));
-    }
-    PartitionId partition = calls.partition(movable);
+    return calls.partitions().stream().filter(each -> !nodesOf(each).containsAll(serving)).toList();
+  }
+
+  /** The operator does not look at the disks, so the target is often a full node if there is one. */
+  private static boolean moveReplica(Calls calls) {
+    PartitionId partition = calls.partition(movable(calls));
     List<NodeId> holders =
         calls.partitions().stream()
             .filter(each -> each.id().equals(partition))
             .flatMap(each -> nodesOf(each).stream())
             .toList();
     NodeId from = calls.node(holders);
-    NodeId to = calls.node(serving.stream().filter(each -> !holders.contains(each)).toList());
+    List<NodeId> free = calls.servingNodes().stream().filter(each -> !holders.contains(each)).toList();
+    List<NodeId> full = free.stream().filter(calls.fullNodes()::contains).toList();
+    NodeId to = calls.node(full.isEmpty() || calls.on().random().nextInt(3) == 0 ? free : full);
     return calls.send(
         "move " + partition + " from " + from + " to " + to,
         cluster -> cluster.partitions().move(partition, from, to));
@@ -85,32 +103,44 @@ public enum PartitionCall implements Action {
   }
 
   private static boolean replicate(Calls calls) {
-    return replicate(calls, calls.on().oneOf(List.of(0, 1, 2, 3, 3, 4, 5)));
+    return replicate(calls, calls.on().oneOf(List.of(0, 1, 2, 3, 3, 4, 5)), any -> true);
   }
 
-  private static boolean replicate(Calls calls, int factor) {
+  private static boolean replicate(Calls calls, int factor, Predicate<Calls> next) {
     PartitionId partition = calls.partition(calls.partitions());
     return (factor == 0 || calls.mayHaveVoters(factor))
         && calls.send(
             "replicate " + partition + " " + factor + " times",
-            cluster -> cluster.partitions().replicate(partition, factor));
+            cluster -> cluster.partitions().replicate(partition, factor), next);
   }
 
   private static boolean create(Calls calls) {
+    return create(calls, any -> true);
+  }
+
+  private static boolean create(Calls calls, Predicate<Calls> next) {
     String name = calls.on().oneOf(NAMES);
-    int factor = calls.on().oneOf(List.of(0, 0, 1, 3));
+    int factor = calls.on().oneOf(List.of(0, 1, 1, 3));
     return (factor == 0 || calls.mayHaveVoters(factor))
         && calls.send(
             "create " + name + " with factor " + factor,
-            cluster -> cluster.partitions().create(name, factor));
+            cluster -> cluster.partitions().create(name, factor), next);
   }
 
+  /** Removes a named partition, after creating it if there is none. */
   private static boolean remove(Calls calls) {
-    List<String> names = calls.partitions().stream().flatMap(each -> each.name().stream()).toList();
-    if (names.isEmpty() && !calls.isCareless()) {
-      return create(calls);
-    }
-    String name = calls.on().oneOf(calls.isCareless() ? NAMES : names);
+    return names(calls).isEmpty() && !calls.isCareless()
+        ? create(calls, PartitionCall::removeNamed)
+        : removeNamed(calls);
+  }
+
+  private static List<String> names(Calls calls) {
+    return calls.partitions().stream().flatMap(each -> each.name().stream()).toList();
+  }
+
+  private static boolean removeNamed(Calls calls) {
+    List<String> names = names(calls);
+    String name = calls.on().oneOf(calls.isCareless() || names.isEmpty() ? NAMES : names);
     return calls.send("remove " + name, cluster -> cluster.partitions().remove(name));
   }
 

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.schedule;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.machine.Room;
 
 /**
  * The cluster with which a run begins.
@@ -12,6 +13,9 @@ import java.util.random.RandomGenerator;
  * @param settings those that all nodes have
  */
 public record Shape(int nodes, int zones, long networkNanos, Map<String, Object> settings) {
+
+  /** The mount point of the disk for snapshots, which a third of the clusters have. */
+  static final String SECOND_DISK = "/second";
 
   private static final int[] NODES = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7};
 
@@ -28,6 +32,9 @@ public record Shape(int nodes, int zones, long networkNanos, Map<String, Object>
       settings.put("raft-actors.partition.log-kept-bytes", "1 KiB");
       settings.put("raft-actors.partition.log-kept-for-followers-bytes", "1 KiB");
       settings.put("raft-actors.partition.compare-state-every", 20);
+    }
+    if (random.nextInt(3) == 0) {
+      settings.put(Room.SNAPSHOT_SETTING, SECOND_DISK + "/snapshots");
     }
     int zones = nodes >= 3 && random.nextInt(4) == 0 ? 3 : 0;
     return new Shape(nodes, zones, random.nextInt(4) == 0 ? 20_000_000 : 1_000_000, settings);

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.store.SimulatedStores;
@@ -24,6 +25,12 @@ public final class Site {
     POWER_CUT,
     /** The store has lost a write that it had acknowledged. */
     LOST_WRITE,
+    /** The node was started on a wiped disk, or on an older copy of its disk. */
+    LOST_DISK,
+    /** The snapshots were deleted at some time. */
+    LOST_SNAPSHOTS,
+    /** A disk has had no space at all at some time. */
+    RAN_OUT_OF_SPACE,
     /** The node was started in order to join the cluster. */
     JOINER,
     /** The operator has asked that the node leaves or is replaced, whatever came of that. */
@@ -81,6 +88,9 @@ public final class Site {
     machine.settings().put("raft-actors.node.node-id", name);
     if (shape.zones() > 0) {
       machine.settings().put("raft-actors.node.zone", "z" + number % shape.zones());
+    }
+    if (shape.settings().containsKey(Room.SNAPSHOT_SETTING)) {
+      machine.disk().mount(Shape.SECOND_DISK);
     }
     machines.add(machine);
     machineListeners.forEach(listener -> listener.accept(machine));
@@ -143,6 +153,16 @@ public final class Site {
   /** Returns the marks of a machine, which the caller may change. */
   public Set<Mark> marks(Machine machine) {
     return marks.computeIfAbsent(machine.name(), name -> new HashSet<>());
+  }
+
+  /** Tells whether a fault may have destroyed a copy of a write, so that no other copy may go. */
+  public boolean hasRiskedCopies() {
+    return anyHas(Mark.POWER_CUT) || hasLostData();
+  }
+
+  /** Tells whether a node has lost its disk or its snapshots. */
+  public boolean hasLostData() {
+    return anyHas(Mark.LOST_DISK) || anyHas(Mark.LOST_SNAPSHOTS);
   }
 
   /** Tells whether any machine has a mark. */

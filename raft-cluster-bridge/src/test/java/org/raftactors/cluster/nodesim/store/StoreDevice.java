@@ -22,6 +22,7 @@ public final class StoreDevice {
   private long maxNanos = Duration.ofMillis(4).toNanos();
   private boolean hangs;
   private boolean broken;
+  private boolean hasFailed;
   private int failingWrites;
   private long freeBytesLimit = Long.MAX_VALUE;
 
@@ -81,6 +82,7 @@ public final class StoreDevice {
   public void repair() {
     synchronized (stores) {
       broken = false;
+      hasFailed = false;
       failingWrites = 0;
     }
   }
@@ -145,7 +147,12 @@ public final class StoreDevice {
     return hangs;
   }
 
-  boolean hangs() {
+  /** Tells whether a write has failed since {@link #fail}, so that the store knows of the fault. */
+  public boolean hasFailedForGood() {
+    return hasFailed;
+  }
+
+  public boolean hangs() {
     return hangs;
   }
 
@@ -154,6 +161,7 @@ public final class StoreDevice {
   }
 
   boolean failsThisWrite() {
+    hasFailed = broken;
     if (failingWrites > 0) {
       failingWrites--;
       return true;

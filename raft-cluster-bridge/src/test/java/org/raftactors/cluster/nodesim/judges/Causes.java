@@ -1,0 +1,199 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.store.StoreDevice;
+
+/** Finds the lasting causes that one node must be able to explain, without asking any node. */
+final class Causes {
+
+  /** The table from causes to the codes of explain.md. Any one of the codes is enough. */
+  enum Kind {
+    /** The node has no running process. Another process may have taken its address. */
+    NODE_DOWN("node-unreachable other-cluster"),
+    /** The node has lost its disk, and has ended. */
+    DISK_LOST("node-rejected node-unreachable other-cluster"),
+    /** Remoting is cut between the node and the asked node, which cannot always tell who is cut. */
+    CUT("network-cut one-way-cut node-unreachable"),
+    NODE_WAITS_FOR_ITS_START("node-starting"),
+    DISK_BELOW_ITS_RESERVE("disk-full"),
+    WRITE_HAS_FAILED("disk-failing"),
+    WRITE_HANGS("disk-slow"),
+    STATE_LOST("state-missing"),
+    MAJORITY_DOWN("no-majority"),
+    /** This is a cause only as long as the partition does not serve. */
+    LOG_END_IN_DOUBT("doubtful-log-end"),
+    /** The disks of all voters are below their reserves. The last stage closes their stores. */
+    NO_VOTER_HAS_ROOM("writes-rejected writes-wait no-majority"),
+    MOVE_IS_STUCK("move-waits"),
+    RESHAPING_IS_STUCK("reshape-waits");
+
+    private final String codes;
+
+    Kind(String codes) {
+      this.codes = codes;
+    }
+  }
+
+  /** A cause. Its finding must concern the partition, and must name one of the nodes, if any. */
+  record Cause(Kind kind, List<String> nodes, Optional<PartitionId> partition) {
+
+    boolean isNamedBy(Finding finding) {
+      return List.of(kind.codes.split(" ", -1)).contains(finding.code())
+          && partition.stream().allMatch(finding.partitions()::contains)
+          && (nodes.isEmpty() || nodes.stream().anyMatch(node -> names(finding, node)));
+    }
+
+    private boolean names(Finding finding, String node) {
+      return finding.node().isEmpty() || kind == Kind.CUT
+          ? List.of(finding.text().split("\\W", -1)).contains(node)
+          : finding.node().get().value().equals(node);
+    }
+  }
+
+  private final Site site;
+  private final Machine asked;
+  private final View view;
+  private final Majorities majorities;
+  private final Hindrances hindrances;
+  private final List<Cause> causes = new ArrayList<>();
+
+  private Causes(Site site, Machine asked) {
+    this.site = site;
+    this.asked = asked;
+    this.view = View.of(asked);
+    this.majorities = new Majorities(site, view);
+    this.hindrances = new Hindrances(site, view.cluster());
+  }
+
+  /** Returns the causes among the nodes and partitions that a serving node knows. */
+  static List<Cause> seenFrom(Site site, Machine asked) {
+    Causes found = new Causes(site, asked);
+    site.machines().stream()
+        .filter(each -> found.view.nodes().contains(each.nodeId()))
+        .forEach(found::ofNode);
+    found.view.partitions().forEach(found::ofPartition);
+    found.view.plans().forEach(found::ofPlan);
+    return found.causes;
+  }
+
+  private void add(Kind kind, List<Machine> machines, @Nullable PartitionId partition) {
+    List<String> nodes = machines.stream().map(Machine::nodeId).toList();
+    causes.add(new Cause(kind, nodes, Optional.ofNullable(partition)));
+  }
+
+  private static boolean isDown(Machine machine) {
+    return machine.process() == null
+        ? !machine.isWanted()
+        : !machine.process().process().isRunning();
+  }
+
+  private boolean isSound(Machine one, Machine other) {
+    return site.network().isSound(one.name(), other.name());
+  }
+
+  private void ofNode(Machine machine) {
+    List<Machine> it = List.of(machine);
+    boolean isLost = site.marks(machine).contains(Mark.LOST_DISK);
+    if (isDown(machine)) {
+      add(isLost ? Kind.DISK_LOST : Kind.NODE_DOWN, it, null);
+    } else if (!machine.isUp() || isLost) {
+      return;
+    } else if (majorities.isCut(machine, asked)) {
+      add(Kind.CUT, it, null);
+    } else if (isSound(machine, asked)) {
+      ofReachableNode(machine);
+    }
+  }
+
+  private void ofReachableNode(Machine machine) {
+    List<Machine> it = List.of(machine);
+    StoreDevice device = machine.device();
+    if (!machine.process().isStarted()) {
+      add(Kind.NODE_WAITS_FOR_ITS_START, it, null);
+    } else if (machine.room().isBelowTheReserve()) {
+      if (!site.marks(machine).contains(Mark.BAD_DISK)) { // A failing disk is not measured.
+        add(Kind.DISK_BELOW_ITS_RESERVE, it, null);
+      }
+    } else if (device.hasFailedForGood() && machine.room().isEnoughForTheStore()) {
+      add(Kind.WRITE_HAS_FAILED, it, null);
+    } else if (device.hangs() && device.isWriteInFlight()) {
+      add(Kind.WRITE_HANGS, it, null);
+    }
+  }
+
+  private void ofPartition(ClusterPartition partition) {
+    PartitionId id = partition.id();
+    List<Machine> voters = majorities.voters(id);
+    boolean isKnown =
+        partition.plan().isEmpty()
+            && majorities.logs(id).configurations().size() == 1
+            && majorities.listedVoters(id).equals(nodeIds(voters));
+    List<Machine> down = voters.stream().filter(Causes::isDown).toList();
+    List<Machine> running = voters.stream().filter(each -> !isDown(each)).toList();
+    if (!isKnown) {
+      return;
+    } else if (2 * running.size() <= voters.size()) {
+      down.forEach(each -> add(Kind.MAJORITY_DOWN, List.of(each), id));
+    } else if (areAllHeard(running)) {
+      ofRunningVoters(id, running, voters.size());
+    }
+  }
+
+  private void ofRunningVoters(PartitionId id, List<Machine> running, int voters) {
+    List<Machine> doubting =
+        running.stream().filter(each -> Hindrances.doubtsItsLogEnd(site, each)).toList();
+    if (running.stream().allMatch(each -> each.room().isEnoughForTheStore())) {
+      if (running.size() < voters
+          && 2 * (running.size() - doubting.size()) <= voters) {
+        add(Kind.LOG_END_IN_DOUBT, doubting, id);
+      }
+      running.stream()
+          .filter(each -> hindrances.hasLostItsState(each, id))
+          .forEach(each -> add(Kind.STATE_LOST, List.of(each), id));
+    } else if (doubting.isEmpty()
+        && running.stream().allMatch(each -> each.room().isBelowTheReserve())) {
+      add(Kind.NO_VOTER_HAS_ROOM, running, id);
+    }
+  }
+
+  private void ofPlan(PartitionPlan plan) {
+    List<Machine> running =
+        site.machines().stream()
+            .filter(each -> view.nodes().contains(each.nodeId()) && !isDown(each))
+            .toList();
+    if (areAllHeard(running)) {
+      if (plan.kind() == PartitionPlan.Kind.MOVE) {
+        add(Kind.MOVE_IS_STUCK, List.of(), plan.partition());
+      } else {
+        add(Kind.RESHAPING_IS_STUCK, List.of(), null);
+      }
+    }
+  }
+
+  private boolean areAllHeard(List<Machine> machines) {
+    return machines.stream()
+        .allMatch(
+            each ->
+                site.serving().contains(each)
+                    && !site.marks(each).contains(Mark.BAD_DISK)
+                    && isSound(each, asked)
+                    && machines.stream().allMatch(other -> isSound(each, other)));
+  }
+
+  private static Set<String> nodeIds(List<Machine> machines) {
+    return machines.stream().map(Machine::nodeId).collect(Collectors.toSet());
+  }
+}

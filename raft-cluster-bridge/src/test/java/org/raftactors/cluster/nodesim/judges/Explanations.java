@@ -1,0 +1,144 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.raftactors.cluster.ClusterReadiness;
+import org.raftactors.cluster.Explanation;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+
+/**
+ * Judges that {@code explain} names each lasting cause in a calm, and that the cluster can do
+ * without the nodes for which {@code readiness} says so.
+ */
+public final class Explanations {
+
+  /** The time in which a node must have noticed a cause. Plans are given up sooner than that. */
+  private static final Duration PATIENCE = Duration.ofSeconds(45);
+
+  private static final Duration ANSWER = Duration.ofSeconds(15);
+
+  private final Site site;
+  private final World world;
+  private final Progress progress;
+  private final RandomGenerator random;
+
+  public Explanations(Site site, Progress progress, int round) {
+    this.site = site;
+    this.world = site.world();
+    this.progress = progress;
+    this.random = world.random("explanations " + round);
+  }
+
+  /** Asks a node a question, and waits for the answer. The result is empty if the node ends. */
+  static <T> Optional<T> ask(Machine at, Function<RaftCluster, CompletionStage<T>> question) {
+    NodeProcess node = at.process();
+    World world = node.process().world();
+    CompletableFuture<T> answer =
+        CompletableFuture.supplyAsync(() -> question.apply(node.node().cluster()), node.process())
+            .thenCompose(stage -> stage);
+    world.runUntil(answer::isDone, ANSWER);
+    if (!answer.isDone() && at.isUp() && at.process() == node) {
+      world.fail("answers", at + " has not answered a question within " + ANSWER);
+    }
+    return Optional.ofNullable(answer.exceptionally(failure -> null).getNow(null));
+  }
+
+  public void demandTheTruth() {
+    demandTrueFindings();
+    tryReadiness();
+  }
+
+  /** Asks a node again and again, until each cause has been named or has ended. */
+  private void demandTrueFindings() {
+    if (site.serving().isEmpty()) {
+      return;
+    }
+    Machine at = site.serving().get(random.nextInt(site.serving().size()));
+    List<Causes.Cause> open = new ArrayList<>(Causes.seenFrom(site, at));
+    long end = world.now() + PATIENCE.toNanos();
+    while (!open.isEmpty() && site.serving().contains(at)) {
+      List<Finding> findings = ask(at, RaftCluster::explain).map(Explanation::findings).orElse(List.of());
+      for (Causes.Cause cause : List.copyOf(open)) {
+        if (findings.stream().anyMatch(cause::isNamedBy)) {
+          world.count("explained " + cause.kind());
+          open.remove(cause);
+        }
+      }
+      open.retainAll(site.serving().contains(at) ? Causes.seenFrom(site, at) : List.of());
+      if (!open.isEmpty()) {
+        if (world.now() > end) {
+          world.fail("explanations", at + " does not name " + open + " among " + findings);
+        }
+        List.copyOf(open).forEach(cause -> provoke(at, cause, open));
+        world.runFor(Duration.ofSeconds(2));
+      }
+    }
+  }
+
+  /** Sends a request, since an idle partition may have no reason to notice a cause. */
+  private void provoke(Machine at, Causes.Cause cause, List<Causes.Cause> open) {
+    if (cause.partition().isPresent()) {
+      boolean endsWithService = cause.kind() == Causes.Kind.LOG_END_IN_DOUBT;
+      var unused =
+          progress
+              .mayServe(at, cause.partition().get())
+              .thenAccept(serves -> open.removeIf(each -> serves && endsWithService && each.equals(cause)));
+    }
+  }
+
+  /** Sometimes asks whether one or two nodes may stop, and stops them if the answer is yes. */
+  private void tryReadiness() {
+    boolean isFaulty = site.machines().stream().anyMatch(each -> !each.isUp() || !each.room().isEnoughForTheStore());
+    if (random.nextInt(isFaulty ? 1 : 6) > 0 || site.serving().size() < 2) {
+      return;
+    }
+    world.runFor(Duration.ofSeconds(2)); // A store measures its free space once a second.
+    List<Machine> staying = new ArrayList<>(site.serving());
+    List<Machine> stopping = new ArrayList<>();
+    for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0 && staying.size() > 1; left--) {
+      stopping.add(staying.remove(random.nextInt(staying.size())));
+    }
+    if (stopping.isEmpty() || !staying.stream().allMatch(each -> hidesNoFault(each, staying))) {
+      return;
+    }
+    Set<NodeId> without =
+        stopping.stream()
+            .map(each -> new NodeId(each.nodeId()))
+            .collect(Collectors.toCollection(TreeSet::new));
+    boolean isReady =
+        ask(staying.get(random.nextInt(staying.size())), cluster -> cluster.readiness(without))
+            .filter(ClusterReadiness::ready)
+            .isPresent();
+    world.count("readiness says " + (isReady ? "yes" : "no"));
+    if (isReady) {
+      world.trace().add("readiness", "stop " + stopping);
+      stopping.removeIf(each -> !each.isWanted());
+      stopping.forEach(Machine::stop);
+      world.runUntil(() -> stopping.stream().allMatch(each -> each.process() == null), ANSWER);
+      progress.demandThroughAnyNode("readiness has allowed to stop " + stopping);
+      stopping.forEach(Machine::start);
+    }
+  }
+
+  /** operating.md, "Stopping a node": the check sees neither of these faults. */
+  private boolean hidesNoFault(Machine machine, List<Machine> staying) {
+    return !site.marks(machine).contains(Mark.BAD_DISK)
+        && staying.stream().allMatch(each -> site.network().isSound(machine.name(), each.name()));
+  }
+}

@@ -1,0 +1,64 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.util.List;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.nodesim.machine.DiskLogs;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+
+/**
+ * The states of a disk in which a running voter may fail to help its partition. Each state is read
+ * from the disk itself, and each is a limit that the manual names.
+ */
+record Hindrances(Site site, String cluster) {
+
+  /** disks.md, "Why a partition waits": such a voter waits for all other voters. */
+  static boolean doubtsItsLogEnd(Site site, Machine machine) {
+    return site.marks(machine).contains(Mark.POWER_CUT)
+        && machine.disk().files(NodeConfiguration.DIRECTORY).stream()
+            .anyMatch(file -> file.endsWith(".log.unreadable"));
+  }
+
+  /** Tells whether a replica's log begins at a snapshot that is no longer on its disk. */
+  boolean hasLostItsState(Machine machine, PartitionId partition) {
+    String directory = "%s/c-%s/%d";
+    return site.marks(machine).contains(Mark.LOST_SNAPSHOTS)
+        && logs(partition).baseIndexOn(machine) > 0
+        && machine
+            .disk()
+            .files(directory.formatted(machine.room().snapshotDirectory(), cluster, partition.value()))
+            .isEmpty();
+  }
+
+  /**
+   * disks.md, "Snapshots that are lost or have no room": a voter that needs a snapshot stores no
+   * entries until it has room for the snapshot, and a voter without its state cannot send it.
+   */
+  boolean cannotCatchUp(Machine machine, List<Machine> present, PartitionId partition) {
+    DiskLogs.Partition logs = logs(partition);
+    return present.stream()
+        .filter(other -> other != machine && logs.baseIndexOn(other) > logs.commitIndexOn(machine))
+        .anyMatch(
+            other -> !machine.room().isEnoughForSnapshots() || hasLostItsState(other, partition));
+  }
+
+  /**
+   * Tells whether a plan may wait for a machine. elastic.md, "Disk space": the room is not
+   * reserved. elastic.md, "Limits", and reshaping.md, "Failures during a plan": a move or a split
+   * can wait for a replica that has lost its state.
+   */
+  boolean holdsUp(Machine machine, PartitionPlan plan) {
+    boolean needsSnapshots =
+        plan.stage() == PartitionPlan.Stage.ABSORBING
+            || plan.stage() == PartitionPlan.Stage.FINISHING;
+    return (needsSnapshots && machine.room().hasRunOutDuring(plan.id()))
+        || hasLostItsState(machine, plan.partition());
+  }
+
+  private DiskLogs.Partition logs(PartitionId partition) {
+    return site.logs().of(cluster, partition);
+  }
+}

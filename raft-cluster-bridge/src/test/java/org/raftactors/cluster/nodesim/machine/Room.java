@@ -1,0 +1,62 @@
+package org.raftactors.cluster.nodesim.machine;
+
+import org.raftactors.cluster.nodesim.files.Volume;
+
+/** The free space on the disks of a machine, compared with the default reserves of a node. */
+public final class Room {
+
+  /** The default of {@code min-free-disk}. Snapshots leave half as much free. */
+  public static final long RESERVE = 512L << 20;
+
+  public static final String SNAPSHOT_SETTING = "raft-actors.partition.snapshot-directory";
+
+  /** More than all the data that a node stores in a run. */
+  private static final long MARGIN = 16L << 20;
+
+  private final Machine machine;
+  private long lastCheckedPlan;
+
+  Room(Machine machine) {
+    this.machine = machine;
+  }
+
+  public Volume ofTheStore() {
+    return machine.disk().volume(NodeConfiguration.DIRECTORY);
+  }
+
+  /** Returns the volume of the snapshots, which is that of the store unless it is separate. */
+  public Volume ofTheSnapshots() {
+    return machine.disk().volume(snapshotDirectory());
+  }
+
+  public String snapshotDirectory() {
+    return (String)
+        machine
+            .settings()
+            .getOrDefault(SNAPSHOT_SETTING, NodeConfiguration.DIRECTORY + "/snapshots");
+  }
+
+  /** Tells whether the store has room, and will keep it until the next fault. */
+  public boolean isEnoughForTheStore() {
+    return ofTheStore().getUsableSpace() > RESERVE + MARGIN;
+  }
+
+  /** Tells whether the store is below its reserve, and will stay there until the fault ends. */
+  public boolean isBelowTheReserve() {
+    return ofTheStore().getUsableSpace() < RESERVE - MARGIN;
+  }
+
+  public boolean isEnoughForSnapshots() {
+    return ofTheSnapshots().getUsableSpace() > RESERVE / 2 + MARGIN;
+  }
+
+  /** Notes that the plans up to this id may have checked the room before it became short. */
+  public void mayHaveBeenCheckedBy(long plan) {
+    lastCheckedPlan = Math.max(lastCheckedPlan, plan);
+  }
+
+  /** Tells whether the room for snapshots is short, and may still have been there for a plan. */
+  public boolean hasRunOutDuring(long plan) {
+    return !isEnoughForSnapshots() && plan <= lastCheckedPlan;
+  }
+}
