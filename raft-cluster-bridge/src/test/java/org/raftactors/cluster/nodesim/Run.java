@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
@@ -81,7 +82,19 @@ final class Run {
   }
 
   static Outcome of(Schedule schedule) {
+    return until(schedule, counters -> false);
+  }
+
+  /** Ends a run early, as if a judge had failed, when its counters show enough. */
+  static Outcome until(Schedule schedule, Predicate<Map<String, Long>> isEnough) {
     try (World world = new World(schedule.seed())) {
+      world.every(
+          Duration.ofMillis(250),
+          () -> {
+            if (isEnough.test(world.counters())) {
+              world.fail("stopped", "the run has reached what it was to reach");
+            }
+          });
       Violation violation = null;
       try {
         new Run(world, schedule).perform();

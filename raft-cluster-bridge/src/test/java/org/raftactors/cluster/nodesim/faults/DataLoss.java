@@ -15,6 +15,7 @@ import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
 
 /**
  * A node loses data that it had promised to keep, and is started again as if nothing had happened.
@@ -40,6 +41,11 @@ public enum DataLoss implements Action {
   @Override
   public boolean perform(Occasion on) {
     return !on.site().hasRiskedCopies() && on.site().part(Losses.class).hasLostNothing() && loss.test(on);
+  }
+
+  @Override
+  public boolean isPossibleAt(Trigger trigger) {
+    return !trigger.followsARecovery(); // Its machine has the only copy of a partition.
   }
 
   private static boolean wipe(Occasion on) {

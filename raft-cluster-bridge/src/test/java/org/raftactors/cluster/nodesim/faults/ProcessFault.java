@@ -9,6 +9,7 @@ import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 
 /** The faults of processes, of their power and of their clocks. */
@@ -36,6 +37,11 @@ public enum ProcessFault implements Action {
   @Override
   public boolean perform(Occasion occasion) {
     return fault.test(occasion);
+  }
+
+  @Override
+  public boolean isPossibleAt(Trigger trigger) {
+    return this != STOP || trigger != Trigger.STOPPING;
   }
 
   private static boolean kill(Occasion on) {

@@ -24,11 +24,13 @@ public final class Aftermath {
 
   private final RandomGenerator random;
   private final List<Step> steps;
+  private final List<Action> faults;
   private final int rounds;
 
   private Aftermath(Schedule schedule) {
     this.random = new Randoms(schedule.seed()).of("aftermath");
     this.steps = new ArrayList<>(schedule.steps());
+    this.faults = steps.stream().map(Step::action).toList();
     this.rounds = schedule.rounds();
   }
 
@@ -60,7 +62,8 @@ public final class Aftermath {
       for (int round = step.round() + 1; round < rounds && random.nextInt(4) > 0; round++) {
         Trigger trigger = random.nextBoolean() ? Trigger.GROWING_BACK : Trigger.RECOVERED_ALONE;
         Duration at = trigger == Trigger.GROWING_BACK ? Duration.ZERO : anyTime().dividedBy(4);
-        add(round, at, LossFault.LOSE_NEEDED_NODE, trigger);
+        Action other = faults.get(random.nextInt(faults.size()));
+        add(round, at, random.nextInt(4) > 0 ? LossFault.LOSE_NEEDED_NODE : other, trigger);
       }
     }
     if (action == LossFault.LOSE_ALL || action == LossFault.LOSE_MAJORITY) {

@@ -1,9 +1,11 @@
 package org.raftactors.cluster.nodesim.losses;
 
+import java.util.List;
 import java.util.function.BiPredicate;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
 
 /** The losses of machines that no healing undoes. */
 public enum LossFault implements Action {
@@ -28,6 +30,12 @@ public enum LossFault implements Action {
   /** Returns the faults that need no earlier loss. {@link Aftermath} adds the other faults. */
   public static LossFault[] first() {
     return new LossFault[] {LOSE_MINORITY, LOSE_MAJORITY, LOSE_ALL};
+  }
+
+  /** The machine of such a trigger is no minority, and a run loses a majority only once. */
+  @Override
+  public boolean isPossibleAt(Trigger trigger) {
+    return !trigger.followsARecovery() || !List.of(first()).contains(this);
   }
 
   @Override

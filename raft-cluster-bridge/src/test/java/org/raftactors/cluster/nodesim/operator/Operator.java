@@ -126,7 +126,7 @@ public final class Operator {
   /** Returns the triggers that a call can bring about, beginning with the first stage. */
   private static List<Trigger> stagesOf(Action call) {
     if (call == PartitionCall.SPLIT) {
-      return List.of(Trigger.PREPARING, Trigger.FINISHING, Trigger.GIVING_UP);
+      return List.of(Trigger.PREPARING, Trigger.FINISHING, Trigger.GIVING_UP, Trigger.LACKS_A_LOG);
     } else if (call == PartitionCall.REMOVE) {
       return List.of(Trigger.PREPARING, Trigger.GIVING_UP);
     } else if (call == PartitionCall.MERGE) {

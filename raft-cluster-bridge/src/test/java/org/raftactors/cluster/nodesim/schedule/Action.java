@@ -8,4 +8,9 @@ public interface Action {
 
   /** Performs the action, or returns false if the state of the cluster does not allow it. */
   boolean perform(Occasion occasion);
+
+  /** Tells whether any state of the cluster allows the action on a machine that a trigger chose. */
+  default boolean isPossibleAt(Trigger trigger) {
+    return true;
+  }
 }

@@ -11,6 +11,9 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 /** Performs the steps of a schedule when their triggers come, and ends the faults in their time. */
 public final class Storm {
 
+  /** The counter of the storms that have ended. */
+  public static final String ENDED = "storms";
+
   private static final Duration LOOK_EVERY = Duration.ofMillis(3);
 
   /** The code that ends a fault before the calm of a round. */
@@ -28,6 +31,11 @@ public final class Storm {
     this.schedule = schedule;
   }
 
+  /** Returns the name of the counter that shows how often an action met a trigger. */
+  public static String counterOf(Action action, Trigger trigger) {
+    return action.name() + " at " + trigger;
+  }
+
   /** Runs the storm of a round. Afterwards only the lasting faults remain, and nothing changes. */
   public void rage(int round) {
     world.trace().add("schedule", "storm " + round);
@@ -39,6 +47,7 @@ public final class Storm {
     }
     world.runFor(Schedule.STORM);
     raging = -1;
+    world.count(ENDED);
     endUpTo(round);
   }
 
@@ -60,7 +69,7 @@ public final class Storm {
     }
     Machine target = targets.get(random.nextInt(targets.size()));
     if (step.action().perform(new Occasion(site, target, random, end -> plan(step, end)))) {
-      world.count(step.action().name() + " at " + step.trigger());
+      world.count(counterOf(step.action(), step.trigger()));
     }
   }
 

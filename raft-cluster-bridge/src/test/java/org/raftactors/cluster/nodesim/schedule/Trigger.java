@@ -53,6 +53,10 @@ public enum Trigger {
                 .anyMatch(each -> each.plan().filter(plan -> plan.stage() == stage).isPresent());
   }
 
+  public boolean followsARecovery() {
+    return this == RECOVERED_ALONE || this == GROWING_BACK;
+  }
+
   boolean hasCome(Site site, Machine machine) {
     return condition.test(site, machine);
   }

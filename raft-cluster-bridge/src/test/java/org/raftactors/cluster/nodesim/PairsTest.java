@@ -1,0 +1,114 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
+import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
+
+/**
+ * Shows that random schedules reach each possible pair of a fault and a trigger. Drawing a schedule
+ * costs almost nothing, so the test runs only seeds that contain a missing pair, and only until that
+ * pair is counted. A build reaches each fault and each trigger once. With {@code -Dnodes.pairs=.*},
+ * or another pattern for the names of the counters, the test demands each matching pair.
+ */
+@Tag("long")
+class PairsTest {
+
+  private static final String PATTERN = System.getProperty("nodes.pairs");
+  private static final int SEEDS = PATTERN == null ? 50_000 : 500_000;
+  private static final int ATTEMPTS = 40;
+
+  private record Pair(Action action, Trigger trigger) {
+    @Override
+    public String toString() {
+      return Storm.counterOf(action, trigger);
+    }
+  }
+
+  /** A seed whose schedule has a pair in a round. Early rounds of small clusters are cheap. */
+  private record Place(long seed, int round, int nodes) {}
+
+  private static final List<Pair> POSSIBLE =
+      Run.ACTIONS.stream()
+          .flatMap(action -> Stream.of(Trigger.values()).map(trigger -> new Pair(action, trigger)))
+          .filter(pair -> pair.action.isPossibleAt(pair.trigger))
+          .toList();
+
+  private static final Map<Pair, List<Place>> PLACES = draw();
+
+  private final Set<String> reached = new HashSet<>();
+
+  private static Map<Pair, List<Place>> draw() {
+    Map<Pair, List<Place>> places = new HashMap<>();
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      Schedule schedule = Run.draw(seed);
+      for (Step step : schedule.steps()) {
+        List<Place> known =
+            places.computeIfAbsent(new Pair(step.action(), step.trigger()), any -> new ArrayList<>());
+        Place place = new Place(seed, step.round(), schedule.shape().nodes());
+        if (known.size() < 3 * ATTEMPTS && place.nodes >= 3 && !known.contains(place)) {
+          known.add(place);
+        }
+      }
+    }
+    return places;
+  }
+
+  @Test
+  void eachPossiblePair_isDrawn() {
+    assertThat(POSSIBLE).filteredOn(pair -> !PLACES.containsKey(pair)).isEmpty();
+  }
+
+  @Test
+  void drawnPairs_areReached() {
+    List<List<Pair>> goals = new ArrayList<>();
+    if (PATTERN == null) {
+      Stream.of(Trigger.values()).forEach(each -> goals.add(pairs(pair -> pair.trigger == each)));
+      Run.ACTIONS.forEach(each -> goals.add(pairs(pair -> pair.action.equals(each))));
+    } else {
+      pairs(pair -> pair.toString().matches(PATTERN)).forEach(each -> goals.add(List.of(each)));
+    }
+
+    assertThat(goals).isNotEmpty().filteredOn(goal -> !reachOneOf(goal)).isEmpty();
+  }
+
+  private static List<Pair> pairs(Predicate<Pair> which) {
+    return POSSIBLE.stream().filter(which).toList();
+  }
+
+  private boolean reachOneOf(List<Pair> goal) {
+    List<String> counters = goal.stream().map(Pair::toString).toList();
+    List<Place> places =
+        PLACES.getOrDefault(goal.get(0), List.of()).stream()
+            .sorted(Comparator.comparingInt(place -> place.round + place.nodes / 5))
+            .limit(ATTEMPTS)
+            .toList();
+    for (Place place : places) {
+      if (Collections.disjoint(reached, counters)) {
+        Run.Outcome outcome =
+            Run.until(
+                Run.draw(place.seed),
+                counted ->
+                    !Collections.disjoint(counted.keySet(), counters)
+                        || counted.getOrDefault(Storm.ENDED, 0L) > place.round);
+        reached.addAll(outcome.counters().keySet());
+      }
+    }
+    return !Collections.disjoint(reached, counters);
+  }
+}
