@@ -116,8 +116,12 @@ public final class Hosting {
     this.stored = state.stored();
   }
 
+  /**
+   * Tells whether replicas may run. There may be none: a node that was away for long can have lost
+   * even its replica of the system partition, and must then ask other nodes for its next replica.
+   */
   public boolean isRunning() {
-    return !running.isEmpty();
+    return cluster != null;
   }
 
   /** The replica of partition 1, if it runs. */
@@ -385,7 +389,6 @@ public final class Hosting {
 
   /** Stops all replicas for good. */
   public void stop() {
-    cluster = null;
     for (Hosted hosted : running.values()) {
       context.unwatch(hosted.actor());
       context.stop(hosted.actor());
@@ -395,6 +398,7 @@ public final class Hosting {
 
   /** The replicas have stopped, or are about to. */
   public void close() {
+    cluster = null;
     children.close();
     running.clear();
     show();

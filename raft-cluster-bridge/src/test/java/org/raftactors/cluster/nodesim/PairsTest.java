@@ -22,9 +22,10 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 
 /**
  * Shows that random schedules reach each possible pair of a fault and a trigger. Drawing a schedule
- * costs almost nothing, so the test runs only seeds that contain a missing pair, and only until that
- * pair is counted. A build reaches each fault and each trigger once. With {@code -Dnodes.pairs=.*},
- * or another pattern for the names of the counters, the test demands each matching pair.
+ * costs almost nothing, so the test runs only seeds that contain a missing pair, and only until
+ * that pair is counted. A build reaches each fault and each trigger once. With {@code
+ * -Dnodes.pairs=.*}, or another pattern for the names of the counters, the test demands each
+ * matching pair.
  */
 @Tag("long")
 class PairsTest {
@@ -59,7 +60,8 @@ class PairsTest {
       Schedule schedule = Run.draw(seed);
       for (Step step : schedule.steps()) {
         List<Place> known =
-            places.computeIfAbsent(new Pair(step.action(), step.trigger()), any -> new ArrayList<>());
+            places.computeIfAbsent(
+                new Pair(step.action(), step.trigger()), any -> new ArrayList<>());
         Place place = new Place(seed, step.round(), schedule.shape().nodes());
         if (known.size() < 3 * ATTEMPTS && place.nodes >= 3 && !known.contains(place)) {
           known.add(place);

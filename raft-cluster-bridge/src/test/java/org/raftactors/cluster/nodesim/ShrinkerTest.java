@@ -25,7 +25,7 @@ class ShrinkerTest {
   }
 
   @Test
-  void keepsExactlyTheStepsThatTheFailureNeeds() {
+  void shrinker_keepsExactlyTheStepsThatTheFailureNeeds() {
     for (int first = 0; first < 29; first++) {
       for (int second = first + 1; second < 30; second++) {
         List<Integer> needed = List.of(first, second);
@@ -36,32 +36,35 @@ class ShrinkerTest {
   }
 
   @Test
-  void dropsAllSteps_ifTheFailureNeedsNone() {
+  void shrinker_dropsAllSteps_ifTheFailureNeedsNone() {
     assertThat(shrink(kept -> true)).isEmpty();
   }
 
   @Test
-  void keepsAllSteps_ifEachShorterSchedulePasses() {
+  void shrinker_keepsAllSteps_ifEachShorterSchedulePasses() {
     assertThat(Shrinker.shrink(SCHEDULE, SCHEDULE::equals)).isEqualTo(SCHEDULE);
   }
 
   @Test
-  void keepsOneStep_ifAnyOfSeveralStepsCausesTheFailure() {
-    assertThat(shrink(kept -> kept.contains(3) || kept.contains(20))).hasSize(1).containsAnyOf(3, 20);
+  void shrinker_keepsOneStep_ifAnyOfSeveralStepsCausesTheFailure() {
+    assertThat(shrink(kept -> kept.contains(3) || kept.contains(20)))
+        .hasSize(1)
+        .containsAnyOf(3, 20);
   }
 
   @Test
-  void leavesTheSeedTheShapeAndTheKeptStepAsTheyWere() {
+  void shrinker_leavesTheSeedTheShapeAndTheKeptStepAsTheyWere() {
     Step needed = SCHEDULE.steps().get(17);
 
     Schedule shrunk = Shrinker.shrink(SCHEDULE, each -> each.steps().contains(needed));
 
     assertThat(shrunk)
-        .isEqualTo(new Schedule(SCHEDULE.seed(), SCHEDULE.shape(), SCHEDULE.rounds(), List.of(needed)));
+        .isEqualTo(
+            new Schedule(SCHEDULE.seed(), SCHEDULE.shape(), SCHEDULE.rounds(), List.of(needed)));
   }
 
   @Test
-  void needsFewerRunsThanThereAreSteps_ifOneStepCausesTheFailure() {
+  void shrinker_needsFewerRunsThanThereAreSteps_ifOneStepCausesTheFailure() {
     List<List<Integer>> tried = new ArrayList<>();
 
     shrink(kept -> tried.add(kept) && kept.contains(11));

@@ -40,7 +40,9 @@ public enum DataLoss implements Action {
 
   @Override
   public boolean perform(Occasion on) {
-    return !on.site().hasRiskedCopies() && on.site().part(Losses.class).hasLostNothing() && loss.test(on);
+    return !on.site().hasRiskedCopies()
+        && on.site().part(Losses.class).hasLostNothing()
+        && loss.test(on);
   }
 
   @Override
@@ -72,7 +74,8 @@ public enum DataLoss implements Action {
     return !site.marks(machine).contains(Mark.DISMISSED)
         && (machine.process() == null || machine.process().process().isRunning())
         && site.serving().stream()
-            .anyMatch(other -> other != machine && site.network().isSound(other.name(), machine.name()));
+            .anyMatch(
+                other -> other != machine && site.network().isSound(other.name(), machine.name()));
   }
 
   private static boolean putBack(Occasion on) {

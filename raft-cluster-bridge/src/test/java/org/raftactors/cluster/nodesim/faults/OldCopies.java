@@ -52,7 +52,9 @@ public final class OldCopies {
     site.world().every(Duration.ofSeconds(1), this::look);
   }
 
-  /** Returns a copy of a machine's disk that the other nodes must detect, if there is such a copy. */
+  /**
+   * Returns a copy of a machine's disk that the other nodes must detect, if there is such a copy.
+   */
   Optional<Outdated> of(Machine machine) {
     return Optional.ofNullable(outdated.get(machine))
         .filter(each -> each.machines.equals(site.machines()))

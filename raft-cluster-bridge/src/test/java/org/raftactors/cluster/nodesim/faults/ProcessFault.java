@@ -107,7 +107,8 @@ public enum ProcessFault implements Action {
     Site site = on.site();
     for (Machine machine : machines) {
       // One machine of a run may lose an acknowledged write, which is never a majority of copies.
-      boolean mayLose = site.fewestVoters() >= 3 && !site.anyHas(Mark.LOST_WRITE) && !site.hasLostData();
+      boolean mayLose =
+          site.fewestVoters() >= 3 && !site.anyHas(Mark.LOST_WRITE) && !site.hasLostData();
       LastBatch last =
           mayLose || site.marks(machine).contains(Mark.LOST_WRITE)
               ? on.oneOf(List.of(LastBatch.values()))

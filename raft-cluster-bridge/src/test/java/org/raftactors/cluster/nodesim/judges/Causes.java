@@ -57,7 +57,7 @@ final class Causes {
     }
 
     private boolean names(Finding finding, String node) {
-      return finding.node().isEmpty() || kind == Kind.CUT
+      return (finding.node().isEmpty() || kind == Kind.CUT)
           ? List.of(finding.text().split("\\W", -1)).contains(node)
           : finding.node().get().value().equals(node);
     }
@@ -156,8 +156,7 @@ final class Causes {
     List<Machine> doubting =
         running.stream().filter(each -> Hindrances.doubtsItsLogEnd(site, each)).toList();
     if (running.stream().allMatch(each -> each.room().isEnoughForTheStore())) {
-      if (running.size() < voters
-          && 2 * (running.size() - doubting.size()) <= voters) {
+      if (running.size() < voters && 2 * (running.size() - doubting.size()) <= voters) {
         add(Kind.LOG_END_IN_DOUBT, doubting, id);
       }
       running.stream()

@@ -73,7 +73,8 @@ public final class Explanations {
     List<Causes.Cause> open = new ArrayList<>(Causes.seenFrom(site, at));
     long end = world.now() + PATIENCE.toNanos();
     while (!open.isEmpty() && site.serving().contains(at)) {
-      List<Finding> findings = ask(at, RaftCluster::explain).map(Explanation::findings).orElse(List.of());
+      List<Finding> findings =
+          ask(at, RaftCluster::explain).map(Explanation::findings).orElse(List.of());
       for (Causes.Cause cause : List.copyOf(open)) {
         if (findings.stream().anyMatch(cause::isNamedBy)) {
           world.count("explained " + cause.kind());
@@ -98,13 +99,16 @@ public final class Explanations {
       var unused =
           progress
               .mayServe(at, cause.partition().get())
-              .thenAccept(serves -> open.removeIf(each -> serves && endsWithService && each.equals(cause)));
+              .thenAccept(
+                  serves -> open.removeIf(each -> serves && endsWithService && each.equals(cause)));
     }
   }
 
   /** Sometimes asks whether one or two nodes may stop, and stops them if the answer is yes. */
   private void tryReadiness() {
-    boolean isFaulty = site.machines().stream().anyMatch(each -> !each.isUp() || !each.room().isEnoughForTheStore());
+    boolean isFaulty =
+        site.machines().stream()
+            .anyMatch(each -> !each.isUp() || !each.room().isEnoughForTheStore());
     if (random.nextInt(isFaulty ? 1 : 6) > 0 || site.serving().size() < 2) {
       return;
     }

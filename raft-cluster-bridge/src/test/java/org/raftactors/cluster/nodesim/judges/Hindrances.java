@@ -29,7 +29,8 @@ record Hindrances(Site site, String cluster) {
         && logs(partition).baseIndexOn(machine) > 0
         && machine
             .disk()
-            .files(directory.formatted(machine.room().snapshotDirectory(), cluster, partition.value()))
+            .files(
+                directory.formatted(machine.room().snapshotDirectory(), cluster, partition.value()))
             .isEmpty();
   }
 

@@ -63,7 +63,8 @@ final class Majorities {
 
     /** Returns the ids of the partitions, including the system partition. */
     List<PartitionId> allPartitions() {
-      return Stream.concat(Stream.of(SYSTEM), partitions.stream().map(ClusterPartition::id)).toList();
+      return Stream.concat(Stream.of(SYSTEM), partitions.stream().map(ClusterPartition::id))
+          .toList();
     }
 
     List<PartitionPlan> plans() {
@@ -82,7 +83,8 @@ final class Majorities {
   Majorities(Site site, View view) {
     this.site = site;
     this.view = view;
-    this.doubting = site.machines().stream().filter(each -> Hindrances.doubtsItsLogEnd(site, each)).toList();
+    this.doubting =
+        site.machines().stream().filter(each -> Hindrances.doubtsItsLogEnd(site, each)).toList();
     this.hindrances = new Hindrances(site, view.cluster());
     for (Machine machine : site.machines()) {
       for (List<Machine> group : List.copyOf(groups)) {
@@ -134,7 +136,10 @@ final class Majorities {
         .map(Configuration::voters)
         .anyMatch(
             voters ->
-                2 * logs.machinesOf(voters).stream().filter(each -> runs(each) && !isCut(each, voter)).count()
+                2
+                        * logs.machinesOf(voters).stream()
+                            .filter(each -> runs(each) && !isCut(each, voter))
+                            .count()
                     > voters.size());
   }
 
@@ -187,7 +192,8 @@ final class Majorities {
   }
 
   private Stream<List<Machine>> groupsFor(List<PartitionId> partitions, Predicate<Machine> usable) {
-    List<Machine> starting = site.machines().stream().filter(this::canStart).filter(usable).toList();
+    List<Machine> starting =
+        site.machines().stream().filter(this::canStart).filter(usable).toList();
     return groups.stream()
         .filter(starting::containsAll)
         .filter(group -> partitions.stream().allMatch(each -> isMajority(group, each)));

@@ -91,7 +91,9 @@ final class Members {
     } else if (successorsOf(machine).anyMatch(this::isMember)) {
       // The cluster lets a replaced node leave again, so this ends only when the replicas can move.
       world.count("replacement waits");
-      if (site.machines().stream().filter(each -> each != machine && isMember(each)).allMatch(this::works)) {
+      if (site.machines().stream()
+          .filter(each -> each != machine && isMember(each))
+          .allMatch(this::works)) {
         demand(() -> !isLeaving(machine), node + " is not replaced, although all other nodes work");
       }
     } else {

@@ -112,7 +112,8 @@ public final class Plans {
     Optional<String> name = nameOf(at, plan);
     if (name.isPresent()) {
       var unused =
-          Calls.send(at, "remove " + name.get(), cluster -> cluster.partitions().remove(name.get()));
+          Calls.send(
+              at, "remove " + name.get(), cluster -> cluster.partitions().remove(name.get()));
     }
     return name.isPresent();
   }

@@ -19,8 +19,8 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges progress without healing. If a majority of a partition's voters is up, connected and has
- * working disks with room, then a write and a linearizable read through each of these voters must succeed. In
- * a joint configuration, both sets of voters need such a majority.
+ * working disks with room, then a write and a linearizable read through each of these voters must
+ * succeed. In a joint configuration, both sets of voters need such a majority.
  */
 public final class Progress {
 
@@ -124,7 +124,8 @@ public final class Progress {
     for (ClusterPartition partition : view.partitions()) {
       String key = keyOf(partition);
       if (key != null) {
-        mustServe(majorities, partition).forEach(each -> demands.add(new Demand(key, each, partition)));
+        mustServe(majorities, partition)
+            .forEach(each -> demands.add(new Demand(key, each, partition)));
       }
     }
     return demands;

@@ -109,7 +109,10 @@ public final class Calls {
 
   /** Makes another call after some time, if a node runs then. */
   void later(Duration delay, Predicate<Calls> next) {
-    on.site().world().after(delay, () -> of(on).ifPresent(next::test));
+    World world = on.site().world();
+    world.after(
+        delay,
+        () -> world.count(of(on).filter(next).isPresent() ? "later call" : "later call left out"));
   }
 
   Occasion on() {

@@ -73,7 +73,8 @@ public enum NodeCall implements Action {
 
   private static boolean grow(Calls calls) {
     calls.later(UNTIL_JOINED, next -> replicate(next, 3, any -> true));
-    return join(calls, null) && join(calls, null);
+    boolean hasGrown = join(calls, null);
+    return join(calls, null) || hasGrown;
   }
 
   /** Replaces a node that is down and may come back, or by mistake a node that runs. */
@@ -149,6 +150,7 @@ public enum NodeCall implements Action {
 
   private static boolean replicate(Calls calls, int factor, Predicate<Calls> next) {
     return calls.mayHaveVoters(factor)
-        && calls.send("replicateAll " + factor + " times", cluster -> cluster.replicate(factor), next);
+        && calls.send(
+            "replicateAll " + factor + " times", cluster -> cluster.replicate(factor), next);
   }
 }

@@ -71,7 +71,8 @@ public final class Operator {
     if (RESTARTS.contains(step.trigger()) && random.nextBoolean()) {
       Duration down = Duration.ofMillis(random.nextInt(100, 2_000));
       steps.add(
-          new Step(steps.size(), step.round(), step.at(), ProcessFault.STOP, Trigger.NONE, down, 0));
+          new Step(
+              steps.size(), step.round(), step.at(), ProcessFault.STOP, Trigger.NONE, down, 0));
     }
   }
 
@@ -131,10 +132,15 @@ public final class Operator {
       return List.of(Trigger.PREPARING, Trigger.GIVING_UP);
     } else if (call == PartitionCall.MERGE) {
       return List.of(
-          Trigger.COPYING, Trigger.ABSORBING, Trigger.ABSORBING, Trigger.FINISHING, Trigger.GIVING_UP);
+          Trigger.COPYING,
+          Trigger.ABSORBING,
+          Trigger.ABSORBING,
+          Trigger.FINISHING,
+          Trigger.GIVING_UP);
     }
     boolean movesNothing =
-        List.of(PartitionCall.CREATE, PartitionCall.CANCEL, NodeCall.STAY, NodeCall.DRAIN).contains(call);
+        List.of(PartitionCall.CREATE, PartitionCall.CANCEL, NodeCall.STAY, NodeCall.DRAIN)
+            .contains(call);
     return movesNothing ? List.of() : List.of(Trigger.COPYING, Trigger.JOINT, Trigger.JOINT);
   }
 

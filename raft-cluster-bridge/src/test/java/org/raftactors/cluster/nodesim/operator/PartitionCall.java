@@ -54,7 +54,9 @@ public enum PartitionCall implements Action {
     }
     PartitionId only = ranges(calls).get(0).id();
     return calls.send(
-        "split " + only, cluster -> cluster.partitions().split(only), PartitionCall::mergeNeighbours);
+        "split " + only,
+        cluster -> cluster.partitions().split(only),
+        PartitionCall::mergeNeighbours);
   }
 
   private static boolean mergeNeighbours(Calls calls) {
@@ -71,7 +73,7 @@ public enum PartitionCall implements Action {
 
   /** Moves a replica, after making room for that if each node has a replica. */
   private static boolean move(Calls calls) {
-    return movable(calls).isEmpty() && !calls.isCareless()
+    return (movable(calls).isEmpty() && !calls.isCareless())
         ? replicate(calls, Math.max(1, calls.servingNodes().size() - 1), PartitionCall::moveReplica)
         : moveReplica(calls);
   }
@@ -81,7 +83,9 @@ public enum PartitionCall implements Action {
     return calls.partitions().stream().filter(each -> !nodesOf(each).containsAll(serving)).toList();
   }
 
-  /** The operator does not look at the disks, so the target is often a full node if there is one. */
+  /**
+   * The operator does not look at the disks, so the target is often a full node if there is one.
+   */
   private static boolean moveReplica(Calls calls) {
     PartitionId partition = calls.partition(movable(calls));
     List<NodeId> holders =
@@ -90,7 +94,8 @@ public enum PartitionCall implements Action {
             .flatMap(each -> nodesOf(each).stream())
             .toList();
     NodeId from = calls.node(holders);
-    List<NodeId> free = calls.servingNodes().stream().filter(each -> !holders.contains(each)).toList();
+    List<NodeId> free =
+        calls.servingNodes().stream().filter(each -> !holders.contains(each)).toList();
     List<NodeId> full = free.stream().filter(calls.fullNodes()::contains).toList();
     NodeId to = calls.node(full.isEmpty() || calls.on().random().nextInt(3) == 0 ? free : full);
     return calls.send(
@@ -111,7 +116,8 @@ public enum PartitionCall implements Action {
     return (factor == 0 || calls.mayHaveVoters(factor))
         && calls.send(
             "replicate " + partition + " " + factor + " times",
-            cluster -> cluster.partitions().replicate(partition, factor), next);
+            cluster -> cluster.partitions().replicate(partition, factor),
+            next);
   }
 
   private static boolean create(Calls calls) {
@@ -124,12 +130,13 @@ public enum PartitionCall implements Action {
     return (factor == 0 || calls.mayHaveVoters(factor))
         && calls.send(
             "create " + name + " with factor " + factor,
-            cluster -> cluster.partitions().create(name, factor), next);
+            cluster -> cluster.partitions().create(name, factor),
+            next);
   }
 
   /** Removes a named partition, after creating it if there is none. */
   private static boolean remove(Calls calls) {
-    return names(calls).isEmpty() && !calls.isCareless()
+    return (names(calls).isEmpty() && !calls.isCareless())
         ? create(calls, PartitionCall::removeNamed)
         : removeNamed(calls);
   }
