@@ -21,6 +21,11 @@ interface ClientHost {
   /** Returns the key space of {@link #map}. */
   KeySpace keys();
 
+  /** Tells whether the key of a request selects among partitions, now or after a split. */
+  default boolean needsKeys() {
+    return true;
+  }
+
   /** Returns the error for an id that no partition of {@link #map} has. */
   IllegalArgumentException noSuchPartition(PartitionId partition);
 

@@ -39,7 +39,7 @@ final class PlainRequests<C, Q, R> {
     this.engine = engine;
     this.codecs = codecs;
     this.results = new Results<>(codecs.result());
-    this.keys = new RequestKeys<>(codecs, named != null);
+    this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
     this.named = named;
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftRequest;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.process.FreePorts;
 
@@ -36,20 +38,19 @@ class CountersTest {
             .load(Map.of());
     // #counters-node
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "counters", config);
+    // The key of a command or query selects its partition. Here it is the counter's name.
     RaftApplication<String, String, Long> application =
-        RaftApplication.of(Counters.CODECS, partition -> new Counters());
+        RaftApplication.of(
+            Counters.CODECS.withKeys(name -> name, name -> name), partition -> new Counters());
     RaftNode node = RaftNode.get(system);
     node.start(application);
     RaftClient<String, String, Long> client = node.client(application);
 
-    // First comes the key, which selects the partition, then the command or query.
-
     // A write: Committed with the new count, Rejected (never applied), or Unknown.
-    CompletionStage<ProposalResult<Long>> written = client.propose("visits", "visits");
+    CompletionStage<ProposalResult<Long>> written = client.propose("visits");
 
     // A read that sees every write acknowledged before it.
-    CompletionStage<ReadResult<Long>> read =
-        client.read("visits", "visits", ReadLevel.LINEARIZABLE);
+    CompletionStage<ReadResult<Long>> read = client.read("visits", ReadLevel.LINEARIZABLE);
     // #counters-node
     assertThat(get(written))
         .isInstanceOfSatisfying(
@@ -58,6 +59,13 @@ class CountersTest {
     assertThat(get(client.read("visits", "visits", ReadLevel.LINEARIZABLE)))
         .isInstanceOfSatisfying(
             ReadResult.Answered.class, answer -> assertThat(answer.result()).isEqualTo(1L));
+    Replies<ProposalResult<Long>> replies = new Replies<>(system, "replies");
+    ActorRef<ProposalResult<Long>> replyTo = replies.ref;
+    // #counters-message
+    ActorRef<RaftRequest<String, String, Long>> counters = client.ref();
+    counters.tell(RaftRequest.write("visits", replyTo)); // replyTo gets one ProposalResult<Long>
+    // #counters-message
+    assertThat(replies.next()).isInstanceOf(ProposalResult.Committed.class);
     assertThat(get(node.cluster().partitions().splitAt("visits")))
         .isInstanceOfSatisfying(
             PartitionChange.Refused.class,

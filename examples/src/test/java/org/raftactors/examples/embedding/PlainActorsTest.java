@@ -23,28 +23,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Connect;
-import org.raftactors.LogStore;
 import org.raftactors.PartitionId;
-import org.raftactors.PartitionSettings;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.RocksDbLogs;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.persistence.rocksdb.RocksDbStoreException;
-import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 
 /** A partition without a node or a cluster, as {@code src-docs/plain-actors.md} shows it. */
 class PlainActorsTest {
-
-  // #log-store
-  /** Tells a damaged journal, after which a replica must not go on, from a failure that passes. */
-  static final LogStore LOG_STORE =
-      failure ->
-          failure instanceof RocksDbStoreException store
-              && (store.reason() == Reason.CORRUPTED || store.reason() == Reason.FORMAT);
-
-  // #log-store
 
   private static final List<ReplicaId> VOTERS =
       List.of(new ReplicaId(1), new ReplicaId(2), new ReplicaId(3));
@@ -59,8 +47,7 @@ class PlainActorsTest {
   private static Config configuration(Path directory) {
     return ConfigFactory.load(
         ConfigFactory.parseMap(
-                Map.of("raft-actors.persistence.rocksdb.store.directory", directory.toString()))
-            .withFallback(ConfigFactory.parseResources("plain-actors.conf")));
+            Map.of("raft-actors.persistence.rocksdb.store.directory", directory.toString())));
   }
 
   @AfterEach
@@ -73,11 +60,11 @@ class PlainActorsTest {
   private void spawn(ReplicaId self) {
     Behavior<RaftPartition.Command> replica =
         RaftPartition.create(
-            PartitionSettings.of(system),
+            RocksDbLogs.settings(system),
             new ReplicaSpec("my-cluster", new PartitionId(1), self, VOTERS),
             Counters.CODECS,
             partition -> new Counters(),
-            LOG_STORE,
+            RocksDbLogs.logStore(system),
             Map.copyOf(replicas)); // the others, as far as they are there
     ActorRef<RaftPartition.Command> ref =
         system.systemActorOf(replica, "counters-" + self, Props.empty());
@@ -89,15 +76,15 @@ class PlainActorsTest {
 
   // #ask
   /** Asks a replica, and then the leader that it names. */
-  private CompletionStage<ProposalResult<Long>> propose(ReplicaId asked, String command) {
-    return AskPattern.<RaftPartition.Command, ProposalResult<Long>>ask(
+  private CompletionStage<ProposalResult<byte[]>> propose(ReplicaId asked, String command) {
+    return AskPattern.<RaftPartition.Command, ProposalResult<byte[]>>ask(
             replicas.get(asked),
-            replyTo -> Propose.of(Counters.CODECS.command(), command, replyTo),
+            replyTo -> Propose.encoded(Counters.CODECS.command().encode(command), replyTo),
             Duration.ofSeconds(10),
             system.scheduler())
         .thenCompose(
             outcome ->
-                outcome instanceof ProposalResult.Rejected<Long> rejected
+                outcome instanceof ProposalResult.Rejected<byte[]> rejected
                         && rejected.leader().isPresent()
                     ? propose(rejected.leader().get(), command)
                     : CompletableFuture.completedStage(outcome));

@@ -31,7 +31,8 @@ public record ClientSettings(
 
   private static final String PATH = "raft-actors.node.client";
 
-  static ClientSettings read(Config config) {
+  /** Reads and checks the settings. */
+  public static ClientSettings read(Config config) {
     SettingsReader reader = SettingsReader.of(config, PATH);
     var unused = ExactlyOnceSettings.read(config); // a mistake there is found before a store opens
     Duration milli = Duration.ofMillis(1);

@@ -20,6 +20,7 @@ public final class MissedEnd {
 
   private final Supplier<Set<String>> replicas;
   private final Executor blocking;
+  private final Executor listing;
   private final Set<String> caughtUp = new HashSet<>();
   private final Set<String> left = new HashSet<>();
 
@@ -36,6 +37,16 @@ public final class MissedEnd {
    * @param blocking for deleting files
    */
   public MissedEnd(Supplier<Set<String>> replicas, Executor blocking) {
+    this(replicas, blocking, Runnable::run);
+  }
+
+  /**
+   * The same for a supplier that blocks.
+   *
+   * @param listing calls the supplier
+   */
+  public MissedEnd(Supplier<Set<String>> replicas, Executor blocking, Executor listing) {
+    this.listing = listing;
     this.replicas = replicas;
     this.blocking = blocking;
   }
@@ -58,7 +69,7 @@ public final class MissedEnd {
   synchronized void caughtUp(RocksDbStore store, String persistenceId) {
     waited.remove(persistenceId);
     if (caughtUp.add(persistenceId)) {
-      trustIfAllHave(store);
+      listing.execute(() -> trustIfAllHave(store));
     }
   }
 
@@ -67,11 +78,11 @@ public final class MissedEnd {
     left.add(persistenceId);
     waited.remove(persistenceId);
     if (store.mayLackItsEnd()) {
-      trustIfAllHave(store);
+      listing.execute(() -> trustIfAllHave(store));
     }
   }
 
-  private void trustIfAllHave(RocksDbStore store) {
+  private synchronized void trustIfAllHave(RocksDbStore store) {
     if (!waited.isEmpty()) {
       return;
     }

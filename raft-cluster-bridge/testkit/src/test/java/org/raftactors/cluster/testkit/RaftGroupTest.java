@@ -1,0 +1,175 @@
+package org.raftactors.cluster.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.CborCodec;
+import org.raftactors.Codecs;
+import org.raftactors.Describe;
+import org.raftactors.PartitionStatus;
+import org.raftactors.PlainCodecs;
+import org.raftactors.ProposalResult;
+import org.raftactors.RaftPartition;
+import org.raftactors.ReadResult;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftGroup;
+import org.raftactors.cluster.RaftRequest;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.core.Role;
+
+/** Groups of plain actors, in one actor system and in several. */
+@Tag("long")
+class RaftGroupTest {
+  private static final Duration DEADLINE = Duration.ofSeconds(90);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Names no keys, which a group does not need. */
+  private static final RaftApplication<String, String, String> APPLICATION =
+      RaftApplication.of(
+          new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, CborCodec.of(String.class)),
+          partition -> new Notes());
+
+  private static final Config CLUSTERED =
+      ConfigFactory.parseString(
+          """
+          pekko.actor.provider = cluster
+          pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+          pekko.cluster.jmx.enabled = off
+          """);
+
+  private final List<ActorTestKit> kits = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    kits.forEach(kit -> kit.system().terminate());
+    kits.forEach(kit -> ActorTestKit.shutdown(kit.system(), PATIENCE, true));
+  }
+
+  private ActorTestKit kit(Config config) {
+    ActorTestKit kit = ActorTestKit.create("group", config);
+    kits.add(kit);
+    return kit;
+  }
+
+  private static Config directory(Path path) {
+    return ConfigFactory.parseMap(
+        Map.of("raft-actors.persistence.rocksdb.store.directory", path.toString()));
+  }
+
+  private static void write(ActorTestKit kit, RaftGroup<String, String, String> to, String word) {
+    TestProbe<ProposalResult<String>> probe = kit.createTestProbe();
+    to.client().ref(DEADLINE).tell(RaftRequest.writeInOrder("key:" + word, probe.ref()));
+    assertThat(probe.receiveMessage(PATIENCE)).isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  private static String read(ActorTestKit kit, RaftGroup<String, String, String> from) {
+    TestProbe<ReadResult<String>> probe = kit.createTestProbe();
+    from.client().ref(DEADLINE).tell(RaftRequest.read("key", probe.ref()));
+    return ((ReadResult.Answered<String>) probe.receiveMessage(PATIENCE)).result();
+  }
+
+  /** Returns the place of the leader in the list. */
+  private static int leader(ActorTestKit kit, List<ActorRef<RaftPartition.Command>> replicas) {
+    TestProbe<PartitionStatus> probe = kit.createTestProbe();
+    return probe.awaitAssert(
+        PATIENCE,
+        () -> {
+          for (int place = 0; place < replicas.size(); place++) {
+            replicas.get(place).tell(new Describe(probe.ref()));
+            if (probe.receiveMessage(PATIENCE).role() == Role.LEADER) {
+              return place;
+            }
+          }
+          throw new AssertionError("no replica leads");
+        });
+  }
+
+  @Test
+  void group_followsTheLeaderAndFindsReplicasThatAreSpawnedAgain(@TempDir Path data) {
+    ActorTestKit kit = kit(directory(data));
+    var group = RaftGroup.of(kit.system(), "notes", 3, APPLICATION);
+    var other = RaftGroup.of(kit.system(), "other", 1, APPLICATION);
+    kit.spawn(other.replica(1));
+    List<ActorRef<RaftPartition.Command>> replicas = new ArrayList<>();
+    for (int number = 1; number <= 3; number++) {
+      replicas.add(kit.spawn(group.replica(number)));
+    }
+    write(kit, group, "a");
+    write(kit, other, "x");
+
+    for (String word : List.of("b", "c")) {
+      int leader = leader(kit, replicas);
+      kit.stop(replicas.get(leader), PATIENCE);
+      write(kit, group, word);
+      replicas.set(leader, kit.spawn(group.replica(leader + 1)));
+    }
+
+    TestProbe<ProposalResult<String>> probe = kit.createTestProbe();
+    group.ref().tell(RaftRequest.writeOnce("key:?any", RequestId.of("id"), probe.ref()));
+    group.ref().tell(RaftRequest.writeOnce("key:?any", RequestId.of("id"), probe.ref()));
+    probe.receiveSeveralMessages(2, PATIENCE);
+    assertThat(read(kit, RaftGroup.of(kit.system(), "notes", 3, APPLICATION)))
+        .isEqualTo("a b c true");
+    assertThat(read(kit, other)).isEqualTo("x");
+  }
+
+  @Test
+  void group_spansThreeActorSystemsAndServesAFourthWithoutADisk(@TempDir Path data) {
+    List<ActorRef<RaftPartition.Command>> replicas = new ArrayList<>();
+    for (int number = 1; number <= 3; number++) {
+      ActorTestKit kit = kit(directory(data.resolve("r" + number)).withFallback(CLUSTERED));
+      replicas.add(kit.spawn(RaftGroup.of(kit.system(), "notes", 3, APPLICATION).replica(number)));
+    }
+    ActorTestKit caller = kit(CLUSTERED);
+    for (ActorTestKit kit : kits) {
+      Cluster.get(kit.system()).manager().tell(Join.create(kits.get(0).system().address()));
+    }
+    var group = RaftGroup.of(caller.system(), "notes", 3, APPLICATION);
+    write(caller, group, "a");
+
+    int leader = leader(caller, replicas);
+    kits.get(leader).stop(replicas.get(leader), PATIENCE);
+    TestProbe<ProposalResult<String>> elsewhere = kits.get(0).createTestProbe();
+    ActorRef<ProposalResult<String>> remote =
+        ActorRefResolver.get(caller.system())
+            .resolveActorRef(
+                ActorRefResolver.get(kits.get(0).system()).toSerializationFormat(elsewhere.ref()));
+    group.client().ref(DEADLINE).tell(RaftRequest.writeInOrder("key:b", remote));
+
+    assertThat(elsewhere.receiveMessage(PATIENCE)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(read(caller, group)).isEqualTo("a b");
+    assertThatThrownBy(() -> group.replica(1)).hasMessageContaining("store.directory is not set");
+  }
+
+  @Test
+  void wrongArguments_areRefusedWithTheirRules(@TempDir Path data) {
+    ActorTestKit kit = kit(directory(data));
+    ActorTestKit node = kit(ConfigFactory.parseString("raft-actors.node.node-id = n1"));
+    var group = RaftGroup.of(kit.system(), "notes", 3, APPLICATION);
+
+    assertThatThrownBy(() -> group.replica(0)).hasMessageContaining("numbers 1 to 3");
+    assertThatThrownBy(() -> RaftGroup.of(kit.system(), "notes", 5, APPLICATION))
+        .hasMessageContaining("has 3 replicas");
+    assertThatThrownBy(() -> RaftGroup.of(kit.system(), "a|b", 3, APPLICATION))
+        .hasMessageContaining("letters, digits");
+    assertThatThrownBy(() -> RaftGroup.of(node.system(), "notes", 3, APPLICATION))
+        .hasMessageContaining("NamedApplication");
+  }
+}
