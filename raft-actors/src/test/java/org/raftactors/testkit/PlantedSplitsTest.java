@@ -127,6 +127,36 @@ class PlantedSplitsTest {
     assertThat(made.subList(1, made.size())).isNotEmpty().allMatch(each -> each.closes == 1);
   }
 
+  @Test
+  void part_ownsExactlyItsKeys_whenTheCodecsNameThem() {
+    List<Boolean> ownsAnother = new ArrayList<>();
+    Supplier<Divisible> asking =
+        () ->
+            new Divisible(Bug.NONE) {
+              @Override
+              public String apply(ApplyContext context, String command) {
+                assertThat(context.owns(command.substring(0, command.indexOf('=')))).isTrue();
+                ownsAnother.add(context.owns("another"));
+                return super.apply(context, command);
+              }
+            };
+
+    StateMachineSimulation.of(
+            KeyValues.CODECS.withKeys(
+                command -> command.substring(0, command.indexOf('=')), query -> query),
+            asking,
+            KeyValues::load)
+        .splitsAndMerges()
+        .replicas(1)
+        .faults()
+        .withoutSnapshots()
+        .operations(20)
+        .seeds(1, 3)
+        .run();
+
+    assertThat(ownsAnother).contains(true, false);
+  }
+
   /** Insists on the order of calls that a state machine with storage of its own may rely on. */
   private static final class Stored extends Divisible {
     private final List<Divisible> children = new ArrayList<>();

@@ -55,8 +55,8 @@ final class Groups implements Extension {
     ClientSettings client = ClientSettings.read(system.settings().config());
     GroupDirectory directory = new GroupDirectory(name, replicas, client.deadline());
     int maxEntryBytes =
-            SettingsReader.of(system.settings().config(), PartitionSection.PATH)
-                .size("max-entry-bytes", 1, Integer.MAX_VALUE);
+        SettingsReader.of(system.settings().config(), PartitionSection.PATH)
+            .size("max-entry-bytes", 1, Integer.MAX_VALUE);
     ClientEngine engine = new ClientEngine(system, client, directory, maxEntryBytes);
     system.systemActorOf(directory.follower(), "raft-group-" + name, Props.empty());
     system.classicSystem().registerOnTermination((Runnable) engine::close);

@@ -70,6 +70,10 @@ class JavaApiPageTest {
               cluster.UpgradeRequiredException
               """),
           new Task(
+              "Send requests from actors and streams",
+              "See [messages and flows](messages.md).",
+              "cluster.RaftRequest cluster.RaftFlow cluster.ProposalFailedException"),
+          new Task(
               "Apply a command exactly once",
               "See [sessions](sessions.md).",
               """
@@ -123,7 +127,10 @@ class JavaApiPageTest {
               "Run partitions as plain actors",
               "A service that starts a node does not need these types. See [plain"
                   + " actors](plain-actors.md).",
-              "RaftPartition ReplicaSpec * core.* core.log.* core.membership.*"),
+              """
+              cluster.RaftGroup cluster.RocksDbLogs RaftPartition ReplicaSpec * core.* core.log.*
+              core.membership.*
+              """),
           new Task(
               "Keep snapshots in a store of your own",
               "The setting `raft-actors.partition.snapshot-store` names the factory of the store.",

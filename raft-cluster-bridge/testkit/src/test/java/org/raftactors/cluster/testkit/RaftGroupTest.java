@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
 import org.raftactors.Describe;
+import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
@@ -52,6 +54,11 @@ class RaftGroupTest {
           pekko.actor.provider = cluster
           pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
           pekko.cluster.jmx.enabled = off
+          pekko.cluster.retry-unsuccessful-join-after = 500ms
+          pekko.cluster.gossip-interval = 200ms
+          pekko.cluster.leader-actions-interval = 200ms
+          pekko.cluster.typed.receptionist.distributed-data.gossip-interval = 200ms
+          pekko.coordinated-shutdown.run-by-actor-system-terminate = off
           """);
 
   private final List<ActorTestKit> kits = new ArrayList<>();
@@ -128,6 +135,14 @@ class RaftGroupTest {
     assertThat(read(kit, RaftGroup.of(kit.system(), "notes", 3, APPLICATION)))
         .isEqualTo("a b c true");
     assertThat(read(kit, other)).isEqualTo("x");
+    assertThat(
+            other
+                .streams()
+                .fromStart(new PartitionId(1))
+                .map(entry -> entry.commands().get(0))
+                .runWith(Sink.head(), kit.system()))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo("key:x");
   }
 
   @Test
