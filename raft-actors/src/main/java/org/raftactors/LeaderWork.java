@@ -18,7 +18,7 @@ import org.raftactors.actor.LeaderWorkers;
  * <p>An actor that fails is stopped and made anew, with the back-off of a crashed replica. One that
  * stops by itself is done for its term. On a node, each split or merge of its partition makes it
  * anew. The actor of a partition that is merged away is kept until the streams of that partition
- * have ended, for {@code raft-actors.reshaping.give-up-after} at most.
+ * have ended, for {@code raft-actors.reshaping.wait-for-readers} at most.
  */
 @FunctionalInterface
 public interface LeaderWork {

@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.stream.LogFeed;
 import org.raftactors.stream.LogSource;
+import org.raftactors.stream.LogSource.Emits;
 
 /**
  * Streams of the commands that a partition has applied, in log order, each once. They leave out
@@ -64,7 +65,7 @@ public final class RaftStreams<C> {
    * @return a source that can be run many times
    */
   public Source<LogEvent<C>, NotUsed> eventsAfter(Token token) {
-    return events(token.partition(), Optional.of(token), true);
+    return events(token.partition(), Optional.of(token), Emits.CHANGES);
   }
 
   /**
@@ -101,12 +102,12 @@ public final class RaftStreams<C> {
   }
 
   private Source<Committed<C>, NotUsed> source(PartitionId partition, Optional<Token> after) {
-    return events(partition, after, false).map(event -> (Committed<C>) event);
+    return events(partition, after, Emits.COMMANDS).map(event -> (Committed<C>) event);
   }
 
   private Source<LogEvent<C>, NotUsed> events(
-      PartitionId partition, Optional<Token> after, boolean withChanges) {
+      PartitionId partition, Optional<Token> after, Emits emits) {
     return Source.fromGraph(
-        new LogSource<>(partition, after, () -> replicas.apply(partition), codec, withChanges));
+        new LogSource<>(partition, after, () -> replicas.apply(partition), codec, emits));
   }
 }

@@ -197,7 +197,7 @@ public final class LeaderWorkers {
               "The work {} for {} is stopped {} ms after that partition has gone, although a stream"
                   + " of the partition has not finished. If the work has not reached the seal,"
                   + " rebuild its keys from the state, and raise"
-                  + " raft-actors.reshaping.give-up-after",
+                  + " raft-actors.reshaping.wait-for-readers",
               context.getSelf().path().name(),
               partition,
               draining.longest().toMillis());

@@ -110,6 +110,11 @@ public final class LogCursor<A> {
     return backOff.isLongest();
   }
 
+  /** {@return the end of the last page, which may come after the last entry that had an effect} */
+  public Optional<Token> position() {
+    return position;
+  }
+
   /**
    * Takes the next entry.
    *

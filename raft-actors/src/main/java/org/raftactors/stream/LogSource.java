@@ -47,13 +47,23 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
    */
   private static final Duration SETTLING = Duration.ofSeconds(3);
 
+  /** What a stream emits. */
+  public enum Emits {
+    /** Commands only. The stream fails where keys move. */
+    COMMANDS,
+    /** Commands, and changes of the key range. */
+    CHANGES,
+    /** Also an element without commands when the stream has passed entries without effect. */
+    POSITIONS
+  }
+
   private final Outlet<LogEvent<C>> out = Outlet.create("RaftLog.out");
   private final SourceShape<LogEvent<C>> shape = SourceShape.of(out);
   private final PartitionId partition;
   private final Optional<Token> start;
   private final Supplier<List<ActorRef<RaftPartition.Command>>> replicas;
   private final Codec<C> codec;
-  private final boolean withChanges;
+  private final Emits emits;
 
   /**
    * A stage that can be run many times.
@@ -62,19 +72,19 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
    * @param start position to begin behind; empty for the end of the committed log
    * @param replicas gives the present replicas, the preferred one first
    * @param codec of the commands
-   * @param withChanges true to emit changes of the key range; false to fail where keys move
+   * @param emits the kinds of elements
    */
   public LogSource(
       PartitionId partition,
       Optional<Token> start,
       Supplier<List<ActorRef<RaftPartition.Command>>> replicas,
       Codec<C> codec,
-      boolean withChanges) {
+      Emits emits) {
     this.partition = partition;
     this.start = start;
     this.replicas = replicas;
     this.codec = codec;
-    this.withChanges = withChanges;
+    this.emits = emits;
   }
 
   @Override
@@ -103,6 +113,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     private LogCursor<ActorRef<RaftPartition.Command>> cursor;
     private long timerAt;
     private boolean stalled;
+    private long emittedIndex = start.map(Token::index).orElse(0L);
     private OptionalLong pushedAt = OptionalLong.empty();
 
     /** Not null once the partition is gone, and all that was fetched of its log is emitted. */
@@ -162,13 +173,20 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
         RangeChange change = entry.change().orElse(null);
         if (change == null) {
           return decode(entry);
-        } else if (withChanges) {
+        } else if (emits != Emits.COMMANDS) {
           return new LogEvent.RangeChanged<>(change);
         } else if (change.kind() != RangeChange.Kind.SEALED) {
           throw new RangeChangedException(change);
         }
       }
-      return null;
+      return emits == Emits.POSITIONS ? position() : null;
+    }
+
+    private @Nullable LogEvent<C> position() {
+      Token end = cursor.position().orElse(null);
+      return end == null || end.index() <= emittedIndex
+          ? null
+          : new Committed<>(end, Instant.EPOCH, List.of(), List.of());
     }
 
     /** Fails the stream itself: Pekko would log the end of a node or partition as an error. */
@@ -207,6 +225,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       LogEvent<C> event = isAvailable(out) ? next(now) : null;
       if (event != null) {
         push(out, event);
+        emittedIndex = event.token().index();
         pushedAt = OptionalLong.of(now);
       }
       cursor.advance(now);

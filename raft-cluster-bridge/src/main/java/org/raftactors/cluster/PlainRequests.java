@@ -43,6 +43,15 @@ final class PlainRequests<C, Q, R> {
     this.named = named;
   }
 
+  /** Returns the logs of the partitions that these requests can reach. */
+  ClientLogs logs() {
+    return new ClientLogs(host, engine, Optional.ofNullable(named).map(MappedPartition::id));
+  }
+
+  Codecs<C, Q, R> codecs() {
+    return codecs;
+  }
+
   /** Returns a view whose requests all go to a partition that was created by name. */
   PlainRequests<C, Q, R> forPartition(PartitionId partition) {
     MappedPartition found = find(partition);

@@ -453,6 +453,10 @@ public final class RaftClient<C, Q, R> {
     return plain.keys();
   }
 
+  PlainRequests<C, Q, R> plain() {
+    return plain;
+  }
+
   HostedRequests<C, R> hosted() {
     return hosted;
   }

@@ -174,7 +174,7 @@ public final class RaftNode implements Extension {
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
     ClientHost host = new NodeHost(state, replicas, settings, config);
     this.clients = new NodeClients(system, settings, host, routes, lifecycle);
-    Duration longestDrain = settings.reshape().giveUpAfter();
+    Duration longestDrain = settings.reshape().waitForReaders();
     this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
     this.cluster =
         new RaftCluster(

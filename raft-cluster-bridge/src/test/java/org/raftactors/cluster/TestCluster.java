@@ -104,6 +104,15 @@ public final class TestCluster implements AutoCloseable {
     return start(id, system(id, config), application);
   }
 
+  /** A node with a named application beside the usual one. Its client is that of the named one. */
+  Running up(String id, NamedApplication<String, String, String> named) {
+    ActorSystem<Void> system = system(id);
+    RaftNode node = RaftNode.get(system);
+    var started = node.start(Register.APPLICATION, List.of(named));
+    running.put(id, new Running(system, node, started, node.client(named)));
+    return get(id);
+  }
+
   private Running start(String id, ActorSystem<Void> system) {
     return start(id, system, Register.APPLICATION);
   }

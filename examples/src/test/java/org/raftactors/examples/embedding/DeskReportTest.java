@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
-import org.raftactors.Token;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftLeaders;
@@ -39,7 +38,7 @@ class DeskReportTest {
   void report_countsEachTicketOnce_despiteRivalsCompactionAndForeignTokens() throws Exception {
     database.setUrl("jdbc:sqlite:" + directory.resolve("report.db") + "?busy_timeout=60000");
     execute("CREATE TABLE report AS SELECT 'meat' AS desk, 0 AS taken");
-    execute("CREATE TABLE progress AS SELECT 'meat' AS desk, '' AS token");
+    execute("CREATE TABLE offsets (projection VARCHAR(100) PRIMARY KEY, progress TEXT NOT NULL)");
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "tickets", configuration());
     try {
       RaftNode node = RaftNode.get(system);
@@ -69,7 +68,7 @@ class DeskReportTest {
       assertCounted(take(client, "meat"));
       get(late.stop());
 
-      execute("UPDATE progress SET token = '1.1.99.1'");
+      execute("UPDATE offsets SET progress = 'v1 1 1.1.99.1'");
       execute("UPDATE report SET taken = 1000");
       report.runAtLeader("first");
       assertCounted(take(client, "meat"));
@@ -88,9 +87,13 @@ class DeskReportTest {
     await()
         .atMost(LONG)
         .until(
-            () -> select("SELECT token FROM progress"),
-            token -> !token.isEmpty() && Token.parse(token).index() >= last.token().index());
+            () -> select("SELECT COALESCE(MAX(progress), '') FROM offsets"),
+            offset -> offset.contains(".") && indexIn(offset) >= last.token().index());
     assertThat(select("SELECT taken FROM report")).isEqualTo(last.result().toString());
+  }
+
+  private static long indexIn(String offset) {
+    return Long.parseLong(offset.substring(offset.lastIndexOf('.') + 1));
   }
 
   private String select(String sql) throws SQLException {
@@ -116,6 +119,7 @@ class DeskReportTest {
             pekko.remote.artery.canonical.port = %d
             raft-actors.node { initial-nodes = ["n1@127.0.0.1:%d"], partitions = 1 }
             raft-actors.partition { log-kept-entries = 1, log-kept-bytes = 1 }
+            raft-actors.partition.log-kept-for-readers-bytes = 1
             raft-actors.persistence.rocksdb.store.directory = "%s"
             """
                 .formatted(port, port, directory.resolve("node")))

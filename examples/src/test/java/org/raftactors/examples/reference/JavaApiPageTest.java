@@ -82,10 +82,12 @@ class JavaApiPageTest {
               """),
           new Task(
               "Follow the log, and run work on a leader",
-              "See [streams](streams.md) and [leader work](leader-work.md).",
+              "See [projections](projections.md), [streams](streams.md) and"
+                  + " [leader work](leader-work.md).",
               """
               RaftStreams Committed LogEvent RangeChange LogStreamException LogCompactedException
               PartitionGoneException RangeChangedException TooManyReadersException
+              cluster.RaftProjection cluster.OffsetStore cluster.ProjectionGapException
               cluster.RaftLeaders LeaderWork Leadership
               """),
           new Task(

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -41,6 +42,7 @@ public final class ClientEngine {
   private final ClientCounters counters;
   private final LongConsumer traffic;
   private final Set<PendingRead> reads;
+  private final List<Runnable> mapListeners = new CopyOnWriteArrayList<>();
   private final Rejections rejections = new Rejections();
   private final Admission admission;
   private final ExactlyOnceSettings exactlyOnce;
@@ -264,6 +266,18 @@ public final class ClientEngine {
     List.copyOf(senders).forEach(sender -> inbox.put(sender::follow));
     reads.forEach(read -> inbox.put(read::follow));
     reading.holders().follow(environment.routes().map());
+    mapListeners.forEach(Runnable::run);
+  }
+
+  /** Calls a listener, which must not block, after each change of the map. Returns its removal. */
+  public Runnable watchMap(Runnable listener) {
+    mapListeners.add(listener);
+    return () -> mapListeners.remove(listener);
+  }
+
+  /** Tells whether this client knows its cluster, and the partitions of its application. */
+  public boolean isStarted() {
+    return environment.routes().isStarted();
   }
 
   /** Answers everything that is under way: the node stops. */

@@ -17,6 +17,9 @@ public record PlacementFacts(List<Unbegun> unbegun, Map<Long, String> open) {
   /** Begins the step of a split, merge or removal that is overdue, or that a node refuses. */
   public static final String STALLED = "it stands still: ";
 
+  /** Part of the step of a merge or removal that keeps a log for lagging readers. */
+  public static final String READERS_LAG = " have not reached its seal";
+
   Optional<String> waitOf(long plan) {
     return Optional.ofNullable(open.get(plan)).filter(text -> !text.isEmpty());
   }

@@ -41,6 +41,10 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
           : " It is given up after raft-actors.reshaping.give-up-after.";
     } else if (!isStuck) {
       return "";
+    } else if (obstacle().filter(text -> text.contains(PlacementFacts.READERS_LAG)).isPresent()) {
+      return " The readers are streams or projections. After"
+          + " raft-actors.reshaping.wait-for-readers, the log is deleted and they miss its"
+          + " last commands. The partitions are not repaired meanwhile.";
     }
     return " It does not end otherwise, and its partitions are not repaired meanwhile. "
         + PlacementRules.withoutMajority(groups.get(0));

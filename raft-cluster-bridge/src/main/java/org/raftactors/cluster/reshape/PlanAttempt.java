@@ -35,6 +35,7 @@ final class PlanAttempt {
   private static final int PART = 10;
 
   private final long begunAt;
+  private final Duration waitForReaders;
   private final Map<NodeId, PlanMessage.Progress> answers = new TreeMap<>();
   private final Set<NodeId> asked = new HashSet<>();
 
@@ -54,7 +55,8 @@ final class PlanAttempt {
   private boolean answered;
   private boolean isOverdue;
 
-  PlanAttempt(long now) {
+  PlanAttempt(long now, Duration waitForReaders) {
+    this.waitForReaders = waitForReaders;
     this.begunAt = now;
     this.stepSince = now;
   }
@@ -106,8 +108,8 @@ final class PlanAttempt {
                   .formatted(giveUpAfter.toMillis(), problems()));
     }
     PlanStep next = PlanStep.next(map, plan, reports(), giveUp);
-    if (!isOverdue && deletesUnreadLog(next)) {
-      next = new PlanStep.Wait("readers of " + plan.source() + " have not reached its seal");
+    if (deletesLog(next) && awaitsReaders(now)) {
+      next = new PlanStep.Wait("readers of " + plan.source() + PlacementFacts.READERS_LAG);
     }
     if (!next.equals(step)) {
       step = next;
@@ -117,12 +119,18 @@ final class PlanAttempt {
   }
 
   /** The end of a merge or a removal deletes the log of the sealed partition. */
-  private boolean deletesUnreadLog(PlanStep next) {
+  private static boolean deletesLog(PlanStep next) {
     return next instanceof PlanStep.Tell tell
         && tell.plan().phase() == Plan.Phase.DONE
-        && tell.plan().kind() != Plan.Kind.SPLIT
-        && (!unheard.isEmpty()
-            || readersBehind.values().stream().anyMatch(node -> node.containsValue(true)));
+        && tell.plan().kind() != Plan.Kind.SPLIT;
+  }
+
+  /** Readers that are known to lag get more time than nodes that may have such readers. */
+  private boolean awaitsReaders(long now) {
+    if (readersBehind.values().stream().anyMatch(node -> node.containsValue(true))) {
+      return !isOverdue || Duration.ofNanos(now - begunAt).compareTo(waitForReaders) < 0;
+    }
+    return !isOverdue && !unheard.isEmpty();
   }
 
   /** Names the entry that a step waits for, with the last refusal. */

@@ -21,6 +21,7 @@ import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.settings.ReshapeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
@@ -76,7 +77,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private static final int MOST_QUESTIONS = 256;
 
   private final TimerScheduler<Event> timers;
-  private final Duration giveUpAfter;
+  private final ReshapeSettings settings;
   private final ProcessEnvironment process;
   private final NodeState state;
   private final Addresses addresses;
@@ -92,7 +93,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private ReshapeController(
       ActorContext<Event> context,
       TimerScheduler<Event> timers,
-      Duration giveUpAfter,
+      ReshapeSettings settings,
       NodeState state,
       Addresses addresses,
       MapChanges changes,
@@ -100,7 +101,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     super(context);
     this.process = ProcessEnvironment.of(context.getSystem());
     this.timers = timers;
-    this.giveUpAfter = giveUpAfter;
+    this.settings = settings;
     this.state = state;
     this.addresses = addresses;
     this.changes = changes;
@@ -110,7 +111,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   }
 
   static Behavior<Event> create(
-      Duration giveUpAfter,
+      ReshapeSettings settings,
       NodeState state,
       Addresses addresses,
       MapChanges changes,
@@ -120,7 +121,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
             Behaviors.withTimers(
                 timers ->
                     new ReshapeController(
-                        context, timers, giveUpAfter, state, addresses, changes, waits)));
+                        context, timers, settings, state, addresses, changes, waits)));
   }
 
   @Override
@@ -163,7 +164,8 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
 
   private Behavior<Event> onLeads() {
     for (Plan plan : state.map().plans()) {
-      attempts.computeIfAbsent(plan.id(), id -> new PlanAttempt(process.nanoTime()));
+      attempts.computeIfAbsent(
+          plan.id(), id -> new PlanAttempt(process.nanoTime(), settings.waitForReaders()));
       if (!plan.equals(seen.put(plan.id(), plan))) {
         report(plan);
         decide(plan.id());
@@ -240,7 +242,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     if (attempt == null || plan == null) {
       return;
     }
-    PlanStep step = attempt.next(map, plan, giveUpAfter, process.nanoTime());
+    PlanStep step = attempt.next(map, plan, settings.giveUpAfter(), process.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
       waits.accept(id, attempt.describe(wait.reason()));
     } else if (step instanceof PlanStep.Append append && attempt.take(step)) {

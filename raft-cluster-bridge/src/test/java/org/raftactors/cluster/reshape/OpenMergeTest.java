@@ -43,7 +43,7 @@ class OpenMergeTest {
   private final Plan plan = planned.plans().get(0);
   private final StagedCopy copy =
       new StagedCopy(plan.id(), new MergeSource(SOURCE, 2), SURVIVOR, plan.targetGeneration());
-  private final PlanAttempt attempt = new PlanAttempt(0);
+  private final PlanAttempt attempt = new PlanAttempt(0, Duration.ZERO);
 
   private static ClusterMap after(ClusterMap map, Function<Long, SystemCommand> command) {
     return Planner.after(map, command.apply(map.version()));

@@ -15,7 +15,7 @@ public final class PlanParts {
   private final PlanAttempt attempt;
 
   public PlanParts(long now) {
-    attempt = new PlanAttempt(now);
+    attempt = new PlanAttempt(now, Duration.ZERO);
   }
 
   public void heard(NodeId node, List<PartitionStatus> replicas, Optional<SealedState> held) {

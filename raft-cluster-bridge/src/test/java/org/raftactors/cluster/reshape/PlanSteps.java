@@ -20,7 +20,7 @@ public final class PlanSteps {
 
   public static PlanStep next(
       Map<NodeId, ActorSystem<?>> nodes, String clusterId, ClusterMap map, Plan plan) {
-    PlanAttempt attempt = new PlanAttempt(0);
+    PlanAttempt attempt = new PlanAttempt(0, LONG);
     nodes.forEach(
         (node, system) -> {
           ActorRef<PlanAgent.Event> agent =

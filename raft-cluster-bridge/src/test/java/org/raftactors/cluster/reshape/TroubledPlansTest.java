@@ -49,7 +49,7 @@ class TroubledPlansTest {
     ClusterMap map =
         Planner.after(before, new SystemCommand.PlanSplit(before.version(), P1, 7, "test"));
     Plan plan = map.plans().get(0);
-    PlanAttempt attempt = new PlanAttempt(0);
+    PlanAttempt attempt = new PlanAttempt(0, Duration.ZERO);
 
     attempt.heard(settings.self(), progress("its state machine is blocked"));
     assertThat(attempt.next(map, plan, Duration.ofHours(1), 0)).isInstanceOf(PlanStep.Wait.class);
@@ -97,18 +97,38 @@ class TroubledPlansTest {
     return staging.progress(List.of()).refused();
   }
 
-  @Test
-  void merge_keepsTheSourcesLog_untilItsReadersAreKnownToBeDone() {
+  private ClusterMap switchedMerge() {
     ClusterMap map =
         Planner.after(before, new SystemCommand.PlanMerge(before.version(), P1, P2, "test"));
     long id = map.plans().get(0).id();
     map =
         Planner.after(
             map, new SystemCommand.DecideMerge(map.version(), id, new SealedState(id, 0)));
-    ClusterMap switched = Planner.after(map, new SystemCommand.SwitchPlan(map.version(), id));
+    return Planner.after(map, new SystemCommand.SwitchPlan(map.version(), id));
+  }
+
+  @Test
+  void merge_waitsLongerForReadersThanForItsDecision() {
+    ClusterMap switched = switchedMerge();
+    Plan plan = switched.plans().get(0);
+    Duration giveUpAfter = Duration.ofSeconds(30);
+    Duration forReaders = Duration.ofMinutes(10);
+    PlanAttempt attempt = new PlanAttempt(0, forReaders);
+    attempt.heard(settings.self(), progress(P1, "", plan.targetGeneration(), false));
+    attempt.heard(new NodeId("n2"), progress(P2, "", 0, true));
+
+    assertThat(attempt.next(switched, plan, giveUpAfter, forReaders.toNanos() - 1))
+        .isInstanceOf(PlanStep.Wait.class);
+    assertThat(attempt.next(switched, plan, giveUpAfter, forReaders.toNanos()))
+        .isInstanceOf(PlanStep.Tell.class);
+  }
+
+  @Test
+  void merge_keepsTheSourcesLog_untilItsReadersAreKnownToBeDone() {
+    ClusterMap switched = switchedMerge();
     Plan plan = switched.plans().get(0);
     NodeId reader = new NodeId("n2");
-    PlanAttempt attempt = new PlanAttempt(0);
+    PlanAttempt attempt = new PlanAttempt(0, Duration.ZERO);
     Supplier<PlanStep> next = () -> attempt.next(switched, plan, Duration.ofHours(1), 0);
 
     attempt.ask(reader);

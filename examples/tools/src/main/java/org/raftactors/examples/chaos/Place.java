@@ -78,6 +78,7 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     if (options.reshapesUnderFullLoad()) {
       // A merge waits this long for the streams of a killed node, and any plan for its replicas.
       settings.add("raft-actors.reshaping.give-up-after=6s");
+      settings.add("raft-actors.reshaping.wait-for-readers=6s");
     }
     if (options.sleep()) {
       settings.add("raft-actors.sleep.after=200ms");

@@ -1,0 +1,95 @@
+package org.raftactors.cluster;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+
+/**
+ * Offsets in an SQL table. A commit changes the offset's row first, so the row's lock keeps the
+ * handlers of two runners apart. Thread-safe.
+ */
+final class JdbcOffsetStore implements OffsetStore<Connection> {
+  private static final Pattern TABLE = Pattern.compile("[A-Za-z_]\\w*(\\.[A-Za-z_]\\w*)?");
+
+  private final DataSource database;
+  private final String select;
+  private final String insert;
+  private final String update;
+
+  JdbcOffsetStore(DataSource database, String table) {
+    if (!TABLE.matcher(table).matches()) {
+      throw new IllegalArgumentException("table = \"" + table + "\": must match " + TABLE);
+    }
+    this.database = Objects.requireNonNull(database, "database");
+    this.select = "SELECT progress FROM " + table + " WHERE projection = ?";
+    this.insert = "INSERT INTO " + table + " (progress, projection) VALUES (?, ?)";
+    this.update = "UPDATE " + table + " SET progress = ? WHERE projection = ? AND progress = ?";
+  }
+
+  @Override
+  public String load(String projection) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return find(connection, projection).orElse("");
+    }
+  }
+
+  @Override
+  public boolean commit(String projection, String expected, String next, Work<Connection> work)
+      throws Exception {
+    try (Connection connection = database.getConnection()) {
+      connection.setAutoCommit(false);
+      try {
+        if (!replace(connection, projection, expected, next)) {
+          connection.rollback();
+          return false;
+        }
+        work.run(connection);
+        connection.commit();
+        return true;
+      } catch (Throwable failure) {
+        rollBack(connection, failure); // Some drivers commit when a connection is closed.
+        throw failure;
+      }
+    }
+  }
+
+  private boolean replace(Connection connection, String projection, String expected, String next)
+      throws SQLException {
+    return execute(connection, update, next, projection, expected)
+        || (expected.isEmpty()
+            && find(connection, projection).isEmpty()
+            && execute(connection, insert, next, projection));
+  }
+
+  private Optional<String> find(Connection connection, String projection) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(select)) {
+      statement.setString(1, projection);
+      try (ResultSet rows = statement.executeQuery()) {
+        return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();
+      }
+    }
+  }
+
+  private static boolean execute(Connection connection, String sql, String... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setString(i + 1, values[i]);
+      }
+      return statement.executeUpdate() > 0;
+    }
+  }
+
+  private static void rollBack(Connection connection, Throwable failure) {
+    try {
+      connection.rollback();
+    } catch (SQLException e) {
+      failure.addSuppressed(e);
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package org.raftactors.cluster;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Committed;
+import org.raftactors.cluster.projection.Runner;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * Keeps another system up to date with the commands that an application's partitions have applied.
+ * Its runner follows all partitions of a client across splits, merges, moves and failovers, passes
+ * their commands to a {@link Handler}, and keeps its progress in an {@link OffsetStore}. Instances
+ * are immutable, and may be started any number of times.
+ *
+ * <p><b>Guarantees.</b> No command is skipped, and the commands of each key are handled in order.
+ * Each command is handled exactly once if the handler writes through the store's transaction, and
+ * at least once otherwise. Several runners of one projection may overlap, because each commit names
+ * the offset that it expects.
+ *
+ * <p><b>Failures.</b> If the handler, the store or the codec throws, the runner loads the offset
+ * again and retries, after a pause that grows from 100 ms to 10 s. If the log no longer has the
+ * entries after the offset, the runner ends with a {@link ProjectionGapException}, unless the
+ * projection can be {@linkplain #withRebuild rebuilt}.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ * @param <T> the transaction of the offset store
+ */
+public final class RaftProjection<C, Q, R, T> {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
+  private static final int LARGEST_BATCH = 100_000;
+
+  /**
+   * Applies commands to the projected data. A runner makes one call at a time, on Pekko's
+   * dispatcher for blocking work.
+   *
+   * @param <T> the transaction of the offset store
+   * @param <C> commands
+   */
+  @FunctionalInterface
+  public interface Handler<T, C> {
+    /**
+     * Handles a batch of log entries. The offset is stored only after this method has returned.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @param entries at least one entry, from any partitions, in the order in which to handle them
+     * @throws Exception to get these entries again later, perhaps in a larger batch
+     */
+    void handle(T transaction, List<Committed<C>> entries) throws Exception;
+  }
+
+  /**
+   * Replaces the projected data with the present state. Each call has a transaction of its own, and
+   * is made and retried like a call of the {@link Handler}.
+   *
+   * @param <T> the transaction of the offset store
+   * @param <R> results
+   */
+  public interface Rebuild<T, R> {
+    /**
+     * Deletes all projected data. A rebuild that a split or merge disturbs begins here again.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @throws Exception to be called again later
+     */
+    void clear(T transaction) throws Exception;
+
+    /**
+     * Adds the state of one partition. The handler later gets exactly the commands after this
+     * state.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @param state the partition's answer to the rebuild's query
+     * @throws Exception to be called again later, with a newer state of this partition
+     */
+    void load(T transaction, R state) throws Exception;
+  }
+
+  /** A runner that was started. Thread-safe. */
+  public static final class Running {
+    private final ActorRef<Runnable> runner;
+    private final CompletableFuture<Done> ended;
+    private final AtomicReference<@Nullable Throwable> trouble;
+
+    private Running(
+        ActorRef<Runnable> runner,
+        CompletableFuture<Done> ended,
+        AtomicReference<@Nullable Throwable> trouble) {
+      this.runner = runner;
+      this.ended = ended;
+      this.trouble = trouble;
+    }
+
+    /**
+     * Stops the runner after its present call of the handler or the store. May be repeated.
+     *
+     * @return the stage of {@link #whenEnded}
+     */
+    public CompletionStage<Done> stop() {
+      if (!ended.isDone()) {
+        runner.tell(Runner.STOP);
+      }
+      return whenEnded();
+    }
+
+    /**
+     * Waits for the end of the runner.
+     *
+     * @return completes after {@link #stop}, or when the client or the actor system has stopped;
+     *     fails with a {@link ProjectionGapException}, or with an {@link IllegalArgumentException}
+     *     if the runner cannot use the stored offset
+     */
+    public CompletionStage<Done> whenEnded() {
+      return ended.copy();
+    }
+
+    /** {@return the last failure that the runner has retried since the offset last advanced} */
+    public Optional<Throwable> lastFailure() {
+      return Optional.ofNullable(trouble.get());
+    }
+  }
+
+  private final ClientLogs logs;
+  private final ProjectionTarget<C, Q, R, T> target;
+  private final int batchSize;
+
+  private RaftProjection(ClientLogs logs, ProjectionTarget<C, Q, R, T> target, int batchSize) {
+    this.logs = logs;
+    this.target = target;
+    this.batchSize = batchSize;
+  }
+
+  /**
+   * Describes a projection. Without a stored offset, it begins with the first command of the
+   * cluster.
+   *
+   * @param name unique in the cluster: 1 to 100 letters, digits, dots, dashes and underscores
+   * @param client of a node or of a process without replicas; the projection follows all partitions
+   *     of its application, or the one partition of {@link RaftClient#forPartition}
+   * @param store keeps the offset under the projection's name
+   * @param handler applies the commands
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @param <T> the transaction of the offset store
+   * @return a projection that does not run yet
+   * @throws IllegalArgumentException if the name is malformed
+   */
+  public static <C, Q, R, T> RaftProjection<C, Q, R, T> of(
+      String name, RaftClient<C, Q, R> client, OffsetStore<T> store, Handler<T, C> handler) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
+    }
+    return new RaftProjection<>(
+        client.plain().logs(),
+        new ProjectionTarget<>(
+            name,
+            client,
+            Objects.requireNonNull(store, "store"),
+            Objects.requireNonNull(handler, "handler"),
+            null),
+        500);
+  }
+
+  /**
+   * Lets the projection begin from the state instead of the log. It does so if it has no offset
+   * yet, and whenever the log no longer has the entries after its offset.
+   *
+   * @param query is sent to each partition, and returns all that the projection needs from there
+   * @param rebuild replaces the projected data with the answers
+   * @return a copy of this projection with the rebuild
+   */
+  public RaftProjection<C, Q, R, T> withRebuild(Q query, Rebuild<T, R> rebuild) {
+    return new RaftProjection<>(
+        logs, target.with(query, Objects.requireNonNull(rebuild, "rebuild")), batchSize);
+  }
+
+  /**
+   * Sets the greatest number of log entries in one call of the handler. The runner never waits for
+   * a batch to fill.
+   *
+   * @param entries from 1 to 100,000; the default is 500
+   * @return a copy of this projection with that size
+   */
+  public RaftProjection<C, Q, R, T> withBatchSize(int entries) {
+    if (entries < 1 || entries > LARGEST_BATCH) {
+      throw new IllegalArgumentException(
+          "batch size = " + entries + ": must be from 1 to " + LARGEST_BATCH);
+    }
+    return new RaftProjection<>(logs, target, entries);
+  }
+
+  /**
+   * Starts a runner in this process. It waits until the client knows its cluster.
+   *
+   * @param system the actor system of the client
+   * @return the handle of the runner
+   */
+  public Running start(ActorSystem<?> system) {
+    CompletableFuture<Done> ended = new CompletableFuture<>();
+    AtomicReference<@Nullable Throwable> trouble = new AtomicReference<>();
+    String name = target.name();
+    Runner.Setup setup =
+        new Runner.Setup(
+            name,
+            logs,
+            target,
+            batchSize,
+            (reached, cause) -> new ProjectionGapException(name, reached, cause),
+            trouble::set,
+            ended);
+    String actor = "raft-projection-" + name + "-" + ProcessEnvironment.of(system).nextNumber();
+    return new Running(
+        system.systemActorOf(Runner.create(setup), actor, Props.empty()), ended, trouble);
+  }
+
+  /**
+   * Wraps a runner in an actor, for a cluster singleton or for {@linkplain RaftLeaders#run leader
+   * work}. The runner stops with the actor, and the actor fails if the runner fails.
+   *
+   * @return a behavior that stops its runner, and then itself, when it receives {@code Done}
+   */
+  public Behavior<Done> behavior() {
+    return Behaviors.<Object>setup(
+            context -> {
+              Running running = start(context.getSystem());
+              context.pipeToSelf(running.ended, (done, failure) -> running);
+              return Behaviors.receive(Object.class)
+                  .onMessage(Running.class, any -> afterEnd(running))
+                  .onAnyMessage(any -> stopping(running))
+                  .onSignal(PostStop.class, any -> stopping(running))
+                  .build();
+            })
+        .narrow();
+  }
+
+  private static Behavior<Object> stopping(Running running) {
+    var unused = running.stop();
+    return Behaviors.same();
+  }
+
+  private static Behavior<Object> afterEnd(Running running) {
+    running.ended.getNow(Done.getInstance()); // This throws the runner's failure.
+    return Behaviors.stopped();
+  }
+}

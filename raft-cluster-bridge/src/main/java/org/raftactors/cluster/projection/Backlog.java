@@ -1,0 +1,131 @@
+package org.raftactors.cluster.projection;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.raftactors.Committed;
+import org.raftactors.LogEvent;
+import org.raftactors.PartitionId;
+import org.raftactors.RangeChange;
+import org.raftactors.Token;
+
+/**
+ * The elements that have arrived from the streams and are not committed yet. It decides which of
+ * them may be handled, so that the commands of each key stay in order. Pure; owned by one thread.
+ */
+final class Backlog {
+
+  /** Beyond this size of commands, only partitions without a waiting element may add an element. */
+  static final long MOST_BYTES = 16 << 20;
+
+  /**
+   * The content of one commit.
+   *
+   * @param events the elements that the commit consumes, in the order of their arrival
+   * @param after the offset after these elements
+   */
+  record Batch(List<LogEvent<byte[]>> events, Offset after) {}
+
+  private final int batchSize;
+  private final List<LogEvent<byte[]>> events = new ArrayList<>();
+  private final Map<PartitionId, Integer> counts = new HashMap<>();
+
+  /** Survivors whose last element is an absorption, which may have to wait for its source. */
+  private final Set<PartitionId> absorbing = new HashSet<>();
+
+  private long bytes;
+
+  Backlog(int batchSize) {
+    this.batchSize = batchSize;
+  }
+
+  /**
+   * Tells whether a partition's stream may deliver another element. A partition without a waiting
+   * element always may, because the other partitions may be waiting for it.
+   */
+  boolean hasRoomFor(PartitionId partition) {
+    return !has(partition)
+        || (!absorbing.contains(partition) && events.size() < 2L * batchSize && bytes < MOST_BYTES);
+  }
+
+  boolean has(PartitionId partition) {
+    return counts.containsKey(partition);
+  }
+
+  void add(LogEvent<byte[]> event) {
+    events.add(event);
+    counts.merge(event.token().partition(), 1, Integer::sum);
+    bytes += sizeOf(event);
+    if (isAbsorption(event)) {
+      absorbing.add(event.token().partition());
+    }
+  }
+
+  /** Chooses the next elements. They stay here until they are {@linkplain #remove removed}. */
+  Batch next(Offset offset) {
+    if (events.isEmpty()) {
+      return new Batch(List.of(), offset);
+    }
+    SortedMap<PartitionId, Token> tokens = new TreeMap<>(offset.tokens());
+    List<LogEvent<byte[]>> chosen = new ArrayList<>();
+    for (int i = 0; i < events.size() && chosen.size() < batchSize; i++) {
+      LogEvent<byte[]> event = events.get(i);
+      if (!(event instanceof LogEvent.RangeChanged<byte[]> changed)
+          || passes(changed.change(), tokens)) {
+        tokens.replace(event.token().partition(), event.token()); // An absorbed source stays out.
+        chosen.add(event);
+      }
+    }
+    return new Batch(chosen, offset.with(tokens));
+  }
+
+  /** Applies a change to the tokens, unless it is an absorption whose source is not finished. */
+  private static boolean passes(RangeChange change, SortedMap<PartitionId, Token> tokens) {
+    if (change.kind() == RangeChange.Kind.ABSORBED) {
+      Token source = tokens.get(change.other().orElseThrow());
+      if (source == null || !change.follows(source)) {
+        return false;
+      }
+      tokens.remove(source.partition());
+    }
+    change.childStart().ifPresent(start -> tokens.put(start.partition(), start));
+    return true;
+  }
+
+  /** Forgets the elements of a batch that was committed. */
+  void remove(Batch batch) {
+    Set<Token> done = new HashSet<>();
+    for (LogEvent<byte[]> event : batch.events()) {
+      done.add(event.token());
+      counts.computeIfPresent(event.token().partition(), (id, n) -> n == 1 ? null : n - 1);
+      bytes -= sizeOf(event);
+      if (isAbsorption(event)) {
+        absorbing.remove(event.token().partition());
+      }
+    }
+    events.removeIf(event -> done.contains(event.token()));
+  }
+
+  void clear() {
+    events.clear();
+    counts.clear();
+    absorbing.clear();
+    bytes = 0;
+  }
+
+  private static boolean isAbsorption(LogEvent<byte[]> event) {
+    return event instanceof LogEvent.RangeChanged<byte[]> changed
+        && changed.change().kind() == RangeChange.Kind.ABSORBED;
+  }
+
+  private static long sizeOf(LogEvent<byte[]> event) {
+    return event instanceof Committed<byte[]> entry
+        ? entry.commands().stream().mapToLong(command -> command.length).sum()
+        : 0;
+  }
+}

@@ -1,0 +1,24 @@
+package org.raftactors.cluster.projection;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+
+/** What a runner needs from the client that it runs on. Thread-safe, and no method blocks. */
+public interface ProjectedLogs {
+
+  /** Returns the present map, or nothing while the client does not know its cluster. */
+  Optional<Lineage> lineage();
+
+  /**
+   * Returns the replicas that serve streams of a partition.
+   *
+   * @throws IllegalStateException if the client has stopped
+   */
+  List<ActorRef<RaftPartition.Command>> replicas(PartitionId partition);
+
+  /** Calls a listener after each change of the map, until the returned task is run. */
+  Runnable watch(Runnable listener);
+}

@@ -1,0 +1,349 @@
+package org.raftactors.cluster.projection;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Committed;
+import org.raftactors.ForeignTokenException;
+import org.raftactors.LogCompactedException;
+import org.raftactors.PartitionGoneException;
+import org.raftactors.PartitionId;
+import org.raftactors.Token;
+import org.raftactors.cluster.system.Plan;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.Stages;
+import org.raftactors.stream.FollowedPage;
+import org.raftactors.util.BackOff;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor that runs a projection. It makes one call of the application at a time. Every commit
+ * names the offset that it expects, and after any failure the offset is loaded again. So the stored
+ * offset alone decides what is handled next, however many runners there are.
+ */
+public final class Runner {
+  private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /**
+   * A projection, and what its runner tells the application.
+   *
+   * @param gap makes the exception for lost entries, from the stream's position and failure
+   * @param trouble is told each failure that is retried, and null when the offset has advanced
+   * @param ended is completed when the runner has ended
+   */
+  public record Setup(
+      String name,
+      ProjectedLogs logs,
+      Target target,
+      int batchSize,
+      BiFunction<Token, Throwable, RuntimeException> gap,
+      Consumer<@Nullable Throwable> trouble,
+      CompletableFuture<Done> ended) {}
+
+  /** The message that stops a runner, once its call of the application has returned. */
+  public static final Runnable STOP = () -> {};
+
+  private final Setup setup;
+  private final TimerScheduler<Runnable> timers;
+  private final Executor actor;
+  private final Executor blocking;
+  private final Backlog backlog;
+  private final Feeds feeds;
+  private final Holds holds;
+  private final Runnable unwatch;
+  private final ThrottledLog throttled = new ThrottledLog(LOG);
+  private BackOff backOff = BackOff.of(Duration.ofMillis(100), Duration.ofSeconds(10));
+
+  /** The offset that was loaded or committed last, and its text. */
+  private Offset offset = Offset.NONE;
+
+  private String stored = "";
+  private boolean mustLoad = true;
+
+  /** True if the offset was loaded again after a gap was found: another runner may be past it. */
+  private boolean gapChecked;
+
+  private boolean calling;
+  private boolean pausing;
+  private boolean stopping;
+  private @Nullable Throwable fatal;
+
+  private Runner(Setup setup, ActorContext<Runnable> context, TimerScheduler<Runnable> timers) {
+    ActorRef<Runnable> self = context.getSelf();
+    this.setup = setup;
+    this.timers = timers;
+    this.actor = self::tell;
+    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.backlog = new Backlog(setup.batchSize());
+    this.feeds = new Feeds(context.getSystem(), setup.logs(), backlog, actor);
+    this.holds =
+        new Holds(
+            setup.name(),
+            setup.logs(),
+            context.messageAdapter(FollowedPage.class, any -> () -> {}));
+    this.unwatch = setup.logs().watch(() -> self.tell(this::mapChanged));
+  }
+
+  /** Returns the behavior of a runner. Its only message from outside is {@link #STOP}. */
+  public static Behavior<Runnable> create(Setup setup) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new Runner(setup, context, timers).begin()));
+  }
+
+  private Behavior<Runnable> begin() {
+    timers.startTimerWithFixedDelay("tick", this::tick, TICK);
+    actor.execute(() -> {});
+    return Behaviors.receive(Runnable.class)
+        .onAnyMessage(this::receive)
+        .onSignal(PostStop.class, signal -> stopped())
+        .build();
+  }
+
+  private Behavior<Runnable> receive(Runnable input) {
+    stopping |= STOP.equals(input);
+    try {
+      input.run();
+      if (!calling && !pausing && !stopping) {
+        step();
+      }
+    } catch (IllegalStateException e) {
+      LOG.info("projection {} stops: {}", setup.name(), e.getMessage()); // Its client has stopped.
+      stopping = true;
+    } catch (RuntimeException e) {
+      LOG.error("projection {} has failed, and its offset is unchanged", setup.name(), e);
+      fatal = e;
+      stopping = true;
+    }
+    return stopping && !calling ? Behaviors.stopped() : Behaviors.same();
+  }
+
+  private Behavior<Runnable> stopped() {
+    unwatch.run();
+    feeds.clear();
+    if (fatal == null) {
+      setup.ended().complete(Done.getInstance());
+    } else {
+      setup.ended().completeExceptionally(fatal);
+    }
+    return Behaviors.same();
+  }
+
+  private void tick() {
+    setup.logs().lineage().ifPresent(lineage -> holds.tick(lineage, offset));
+    resumeFeeds(); // This opens the streams again that have failed.
+  }
+
+  private void mapChanged() {
+    setup.logs().lineage().ifPresent(lineage -> holds.mapChanged(lineage, offset));
+  }
+
+  /** Begins the next call of the application, if there is anything to do. */
+  private void step() {
+    Lineage lineage = setup.logs().lineage().orElse(null);
+    Optional<Target.Rebuilder> rebuilder = setup.target().rebuilder();
+    if (lineage == null) {
+      return;
+    } else if (mustLoad) {
+      call(setup.target()::load, this::loaded);
+    } else if (!offset.unread().isEmpty()) {
+      continueRebuild(lineage, rebuilder.orElseThrow(Runner::unfinishedRebuild));
+    } else if (stored.isEmpty() && rebuilder.isPresent()) {
+      beginRebuild(lineage, rebuilder.get());
+    } else if (!actsOnFailedStream(lineage)) {
+      Backlog.Batch batch = backlog.next(lineage.withNewRoots(offset));
+      if (!batch.events().isEmpty() || batch.after().lastPartition() != offset.lastPartition()) {
+        commit(setup.target().handle(entriesOf(batch)), batch.after(), () -> backlog.remove(batch));
+      }
+    }
+  }
+
+  private static List<Committed<byte[]>> entriesOf(Backlog.Batch batch) {
+    return batch.events().stream()
+        .filter(event -> event instanceof Committed<byte[]>)
+        .map(event -> (Committed<byte[]>) event)
+        .filter(entry -> !entry.commands().isEmpty())
+        .toList();
+  }
+
+  private void loaded(String text) {
+    mustLoad = false;
+    if (!text.equals(stored)) {
+      feeds.clear();
+      moved(Offset.parse(text), text);
+    }
+  }
+
+  private void commit(Target.Commit commit, Offset next, Runnable done) {
+    String expected = stored;
+    String text = next.asText();
+    call(
+        () -> commit.run(expected, text),
+        accepted -> {
+          if (accepted) {
+            backOff = backOff.reset();
+            done.run();
+            moved(next, text);
+          } else {
+            throttled.info("another runner has advanced projection {}", setup.name());
+            pause();
+          }
+        });
+  }
+
+  private void moved(Offset next, String text) {
+    offset = next;
+    stored = text;
+    gapChecked = false;
+    setup.trouble().accept(null);
+    setup.logs().lineage().ifPresent(lineage -> holds.offsetChanged(lineage, offset));
+    resumeFeeds();
+  }
+
+  private void resumeFeeds() {
+    if (offset.unread().isEmpty() && !stopping) {
+      feeds.follow(offset);
+    }
+  }
+
+  /** Returns true if the failure of a stream has begun a call of the application. */
+  private boolean actsOnFailedStream(Lineage lineage) {
+    for (Map.Entry<PartitionId, Throwable> failed : feeds.failures()) {
+      Token at = Objects.requireNonNull(offset.tokens().get(failed.getKey()));
+      Throwable failure = failed.getValue();
+      Optional<Plan> end =
+          failure instanceof PartitionGoneException ? lineage.endReachedBy(at) : Optional.empty();
+      if (end.isPresent() && end.get().kind() == Plan.Kind.MERGE) {
+        feeds.finished(at.partition()); // The survivor's absorption takes it out of the offset.
+      } else if (end.isPresent()) {
+        SortedMap<PartitionId, Token> rest = new TreeMap<>(offset.tokens());
+        rest.remove(at.partition());
+        commit(setup.target().handle(List.of()), offset.with(rest), () -> {});
+        return true;
+      } else if (isGap(failure)) {
+        gapFound(lineage, setup.gap().apply(at, failure));
+        return true;
+      } else if (failure instanceof IllegalStateException stopped) {
+        throw stopped;
+      } else {
+        feeds.close(at.partition());
+        throttled.warn("projection {} cannot read {}", setup.name(), at.partition(), failure);
+        setup.trouble().accept(failure);
+      }
+    }
+    return false;
+  }
+
+  private static boolean isGap(Throwable failure) {
+    return failure instanceof PartitionGoneException
+        || failure instanceof LogCompactedException
+        || failure instanceof ForeignTokenException;
+  }
+
+  private void gapFound(Lineage lineage, RuntimeException gap) {
+    if (!gapChecked) {
+      gapChecked = true;
+      call(setup.target()::load, this::loaded);
+      return;
+    }
+    Target.Rebuilder rebuilder = setup.target().rebuilder().orElseThrow(() -> gap);
+    throttled.warn("projection {} is rebuilt from the state", setup.name(), gap.getCause());
+    beginRebuild(lineage, rebuilder);
+  }
+
+  private void beginRebuild(Lineage lineage, Target.Rebuilder rebuilder) {
+    commit(rebuilder.clear(), lineage.beforeRebuild(), feeds::clear);
+  }
+
+  private void continueRebuild(Lineage lineage, Target.Rebuilder rebuilder) {
+    PartitionId partition = offset.unread().firstKey();
+    long generation = Objects.requireNonNull(offset.unread().get(partition));
+    if (!lineage.isIn(partition, generation)) {
+      beginRebuild(lineage, rebuilder); // Its keys are no longer the rest of what was read.
+      return;
+    }
+    await(
+        rebuilder.read(partition),
+        state -> {
+          if (state.token().generation() != generation) {
+            pause(); // The map will soon have the change.
+          } else if (!stopping) {
+            commit(state.commit(), offset.afterReading(state.token()), () -> {});
+          }
+        },
+        false);
+  }
+
+  private static IllegalArgumentException unfinishedRebuild() {
+    return new IllegalArgumentException(
+        "the stored offset is in the middle of a rebuild: run the projection with withRebuild");
+  }
+
+  private <V> void call(Callable<V> application, Consumer<V> then) {
+    CompletableFuture<V> result = new CompletableFuture<>();
+    await(result, then, true);
+    blocking.execute(
+        () -> {
+          try {
+            result.complete(application.call());
+          } catch (Throwable e) {
+            result.completeExceptionally(e);
+            ApplicationFailures.rethrowIfFatal(e);
+          }
+        });
+  }
+
+  /** The exceptions of the application's code may quote commands, so the log redacts them. */
+  private <V> void await(CompletionStage<V> stage, Consumer<V> then, boolean redact) {
+    calling = true;
+    var unused =
+        stage.whenComplete(
+            (value, thrown) ->
+                actor.execute(
+                    () -> {
+                      calling = false;
+                      Throwable failure = Stages.cause(thrown);
+                      if (failure == null) {
+                        then.accept(value);
+                      } else {
+                        failed(failure, redact ? LogText.redact(failure) : failure);
+                      }
+                    }));
+  }
+
+  private void failed(Throwable failure, Throwable logged) {
+    throttled.warn("projection {} makes no progress, and tries again", setup.name(), logged);
+    setup.trouble().accept(failure);
+    pause();
+  }
+
+  /** A commit that has failed may still have taken effect, so only the store knows the offset. */
+  private void pause() {
+    mustLoad = true;
+    pausing = true;
+    timers.startSingleTimer("pause", () -> pausing = false, backOff.duration());
+    backOff = backOff.doubled();
+  }
+}

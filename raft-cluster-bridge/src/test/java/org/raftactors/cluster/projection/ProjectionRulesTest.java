@@ -1,0 +1,101 @@
+package org.raftactors.cluster.projection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.raftactors.Committed;
+import org.raftactors.LogEvent;
+import org.raftactors.PartitionId;
+import org.raftactors.RangeChange;
+import org.raftactors.RangeChange.Kind;
+import org.raftactors.Token;
+
+/** The stored form of offsets, and the order and bounds of the backlog. */
+class ProjectionRulesTest {
+  private static final PartitionId P1 = new PartitionId(1);
+  private static final PartitionId P2 = new PartitionId(2);
+
+  private final Backlog backlog = new Backlog(4);
+  private Offset offset = Offset.parse("v1 3 1.1.1.1 2.1.1.1");
+
+  private void arrives(String token, int bytes) {
+    backlog.add(
+        new Committed<>(
+            Token.parse(token),
+            Instant.EPOCH,
+            List.of(new byte[bytes]),
+            List.of(Optional.empty())));
+  }
+
+  private void arrives(String token, Kind kind, long other, long sourceGeneration) {
+    backlog.add(
+        new LogEvent.RangeChanged<>(
+            new RangeChange(
+                kind,
+                Token.parse(token),
+                Optional.of(new PartitionId(other)),
+                Optional.empty(),
+                sourceGeneration)));
+  }
+
+  private String commit() {
+    Backlog.Batch batch = backlog.next(offset);
+    backlog.remove(batch);
+    offset = batch.after();
+    return offset.asText();
+  }
+
+  @Test
+  void offset_keepsItsStoredForm() {
+    Offset read = Offset.parse("v1 7 1.2.3.40 7?2");
+    assertThat(read.lastPartition()).isEqualTo(7);
+    assertThat(read.tokens().values()).containsExactly(new Token(P1, 2, 3, 40));
+    assertThat(read.unread()).containsOnlyKeys(new PartitionId(7)).containsValue(2L);
+    assertThat(read.asText()).isEqualTo("v1 7 1.2.3.40 7?2");
+    for (String bad : List.of("v2 1", "v1", "v1 x", "v1 1 1.2.3", "v1 1 ?", "v1 1 ")) {
+      assertThatThrownBy(() -> Offset.parse(bad)).hasMessageContaining("is not an offset");
+    }
+  }
+
+  @Test
+  void absorption_waitsForTheLastSeal_whenItsSourceIsAnUnknownChild() {
+    arrives("2.2.1.5", Kind.ABSORBED, 3, 5);
+    assertThat(commit()).isEqualTo("v1 3 1.1.1.1 2.1.1.1");
+    assertThat(backlog.hasRoomFor(P2)).isFalse();
+
+    arrives("1.2.1.9", Kind.SPLIT, 3, 0);
+    assertThat(commit()).isEqualTo("v1 3 1.2.1.9 2.1.1.1 3.2.1.1");
+    arrives("3.3.2.4", Kind.SEALED, 2, 0); // This merge is given up.
+    commit();
+    assertThat(commit()).isEqualTo("v1 3 1.2.1.9 2.1.1.1 3.3.2.4");
+
+    arrives("3.4.2.6", 1);
+    arrives("3.5.2.7", Kind.SEALED, 2, 0);
+    commit();
+    arrives("3.5.3.8", 0); // The position after an election in the sealed source.
+    assertThat(commit()).isEqualTo("v1 3 1.2.1.9 2.2.1.5");
+    assertThat(backlog.hasRoomFor(P2)).isTrue();
+  }
+
+  @Test
+  void backlog_isBoundedByCountAndSize() {
+    int index = 2;
+    while (backlog.hasRoomFor(P1)) {
+      arrives("1.1.1." + index++, 1);
+    }
+    assertThat(backlog.hasRoomFor(P2)).isTrue();
+    assertThat(commit()).isEqualTo("v1 3 1.1.1.5 2.1.1.1");
+    assertThat(commit()).isEqualTo("v1 3 1.1.1.9 2.1.1.1");
+    assertThat(backlog.has(P1)).isFalse();
+
+    arrives("1.1.1.10", (int) Backlog.MOST_BYTES);
+    assertThat(backlog.hasRoomFor(P1)).isFalse();
+    commit();
+    arrives("1.1.1.11", 1);
+    assertThat(backlog.hasRoomFor(P1)).isTrue();
+  }
+}
