@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,8 +17,13 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
+import org.raftactors.TransferLeadership;
+import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.NodeStatus;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -27,6 +33,9 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 
 /** Nodes in and beside the Pekko cluster of an application, in virtual time. */
 @Tag("long")
@@ -68,6 +77,41 @@ class GuestScenariosTest {
 
     await("it has ended", () -> leaving.process() == null);
     assertThat(lastWrites).hasSize(2).hasOnlyElementsOfType(ProposalResult.Committed.class);
+  }
+
+  @Test
+  void guest_handsOverAgain_ifItWasElectedDuringItsShutdown() {
+    found(Guests.of(THREE, true));
+    startAll();
+    awaitOneCluster();
+    Machine leaving = site.machines().get(1);
+    ReplicaId own = status(leaving).replica();
+    CompletableFuture<Done> elected = new CompletableFuture<>();
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(leaving.process().system());
+    shutdown.addTask("before-cluster-shutdown", "elected", () -> elected);
+    leaving.stop();
+    world.runFor(Duration.ofSeconds(2));
+    for (Machine machine : site.serving()) {
+      NodeProcess at = machine.process();
+      var transfer = new TransferLeadership(Optional.of(own), at.system().ignoreRef());
+      at.process()
+          .execute(() -> at.node().partition(new PartitionId(1)).orElseThrow().tell(transfer));
+    }
+    world.runFor(Duration.ofSeconds(1));
+    assertThat(status(leaving).role()).isEqualTo(Role.LEADER);
+    List<Role> othersAtTheEnd = new ArrayList<>();
+    leaving.onExit(
+        exit ->
+            site.serving().stream()
+                .flatMap(
+                    other ->
+                        Monitor.get(other.process().system()).replica(new PartitionId(1)).stream())
+                .forEach(sample -> othersAtTheEnd.add(sample.status().role())));
+
+    leaving.process().process().execute(() -> elected.complete(Done.getInstance()));
+
+    await("it has ended", () -> leaving.process() == null);
+    assertThat(othersAtTheEnd).contains(Role.LEADER);
   }
 
   @Test
@@ -142,6 +186,27 @@ class GuestScenariosTest {
         .singleElement()
         .asString()
         .contains("the node was refused", "pekko.cluster.roles = [web]");
+  }
+
+  @Test
+  void nodeThatHasLeft_leavesTheActorSystemRunning_ifItsOwnerSaysSo() {
+    found(Guests.of(new Shape(4, 0, 1_000_000, THREE.settings()), false));
+    Machine leaving = site.machines().get(3);
+    leaving.settings().put("raft-actors.node.terminate-when-refused", false);
+    startAll();
+    world.runFor(Duration.ofSeconds(10));
+
+    ClusterChange change =
+        call(site.machines().get(0), at -> at.node().cluster().leaveAnyway(new NodeId("n4")));
+    assertThat(change).isInstanceOf(ClusterChange.Accepted.class);
+    world.runFor(Duration.ofSeconds(60));
+
+    assertThat(leaving.isUp()).isTrue();
+    assertThat(call(leaving, at -> at.node().health()).live()).isFalse();
+  }
+
+  private PartitionStatus status(Machine at) {
+    return call(at, process -> process.node().partitions()).get(0);
   }
 
   private void found(Shape shape) {

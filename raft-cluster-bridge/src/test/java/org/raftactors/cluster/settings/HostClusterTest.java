@@ -56,6 +56,19 @@ class HostClusterTest {
   }
 
   @Test
+  void guestFileWithTls_addsOnlyTheTransportOfTheNodes() {
+    Config added =
+        ConfigFactory.parseString(include("raft-node-tls.conf"))
+            .withOnlyPath("pekko.remote.artery");
+
+    assertThat(ConfigFactory.parseString(include("raft-guest-tls.conf")))
+        .isEqualTo(
+            ConfigFactory.parseString(GUEST)
+                .withFallback(added.withOnlyPath("pekko.remote.artery.transport"))
+                .withFallback(added.withOnlyPath("pekko.remote.artery.ssl")));
+  }
+
+  @Test
   void seedNodes_keepTheNodeFromForming_withAWarning() {
     assertThat(HostCluster.warnings(config(NODE, SEEDS)))
         .singleElement()
