@@ -58,6 +58,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
 
@@ -551,6 +552,10 @@
     <profile>
       <!-- Adds the tests with the tag "long", Error Prone on the tests' sources, and the Javadoc jars. -->
       <id>long</id>
+      <!-- These examples have libraries that must stay off the class path of examples/bin. -->
+      <modules>
+        <module>examples/spring</module>
+      </modules>
       <properties>
         <surefire.excluded.tag/>
         <failsafe.excluded.tag/>
