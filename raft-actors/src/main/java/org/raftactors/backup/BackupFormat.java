@@ -29,11 +29,16 @@ import java.util.zip.CRC32C;
  * {@link LayoutFrame} tells which of them count. The trailer is of kind 125, and has the number of
  * snapshots. A backup during which its cluster is reshaped for the first time goes on in this way
  * behind a header of version 1; a reader of that version refuses the new kinds.
+ *
+ * <p>Version 3 is for a cluster with named applications. It is version 2, except that the layout
+ * marks their partitions, and the trailer is of kind 124. So no earlier release gives their states
+ * to the main application, even if the first of them was created after the header was written.
  */
 final class BackupFormat {
 
   static final int VERSION = 1;
   static final int RESHAPED_VERSION = 2;
+  static final int APPLICATIONS_VERSION = 3;
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;
   static final int CHECK_BYTES = 4;
@@ -44,6 +49,7 @@ final class BackupFormat {
   static final byte SECTION = 1;
   static final byte RESHAPED_SECTION = 2;
   static final byte LAYOUT = 3;
+  static final byte APPLICATIONS_TRAILER = 124;
   static final byte RESHAPED_TRAILER = 125;
   static final byte GIVEN_UP = 126;
   static final byte TRAILER = 127;

@@ -1,5 +1,6 @@
 package org.raftactors.backup;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
@@ -37,4 +38,11 @@ public interface BackupSelection {
    * empty}
    */
   Optional<BackupLayout> layout();
+
+  /**
+   * {@return the partitions of named applications: at the beginning those that are known so far, and at the end those of the layout}
+   */
+  default List<PartitionId> ofApplications() {
+    return List.of();
+  }
 }

@@ -1,5 +1,7 @@
 package org.raftactors.backup;
 
+import org.raftactors.PartitionId;
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,6 +35,20 @@ public final class BackupSnapshots {
     try (BackupWalk walk = BackupWalk.open(file)) {
       walk.skipToTrailer();
       return walk.layout();
+    }
+  }
+
+  /**
+   * Looks at the end of a backup that was verified before.
+   *
+   * @param file the backup
+   * @return the partitions of its named applications
+   * @throws IOException if it is damaged or cannot be read
+   */
+  public static List<PartitionId> ofApplications(Path file) throws IOException {
+    try (BackupWalk walk = BackupWalk.open(file)) {
+      walk.skipToTrailer();
+      return walk.ofApplications();
     }
   }
 

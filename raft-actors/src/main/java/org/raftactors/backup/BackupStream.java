@@ -72,7 +72,7 @@ public final class BackupStream extends InputStream {
     this.process = process;
     this.source = source;
     this.silenceMillis = silenceMillis;
-    int version = source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
+    int version = !source.ofApplications().isEmpty() ? BackupFormat.APPLICATIONS_VERSION : source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
     this.frame =
         BackupFormat.header(
             version, source.clusterId(), createdAtMillis, source.initialPartitions());
@@ -193,13 +193,10 @@ public final class BackupStream extends InputStream {
   }
 
   private void finish() {
-    ByteBuffer layout =
-        source
-            .layout()
-            .map(each -> new LayoutFrame(each, lastSections).encode(headerCheck, sections))
-            .orElse(BackupFormat.allocate(0));
+    Optional<LayoutFrame> last = source.layout().map(each -> new LayoutFrame(each, lastSections, source.ofApplications()));
+    ByteBuffer layout = last.map(each -> each.encode(headerCheck, sections)).orElse(BackupFormat.allocate(0));
     account(layout);
-    byte kind = layout.hasRemaining() ? BackupFormat.RESHAPED_TRAILER : BackupFormat.TRAILER;
+    byte kind = last.map(LayoutFrame::trailerKind).orElse(BackupFormat.TRAILER);
     ByteBuffer counts = BackupFormat.counts(kind, sections, written + BackupFormat.TRAILER_BYTES);
     hash.update(counts.duplicate());
     ByteBuffer seal = BackupFormat.seal(headerCheck, sections, counts, hash.digest());

@@ -1,5 +1,6 @@
 package org.raftactors.backup;
 
+import java.util.List;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -91,10 +92,10 @@ final class BackupWalk implements Closeable {
       throw unusable("it does not begin as a backup does");
     }
     int version = preamble.getInt();
-    if (version < BackupFormat.VERSION || version > BackupFormat.RESHAPED_VERSION) {
+    if (version < BackupFormat.VERSION || version > BackupFormat.APPLICATIONS_VERSION) {
       throw unusable(
           "it has format version %d, this release reads version %d to %d"
-              .formatted(version, BackupFormat.VERSION, BackupFormat.RESHAPED_VERSION));
+              .formatted(version, BackupFormat.VERSION, BackupFormat.APPLICATIONS_VERSION));
     }
     int length = preamble.getInt();
     if (length < 0 || length > BackupFormat.MAX_HEADER_BYTES) {
@@ -127,7 +128,8 @@ final class BackupWalk implements Closeable {
       return;
     }
     ByteBuffer trailer = readAt(trailerAt, BackupFormat.TRAILER_BYTES);
-    if (trailer.get(0) != BackupFormat.RESHAPED_TRAILER || !isIntact(trailer)) {
+    byte kind = trailer.get(0);
+    if ((kind != BackupFormat.RESHAPED_TRAILER && kind != BackupFormat.APPLICATIONS_TRAILER) || !isIntact(trailer)) {
       return;
     }
     int length = readAt(trailerAt - 4, 4).getInt();
@@ -148,6 +150,10 @@ final class BackupWalk implements Closeable {
 
   Optional<BackupLayout> layout() {
     return Optional.ofNullable(layout).map(LayoutFrame::layout);
+  }
+
+  List<PartitionId> ofApplications() {
+    return layout == null ? List.of() : layout.marked();
   }
 
   /** Tells whether the snapshot that comes now counts: a later one may hold its keys. */
@@ -201,7 +207,7 @@ final class BackupWalk implements Closeable {
         }
         case BackupFormat.GIVEN_UP -> throw unusable("it was given up: " + reason());
         case BackupFormat.LAYOUT -> passLayout();
-        case BackupFormat.TRAILER, BackupFormat.RESHAPED_TRAILER -> {
+        case BackupFormat.TRAILER, BackupFormat.RESHAPED_TRAILER, BackupFormat.APPLICATIONS_TRAILER -> {
           readTrailer();
           return false;
         }
@@ -276,7 +282,7 @@ final class BackupWalk implements Closeable {
   }
 
   private byte[] checkedTrailer(ByteBuffer trailer) throws IOException {
-    if (trailer.get(0) != (layout == null ? BackupFormat.TRAILER : BackupFormat.RESHAPED_TRAILER)
+    if (trailer.get(0) != (layout == null ? BackupFormat.TRAILER : layout.trailerKind())
         || !isIntact(trailer)
         || trailer.getLong(1) != sections) {
       throw unusable("it does not end as a backup does: cut off or damaged");

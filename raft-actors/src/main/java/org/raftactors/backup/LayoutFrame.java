@@ -17,13 +17,15 @@ import org.raftactors.PartitionId;
  * kind 3 (byte), highest partition id (long), number of members (int)
  * each      partition, number of its snapshot in the file, generation, first and last position
  *           (longs), name (int length, UTF-8)
+ * version 3 only: number of marked partitions (int), and their ids (longs)
  * CRC32C (int), bytes of the whole frame (int)
  * </pre>
  *
  * @param layout the partitions
  * @param sections the number of the snapshot that counts, for each of them
+ * @param marked the partitions of named applications
  */
-record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections) {
+record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections, List<PartitionId> marked) {
 
   static final int MIN_BYTES = 1 + 8 + 4 + 4 + 4;
   static final int MAX_BYTES = 1 << 28;
@@ -33,6 +35,7 @@ record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections) {
   ByteBuffer encode(int headerCheck, long number) {
     int length =
         MIN_BYTES
+ + (marked.isEmpty() ? 0 : 4 + 8 * marked.size())
             + layout.members().stream().mapToInt(each -> MEMBER_BYTES + name(each).length).sum();
     ByteBuffer out = BackupFormat.allocate(length);
     out.put(BackupFormat.LAYOUT).putLong(layout.lastPartition()).putInt(layout.members().size());
@@ -42,6 +45,10 @@ record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections) {
       out.putLong(Objects.requireNonNull(sections.get(each.partition())));
       out.putLong(each.generation()).putLong(each.first()).putLong(each.last());
       out.putInt(name.length).put(name);
+    }
+    if (!marked.isEmpty()) {
+      out.putInt(marked.size());
+      marked.forEach(partition -> out.putLong(partition.value()));
     }
     out.putInt(BackupFormat.checkOf(headerCheck, number, out.duplicate().flip()));
     return out.putInt(length).flip();
@@ -71,7 +78,21 @@ record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections) {
       members.add(
           new BackupLayout.Member(partition, in.getLong(), in.getLong(), in.getLong(), text(in)));
     }
-    return new LayoutFrame(new BackupLayout(initialPartitions, lastPartition, members), sections);
+    return new LayoutFrame(new BackupLayout(initialPartitions, lastPartition, members), sections, marked(in));
+  }
+
+  private static List<PartitionId> marked(ByteBuffer in) {
+    List<PartitionId> marked = new ArrayList<>();
+    for (int left = in.remaining() < 4 ? 0 : in.getInt(); left > 0; left--) {
+      require(in, 8);
+      marked.add(new PartitionId(in.getLong()));
+    }
+    return marked;
+  }
+
+  /** Returns the kind of the trailer that follows this frame. */
+  byte trailerKind() {
+    return marked.isEmpty() ? BackupFormat.RESHAPED_TRAILER : BackupFormat.APPLICATIONS_TRAILER;
   }
 
   private static String text(ByteBuffer in) {

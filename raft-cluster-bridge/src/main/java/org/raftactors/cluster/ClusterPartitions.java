@@ -161,6 +161,16 @@ public final class ClusterPartitions {
   }
 
   /**
+   * {@return the partition of a named application that holds a key; empty until it is created}
+   *
+   * @param application any named application
+   * @param key any text
+   */
+  public Optional<ClusterPartition> ownerOf(NamedApplication<?, ?, ?> application, String key) {
+    return PartitionViews.ownerOf(state.map(), application.name(), key);
+  }
+
+  /**
    * Asks the nodes for load and size of the partitions.
    *
    * @return within seconds; wakes no partition
@@ -240,7 +250,7 @@ public final class ClusterPartitions {
   /**
    * Creates an empty partition that holds no range of keys. Requests reach it by its id.
    *
-   * @param name 1 to 255 characters
+   * @param name 1 to 255 characters; the prefix {@code raft-actors.app/} is reserved
    * @return the decision, with the id of the new partition or of the one that has the name already
    */
   public CompletionStage<PartitionChange> create(String name) {
@@ -255,6 +265,7 @@ public final class ClusterPartitions {
    * @return the decision
    */
   public CompletionStage<PartitionChange> create(String name, int factor) {
+    PartitionRequest.warnIfReserved(name);
     CompletionStage<?> polled =
         running().isPresent()
             ? reports.refresh()
@@ -272,7 +283,8 @@ public final class ClusterPartitions {
   /**
    * Removes a named partition and deletes its data on all nodes.
    *
-   * @param name as it was created
+   * @param name as it was created; or {@code raft-actors.app/NAME} for all partitions of a named
+   *     application, which no node may run any more
    * @return the decision
    */
   public CompletionStage<PartitionChange> remove(String name) {

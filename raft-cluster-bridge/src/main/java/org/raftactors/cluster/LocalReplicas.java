@@ -1,5 +1,7 @@
 package org.raftactors.cluster;
 
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.cluster.status.ApplicationHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +64,7 @@ record LocalReplicas(
               List<String> problems =
                   failure == null
                       ? Health.problems(
-                          statuses,
+ApplicationHealth.counted(statuses, state.map(), Monitor.get(system)),
                           StartProgress.of(system),
                           lifecycle.partitionSettings().snapshots().directory(),
                           Health.byTheMap(state, placement::nextChange),

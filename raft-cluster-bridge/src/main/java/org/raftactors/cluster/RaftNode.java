@@ -455,7 +455,7 @@ public final class RaftNode implements Extension {
   /**
    * Tells whether the node can serve: every replica on it knows a leader, and has applied the
    * commit index of the first leader that it heard after its start. Replicas that start when they
-   * are needed count once they have caught up, or failed. The map must have been replayed.
+   * are needed count once they have caught up, or failed. The map must have been replayed. A failure of a named application leaves the node ready.
    *
    * @return false also while it is not known; never fails
    */

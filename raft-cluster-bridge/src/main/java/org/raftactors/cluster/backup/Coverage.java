@@ -79,6 +79,11 @@ final class Coverage {
     return ranges.size() + named.size();
   }
 
+  /** Returns the partitions that count and belong to named applications. */
+  List<PartitionId> ofApplications() {
+    return named.stream().filter(each -> each.part().isPresent()).map(MappedPartition::id).toList();
+  }
+
   /** Returns the layout of the whole backup, given the last map that was used. */
   BackupLayout layout(ClusterMap map) {
     return new BackupLayout(

@@ -97,6 +97,7 @@ public final class NodeBackup implements BackupSelection {
   private final CompletionStage<Coverage> covered;
   private final Executor blocking;
   private boolean reshaped;
+  private List<PartitionId> ofApplications;
   private int attempts;
   private volatile boolean closed;
 
@@ -124,6 +125,7 @@ public final class NodeBackup implements BackupSelection {
     this.within = within;
     this.covered = confirmed.thenApply(Coverage::new);
     this.blocking = SnapshotLimits.get(system).blocking();
+    this.ofApplications = cluster.map().get().partitions().all().stream().filter(each -> each.part().isPresent()).map(MappedPartition::id).toList();
     this.reshaped =
         !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
   }
@@ -160,6 +162,11 @@ public final class NodeBackup implements BackupSelection {
   }
 
   @Override
+  public List<PartitionId> ofApplications() {
+    return ofApplications;
+  }
+
+  @Override
   public Optional<BackupLayout> layout() {
     return reshaped
         ? Optional.of(covered.toCompletableFuture().join().layout(cluster.map().get()))
@@ -174,6 +181,7 @@ public final class NodeBackup implements BackupSelection {
   private CompletionStage<Optional<Taken>> attempt(Coverage coverage) {
     MappedPartition partition = coverage.next(cluster.map().get()).orElse(null);
     if (partition == null) {
+      ofApplications = coverage.ofApplications();
       return CompletableFuture.completedStage(Optional.empty());
     } else if (attempts++ > 2 * coverage.size() + MOST_IN_VAIN) {
       return failed(partition, "partitions are split and merged faster than they are copied");

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.backup;
 
+import org.raftactors.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -219,9 +220,10 @@ public final class NodeRestoration implements Restoration {
 
   private Map<Long, RestoredAt> write(NodeRecord cluster) throws IOException {
     Optional<BackupLayout> layout = BackupSnapshots.layout(area.file());
+    List<PartitionId> marked = BackupSnapshots.ofApplications(area.file());
     ClusterMap map =
         layout
-            .map(each -> RestoredMap.of(cluster, each))
+            .map(each -> RestoredMap.of(cluster, each, marked))
             .orElseGet(() -> ClusterMap.initial(cluster, settings.roster()));
     Map<Long, RestoredAt> positions = new TreeMap<>();
     List<SnapshotInfo> all = new ArrayList<>();

@@ -61,6 +61,15 @@ enum Code {
    * reached one of its limits for them.
    */
   TABLES_FULL,
+  /**
+   * The cluster has a named application that the node was started without, so the node runs none of
+   * its replicas.
+   */
+  APPLICATION_MISSING,
+  /** The node asks for another number of partitions than its named application was created with. */
+  APPLICATION_DIFFERS,
+  /** A named application has not been created, or is incomplete. The finding gives the reason. */
+  APPLICATION_WAITS,
   /** A replica has stopped and does not restart by itself. The finding gives the cause. */
   REPLICA_FAILED,
   /** A replica has crashed, and is starting again. */

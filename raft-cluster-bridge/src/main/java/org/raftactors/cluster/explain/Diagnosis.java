@@ -49,6 +49,7 @@ public final class Diagnosis {
             .toList();
     Group system = join.apply(survey.map().system());
     Findings findings = ofPartitions(survey, groups, system);
+    new ApplicationRules(survey, only, findings).apply();
     List<Group> counted =
         groups.stream().filter(group -> only.isPresent() || !group.isSystem()).toList();
     List<Explanation.Node> nodes =

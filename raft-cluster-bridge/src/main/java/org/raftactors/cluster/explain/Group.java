@@ -229,6 +229,8 @@ final class Group {
               + " has not started its replicas");
     } else if (answer.facts().life().stoodStill()) {
       return Optional.of(node + " was suspended");
+    } else if (status == null && survey.lacks(node, mapped)) {
+      return Optional.of(node + " was started without its application");
     } else if (status == null) {
       return Optional.of(
           isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE

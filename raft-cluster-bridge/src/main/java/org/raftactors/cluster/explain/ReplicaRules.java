@@ -115,6 +115,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     NodeAnswer answer = survey.answer(member.node());
     boolean expected =
         group.mapped().move().isPresent()
+            || survey.lacks(member.node(), group.mapped())
             || (group.isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE);
     if (answer.runs() && !expected) {
       found(Severity.WARNING, Code.REPLICA_SILENT, "does not answer, although its node does")

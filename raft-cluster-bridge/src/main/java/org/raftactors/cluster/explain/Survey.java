@@ -1,5 +1,6 @@
 package org.raftactors.cluster.explain;
 
+import org.raftactors.cluster.system.MappedPartition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -17,13 +18,21 @@ import org.raftactors.cluster.system.MappedNode;
  * @param map that it goes by
  * @param nodes those that were asked, by id
  * @param answers by node, its own among them
+ * @param applications the named applications of each node whose hello the asking node has heard
  */
 public record Survey(
     NodeId self,
     Instant time,
     ClusterMap map,
     List<MappedNode> nodes,
-    Map<NodeId, NodeAnswer> answers) {
+    Map<NodeId, NodeAnswer> answers,
+    Map<NodeId, Map<String, Integer>> applications) {
+
+  /** Tells whether a node was started without the named application of a partition. */
+  boolean lacks(NodeId node, MappedPartition partition) {
+    Map<String, Integer> own = applications.get(node);
+    return own != null && partition.application().filter(name -> !own.containsKey(name)).isPresent();
+  }
 
   NodeAnswer answer(NodeId node) {
     NodeAnswer answer = answers.get(node);

@@ -66,6 +66,8 @@ final class NextChange {
     for (MappedNode node : map.nodes()) {
       NodeId id = node.id();
       all.add(new Seen(sight.isPresent(id), sight.isSuspected(id), isLong(presence.silence(id))));
+      all.add(presence.announcements().of(id));
+      all.add(isLong(presence.announcements().unchangedFor(id)));
       all.add(presence.damaged(id));
       presence.damaged(id).stream()
           .filter(each -> isLong(presence.outage(each, id)))

@@ -37,7 +37,7 @@ record ReportedSight(
   @Override
   public boolean isLost(PartitionId partition, MappedReplica replica) {
     NodeId node = replica.node();
-    return (!isPresent(node) || isDamaged(partition, node)) && heard.isLost(partition, replica);
+    return (!isPresent(node) || isDamaged(partition, node) || lacks(partition, node)) && heard.isLost(partition, replica);
   }
 
   @Override
@@ -48,6 +48,11 @@ record ReportedSight(
   @Override
   public boolean isDamaged(PartitionId partition, NodeId node) {
     return presence.damaged(node).contains(partition);
+  }
+
+  @Override
+  public boolean lacks(PartitionId partition, NodeId node) {
+    return heard.lacks(partition, node);
   }
 
   @Override

@@ -116,7 +116,7 @@ final class ApplicationUpkeep {
           .map(obstacle -> "has not been created, because " + obstacle)
           .orElse("");
     } else if (!mapped.isWhole()) {
-      return "was removed in part, and serves no requests: remove the rest";
+      return "lacks some of its partitions, and serves no requests";
     } else if (count == null) {
       return "exists in the cluster, but this node was started without it, and runs none of its"
           + " replicas";

@@ -1,5 +1,8 @@
 package org.raftactors.cluster.partitions;
 
+import org.raftactors.cluster.system.ApplicationPart;
+import org.slf4j.LoggerFactory;
+import org.raftactors.monitoring.ThrottledLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +39,8 @@ public final class PartitionRequest {
   /** Subject of the sentence about a level that is not reached. */
   public static final String FEATURES = "changes of partitions";
 
+  private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(PartitionRequest.class));
+
   private final ProcessEnvironment process;
   private final NodeState state;
   private final NodePlacement placement;
@@ -64,6 +69,13 @@ public final class PartitionRequest {
     this.preflight = preflight;
     this.plans = plans;
     this.end = process.nanoTime() + within.toNanos();
+  }
+
+  /** Warns of a new name that only a cluster without named applications accepts. */
+  public static void warnIfReserved(String name) {
+    if (name.startsWith(ApplicationPart.PREFIX)) {
+      LOG.warn("a partition is to be created under a name that begins with {}, which is reserved: a cluster with named applications refuses such names", ApplicationPart.PREFIX);
+    }
   }
 
   /** Runs it, once. */

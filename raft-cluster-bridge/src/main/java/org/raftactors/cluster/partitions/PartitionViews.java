@@ -48,6 +48,12 @@ public final class PartitionViews {
         : found.partitions().stream().map(each -> of(map, each)).toList();
   }
 
+  /** Finds the partition of a named application that holds a key. */
+  public static Optional<ClusterPartition> ownerOf(ClusterMap map, String application, String key) {
+    return Optional.ofNullable(map.partitions().applications().get(application))
+        .flatMap(found -> found.ownerOf(key)).map(owner -> of(map, owner));
+  }
+
   /** Finds a partition of the application. */
   public static Optional<MappedPartition> find(ClusterMap map, PartitionId id) {
     return Optional.ofNullable(map.partitions().get(id)).filter(each -> !each.isRetired());

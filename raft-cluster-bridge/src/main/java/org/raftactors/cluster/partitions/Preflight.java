@@ -1,5 +1,7 @@
 package org.raftactors.cluster.partitions;
 
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.MappedNode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -53,9 +55,10 @@ public record Preflight(
           .refresh(List.of(move.partition()))
           .thenApply(fresh -> silentTarget(move).or(() -> objection(map, command)));
     } else if (command instanceof SystemCommand.Remove remove) {
-      return stillLed(
-          PartitionViews.find(map, remove.partition()).orElseThrow(),
-          process.nanoTime() + START.toNanos());
+      MappedPartition partition = PartitionViews.find(map, remove.partition()).orElseThrow();
+      return partition.part().isPresent()
+          ? CompletableFuture.completedStage(stillRun(map, partition))
+          : stillLed(partition, process.nanoTime() + START.toNanos());
     }
     return CompletableFuture.completedStage(Optional.empty());
   }
@@ -110,6 +113,17 @@ public record Preflight(
                       .thenComposeAsync(same -> stillLed(same, end), process.delayed(PAUSE))
                   : CompletableFuture.completedStage(Optional.empty());
             });
+  }
+
+  /** Nodes that run a named application would create it again as soon as it is removed. */
+  private Optional<PartitionChange> stillRun(ClusterMap map, MappedPartition partition) {
+    List<NodeId> running = map.nodes().stream()
+        .filter(node -> node.standing() != NodeStanding.GONE)
+        .map(MappedNode::id)
+        .filter(node -> !isSilent(node) && !state.presence().announcements().lacks(node, partition))
+        .toList();
+    return running.isEmpty() ? Optional.empty() : refused(Reason.INVALID,
+        "nodes %s still run the application '%s': start them without it, and then remove it".formatted(running, partition.application().orElse("")));
   }
 
   private static List<MappedPartition> partitions(ClusterMap map, PartitionId... ids) {

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.partitions;
 
+import org.raftactors.cluster.system.MappedApplication;
+import org.raftactors.cluster.system.ApplicationPart;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -173,7 +175,12 @@ public record Wishes(ClusterMap first) {
       String name, int factor, Function<ClusterMap, List<SystemCommand.NewReplica>> founders) {
     return map -> {
       MappedPartition there = PartitionViews.find(map, name).orElse(null);
-      if (there != null) {
+      if (name.startsWith(ApplicationPart.PREFIX)
+          && (there == null ? !map.partitions().applications().isEmpty() : there.part().isPresent())) {
+        // Programs for release 0.2.0 may use such names, but they have no named applications.
+        return refused(Reason.INVALID,
+            "names that begin with %s belong to named applications: choose another name".formatted(ApplicationPart.PREFIX));
+      } else if (there != null) {
         return existing(map, there, factor);
       } else if (name.chars().anyMatch(Character::isISOControl)
           || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
@@ -212,16 +219,26 @@ public record Wishes(ClusterMap first) {
                 .formatted(name, there.id(), map.factorOf(there)));
   }
 
-  /** Removes the partition that has a name now, and never a later one of that name. */
+  /** Removes the partition or named application that has a name now, and never a later one of that name. */
   public Wish remove(String name) {
-    PartitionId id = PartitionViews.find(first, name).map(MappedPartition::id).orElse(null);
-    if (id == null) {
+    MappedPartition found = PartitionViews.find(first, name).orElse(null);
+    MappedApplication application = name.startsWith(ApplicationPart.PREFIX)
+        ? first.partitions().applications().get(name.substring(ApplicationPart.PREFIX.length())) : null;
+    if (found == null && application != null) {
+      PartitionId any = application.partitions().get(0).id();
+      return map -> map.isGone(any) ? done(any) : reshape(map, new SystemCommand.Remove(map.version(), any));
+    } else if (found != null && found.part().isPresent()) {
+      String whole = ApplicationPart.PREFIX + found.part().get().application();
+      return map -> refused(Reason.INVALID,
+          "'%s' can only be removed with its whole application: remove '%s'".formatted(name, whole));
+    } else if (found == null) {
       return map ->
           refused(
               Reason.NO_SUCH_PARTITION,
               "no partition has the name '%s': list the partitions for their names. A range of keys is merged, not removed"
                   .formatted(name));
     }
+    PartitionId id = found.id();
     return map ->
         earlier(map, plan -> plan.kind() == Plan.Kind.REMOVAL && plan.source().equals(id))
             .orElseGet(() -> map.isGone(id) ? done(id) : reshape(map, removal(map, id)));

@@ -206,6 +206,7 @@ public sealed interface MoveStep {
         partition.replicas().stream()
             .anyMatch(each -> each.role() == ReplicaRole.LEAVING && sight.works(id, each));
     return sight.isLost(id, newcomer)
+        || sight.lacks(id, newcomer.node())
         || partition.move().filter(move -> sight.hasRunOutOfRoom(move, newcomer.node())).isPresent()
         || (replacesWorkingReplica
             && Occupancy.voters(partition).stream().anyMatch(voter -> sight.isLost(id, voter)));

@@ -137,9 +137,9 @@ final class Occupancy {
         .thenComparing(Comparator.naturalOrder());
   }
 
-  /** The nodes that can take replicas, and have none of a partition. */
+  /** The nodes that can take a replica of a partition, and have none. */
   List<NodeId> without(MappedPartition partition) {
-    return nodes().stream().filter(node -> partition.replicaOn(node) == null).toList();
+    return nodes().stream().filter(node -> partition.replicaOn(node) == null && !sight.lacks(partition.id(), node)).toList();
   }
 
   boolean hasRoom(NodeId node, MappedPartition partition) {
@@ -171,7 +171,7 @@ final class Occupancy {
   }
 
   boolean isWell(MappedPartition partition, MappedReplica replica) {
-    return sight.isPresent(replica.node()) && !sight.isLost(partition.id(), replica);
+    return sight.isPresent(replica.node()) && !sight.lacks(partition.id(), replica.node()) && !sight.isLost(partition.id(), replica);
   }
 
   boolean hasMajority(MappedPartition partition) {
@@ -213,9 +213,11 @@ final class Occupancy {
   }
 
   /** The reason why a replica {@link #mustLeave}. */
-  String whyLeaving(MappedReplica replica) {
+  String whyLeaving(MappedPartition partition, MappedReplica replica) {
     if (isLeaving(replica.node())) {
       return replica.node() + " leaves the cluster";
+    } else if (sight.lacks(partition.id(), replica.node())) {
+      return replica.node() + " has lacked its application for longer than repair-after";
     }
     return sight.isPresent(replica.node())
         ? "its replica on " + replica.node() + " is damaged"
@@ -237,7 +239,7 @@ final class Occupancy {
             .filter(voter -> !voter.equals(old) && loads.containsKey(voter.node()))
             .filter(voter -> !mustLeave(partition, voter))
             .count();
-    return loads.containsKey(old.node()) && others > voters.size() / 2;
+    return loads.containsKey(old.node()) && !sight.lacks(partition.id(), old.node()) && others > voters.size() / 2;
   }
 
   /** A move that gives a node a role in a partition, removes a replica, or both. */

@@ -49,10 +49,16 @@ public final class Planner {
       return false;
     }
 
+    /** Tells whether a node was started without the named application of a partition. */
+    default boolean lacks(PartitionId partition, NodeId node) {
+      return false;
+    }
+
     /** Tells whether a replica takes part in its partition, as far as is known. */
     default boolean works(PartitionId partition, MappedReplica replica) {
       return isPresent(replica.node())
           && !isDamaged(partition, replica.node())
+          && !lacks(partition, replica.node())
           && !isLost(partition, replica);
     }
 
@@ -88,6 +94,8 @@ public final class Planner {
           return Optional.of(node + " is silent");
         } else if (isDamaged(partition, node)) {
           return Optional.of("its replica on " + node + " is damaged");
+        } else if (lacks(partition, node)) {
+          return Optional.of(node + " was started without its application");
         } else if (!hasStarted(node)) {
           return Optional.of(node + " has not reported that it has started");
         }

@@ -113,6 +113,7 @@ final class Repairs {
     return Collections.max(
         voters(partition),
         Comparator.comparing((MappedReplica voter) -> !sight.isPresent(voter.node()))
+            .thenComparing(voter -> sight.lacks(partition.id(), voter.node()))
             .thenComparing(voter -> sight.isDamaged(partition.id(), voter.node()))
             .thenComparing(voter -> sight.room(voter.node()) == 0)
             .thenComparingInt(voter -> nodes.neighbours(voter.node(), all))
@@ -120,8 +121,8 @@ final class Repairs {
   }
 
   private Intent replace(MappedPartition partition, MappedReplica old) {
-    String reason = nodes.whyLeaving(old);
-    if (old.role() == LEARNER && nodes.nodes().contains(old.node())) {
+    String reason = nodes.whyLeaving(partition, old);
+    if (old.role() == LEARNER && nodes.nodes().contains(old.node()) && !sight.lacks(partition.id(), old.node())) {
       // It is wanted on that node.
       return renew(partition, old, reason)
           .orElseGet(
@@ -171,8 +172,9 @@ final class Repairs {
 
   private Intent noTarget(MappedPartition partition, @Nullable MappedReplica old, String reason) {
     List<NodeId> full = nodes.without(partition);
+    String none = partition.application().map("no other node that runs the application '%s' is up"::formatted).orElse("no other node is up to take one");
     return full.isEmpty()
-        ? waits(partition, old, reason, Obstacle.NO_NODE, "no other node is up to take one")
+        ? waits(partition, old, reason, Obstacle.NO_NODE, none)
         : waits(
             partition, old, reason, Obstacle.NO_ROOM, "no disk of " + full + " has room for it");
   }

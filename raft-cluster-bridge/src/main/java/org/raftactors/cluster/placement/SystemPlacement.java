@@ -72,10 +72,10 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
     for (MappedReplica voter : unfit) {
       if (!nodes.isWell(system, voter)) {
         if (next.isPresent() || voters.size() > wanted) {
-          return move(next.orElse(null), VOTER, voter, nodes.whyLeaving(voter));
+          return move(next.orElse(null), VOTER, voter, nodes.whyLeaving(map.system(), voter));
         }
         return nodes.canRenew(system, voter)
-            ? move(voter.node(), VOTER, voter, nodes.whyLeaving(voter))
+            ? move(voter.node(), VOTER, voter, nodes.whyLeaving(map.system(), voter))
             : Optional.empty();
       }
     }
@@ -94,8 +94,8 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
   /** A node that is there goes on to learn: else it would hear of no new map. */
   private Optional<Intent> demote(MappedReplica voter) {
     return nodes.keepsMajority(map.system(), voter)
-        ? move(voter.node(), LEARNER, null, nodes.whyLeaving(voter))
-        : Optional.of(nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(voter)));
+        ? move(voter.node(), LEARNER, null, nodes.whyLeaving(map.system(), voter))
+        : Optional.of(nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(map.system(), voter)));
   }
 
   /**

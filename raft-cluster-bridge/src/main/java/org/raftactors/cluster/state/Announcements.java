@@ -47,6 +47,13 @@ public final class Announcements {
     return Optional.ofNullable(announced.get(node)).map(Announced::applications);
   }
 
+  /** Returns the applications of all nodes that have been heard. */
+  public Map<NodeId, Map<String, Integer>> all() {
+    Map<NodeId, Map<String, Integer>> all = new TreeMap<>();
+    announced.forEach((node, last) -> all.put(node, last.applications()));
+    return all;
+  }
+
   /** Tells whether a node is known to lack the named application that a partition belongs to. */
   public boolean lacks(NodeId node, MappedPartition partition) {
     if (partition.part().isEmpty()) {

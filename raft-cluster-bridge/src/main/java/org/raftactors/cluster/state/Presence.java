@@ -183,12 +183,15 @@ public final class Presence {
     return node.equals(self) ? Duration.ZERO : interval.multipliedBy(silentIntervals(node));
   }
 
-  /** Time for which a replica has been damaged, or its node silent. */
+  /** Time for which a replica has been damaged or without its application, or its node silent. */
   public Duration outage(PartitionId partition, NodeId node) {
     Heard last = heard.get(node);
     Long since = last == null ? null : last.damagedSince().get(partition);
     Duration damage =
         since == null ? Duration.ZERO : interval.multipliedBy(Math.max(0, intervals.get() - since));
+    if (announcements.lacks(node, partition)) {
+      damage = announcements.unchangedFor(node);
+    }
     Duration silence = silence(node);
     return damage.compareTo(silence) > 0 ? damage : silence;
   }
@@ -210,6 +213,11 @@ public final class Presence {
       @Override
       public boolean isSuspected(NodeId node) {
         return Presence.this.isSuspected(node);
+      }
+
+      @Override
+      public boolean lacks(PartitionId partition, NodeId node) {
+        return announcements.lacks(node, partition);
       }
 
       @Override

@@ -109,7 +109,7 @@ public final class Health {
     }
     return state.map().partitions().all().stream()
         .filter(each -> each.move().isEmpty() && each.replicaOn(presence.self()) != null)
-        .filter(each -> !each.isRetired() && lacksMajority(each, absent))
+        .filter(each -> !each.isRetired() && each.part().isEmpty() && lacksMajority(each, absent))
         .findFirst()
         .map(each -> "%s has no majority: %s cannot be heard".formatted(each.id(), absent));
   }

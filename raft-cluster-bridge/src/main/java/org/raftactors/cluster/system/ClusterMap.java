@@ -231,6 +231,12 @@ public record ClusterMap(
     return next(level, nodes, system, rest, lastPartition, lastPlan, settings);
   }
 
+  /** The next version, without the partitions of a named application. */
+  ClusterMap withoutApplication(String name) {
+    PartitionTable rest = PartitionTable.of(partitions.all().stream().filter(each -> !each.application().equals(Optional.of(name))).toList());
+    return next(level, nodes, system, rest, lastPartition, lastPlan, settings);
+  }
+
   /** The next version, with another level. */
   public ClusterMap withLevel(int raised) {
     return next(raised, nodes, system, partitions, lastPartition, lastPlan, settings);

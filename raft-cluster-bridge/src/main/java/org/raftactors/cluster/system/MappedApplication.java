@@ -1,5 +1,6 @@
 package org.raftactors.cluster.system;
 
+import org.raftactors.KeySpace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.TreeMap;
  * A named application in the {@link ClusterMap}.
  *
  * @param count number of partitions that it was created with
- * @param partitions in the order of their indexes; fewer than the count during its removal
+ * @param partitions in the order of their indexes; fewer than the count only after the restore of a
+ *     backup during which the application was removed
  */
 public record MappedApplication(String name, int count, List<MappedPartition> partitions) {
 
@@ -36,6 +38,13 @@ public record MappedApplication(String name, int count, List<MappedPartition> pa
   /** Tells whether the application has all its partitions, so that it can serve. */
   public boolean isWhole() {
     return partitions.size() == count;
+  }
+
+  /** Returns the partition that holds a key; empty unless the application {@link #isWhole}. */
+  public Optional<MappedPartition> ownerOf(String key) {
+    KeySpace keys = new KeySpace(count);
+    int index = (int) keys.initialPartition(keys.position(key)).value();
+    return isWhole() ? Optional.of(partitions.get(index - 1)) : Optional.empty();
   }
 
   /**

@@ -145,7 +145,10 @@ final class PartitionRules {
         .as(partition.part());
   }
 
-  /** An id that was given once and is not there any more is one whose partition was removed. */
+  /**
+   * An id that was given once and is not there any more is one whose partition was removed. A
+   * partition of a named application takes all others of that application with it.
+   */
   static Decision remove(ClusterMap map, PartitionId partition) {
     MappedPartition known = map.partitions().get(partition);
     if (known == null) {
@@ -157,7 +160,9 @@ final class PartitionRules {
       return holdsKeys(map, partition);
     }
     ClusterMap next;
-    if (known.plan().isEmpty()) {
+    if (known.part().isPresent()) {
+      next = map.withoutApplication(known.part().get().application());
+    } else if (known.plan().isEmpty()) {
       next = map.without(partition);
     } else if (known.plan().get().kind() == Plan.Kind.REMOVAL) {
       next = map.with(known.plan().get().in(Plan.Phase.DONE), map.partitions().without(partition));

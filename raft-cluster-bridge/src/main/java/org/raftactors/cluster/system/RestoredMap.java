@@ -1,5 +1,9 @@
 package org.raftactors.cluster.system;
 
+import org.raftactors.PartitionId;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.List;
 import java.util.Optional;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -13,21 +17,33 @@ public final class RestoredMap {
 
   private RestoredMap() {}
 
-  /** Gives each initial node a replica of each partition. Ids and generations stay. */
-  public static ClusterMap of(NodeRecord record, BackupLayout layout) {
+  /**
+   * Gives each initial node a replica of each partition. Ids and generations stay.
+   *
+   * @param marked the partitions of named applications
+   */
+  public static ClusterMap of(NodeRecord record, BackupLayout layout, List<PartitionId> marked) {
     ClusterMap plain = RecoveredMap.assumed(record);
     MappedPartition like = plain.partitions().at(0);
-    int level = ClusterMap.RESHAPE_LEVEL; // no earlier release reads such a backup
+    // No release without this level reads such a backup.
+    int level = marked.isEmpty() ? ClusterMap.RESHAPE_LEVEL : ClusterMap.THIRD_RELEASE_LEVEL;
+    Set<PartitionId> parts = new HashSet<>(marked);
     return new ClusterMap(
         1,
         layout.initialPartitions(),
         level,
         plain.nodes().stream().map(node -> node.at(node.host(), node.port(), level)).toList(),
         plain.system(),
-        PartitionTable.of(layout.members().stream().map(each -> partition(each, like)).toList()),
+        PartitionTable.of(layout.members().stream().map(each -> partition(each, like).as(parts.contains(each.partition()) ? Optional.of(part(each)) : Optional.empty())).toList()),
         layout.lastPartition(),
         0,
         plain.settings());
+  }
+
+  private static ApplicationPart part(BackupLayout.Member member) {
+    return ApplicationPart.parse(member.name())
+        .orElseThrow(() -> new IllegalArgumentException(
+            "the backup gives %s to a named application, but its name is %s".formatted(member.partition(), member.describe())));
   }
 
   private static MappedPartition partition(BackupLayout.Member member, MappedPartition like) {

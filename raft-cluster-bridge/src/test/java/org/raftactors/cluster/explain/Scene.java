@@ -1,5 +1,6 @@
 package org.raftactors.cluster.explain;
 
+import java.util.TreeMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,9 @@ import org.raftactors.monitoring.Setbacks;
  * Answers of three nodes, as n1 got them. All is well, and n1 leads, until a test says otherwise.
  */
 final class Scene {
+
+  /** The named applications that the nodes have announced. */
+  final Map<NodeId, Map<String, Integer>> applications = new TreeMap<>();
 
   /** One node, whose replicas are all alike. */
   static final class Node {
@@ -86,7 +90,7 @@ final class Scene {
   Explanation explain(Optional<PartitionId> only) {
     Map<NodeId, NodeAnswer> answers = new HashMap<>();
     ALL.forEach(number -> answers.put(id(number), answer(number)));
-    return Diagnosis.of(new Survey(id(1), Instant.EPOCH, map, map.nodes(), answers), only);
+    return Diagnosis.of(new Survey(id(1), Instant.EPOCH, map, map.nodes(), answers, applications), only);
   }
 
   NodeAnswer answer(int number) {

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.testkit;
 
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.NamedApplication;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -52,6 +54,7 @@ import org.raftactors.core.Role;
 public final class TestCluster implements AutoCloseable {
 
   private final Function<NodeId, RaftApplication<?, ?, ?>> applications;
+  private final Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named;
   private final Waiting waiting;
   private final Path root;
   private final boolean temporary;
@@ -62,9 +65,11 @@ public final class TestCluster implements AutoCloseable {
 
   TestCluster(
       Function<NodeId, RaftApplication<?, ?, ?>> applications,
+Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
       Duration timeout,
       @Nullable Path parent) {
     this.applications = applications;
+    this.named = named;
     waiting = new Waiting(timeout, nodes.values());
     temporary = parent == null;
     try {
@@ -192,6 +197,20 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
+   * Makes a new client of a named application on a node.
+   *
+   * @param node a running node
+   * @param application a named application of the cluster
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a client for all keys of that application
+   */
+  public <C, Q, R> RaftClient<C, Q, R> client(NodeId node, NamedApplication<C, Q, R> application) {
+    return node(node).client(application);
+  }
+
+  /**
    * Starts a node with the data and the address that it had. This method does not wait, because a
    * node becomes ready only together with a majority; see {@link #awaitReady}.
    *
@@ -205,6 +224,7 @@ public final class TestCluster implements AutoCloseable {
     kill(node); // A node that has shut itself down may still hold its port and its store.
     starting.start(
         applications.apply(node),
+        named.apply(node),
         () -> nodes().stream().filter(id -> isCut(node, id)).forEach(id -> block(node, id, true)));
   }
 
@@ -314,6 +334,20 @@ public final class TestCluster implements AutoCloseable {
     checkOpen();
     return waiting.until(
         "a leader for the key \"" + key + "\"", () -> leader(node -> node.partitionFor(key)));
+  }
+
+  /**
+   * Waits until a named application exists, and the partition of one of its keys has a leader.
+   *
+   * @param application a named application of the cluster
+   * @param key any key
+   * @return the node of the leader
+   */
+  public NodeId leaderOf(NamedApplication<?, ?, ?> application, String key) {
+    checkOpen();
+    ClusterPartition owner = waiting.until("the creation of the application " + application,
+        () -> running().stream().flatMap(id -> node(id).cluster().partitions().ownerOf(application, key).stream()).findFirst());
+    return leaderOf(owner.id());
   }
 
   /**

@@ -1,5 +1,8 @@
 package org.raftactors.cluster.testkit;
 
+import java.util.Objects;
+import java.util.List;
+import org.raftactors.cluster.NamedApplication;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -19,12 +22,36 @@ public final class TestClusterBuilder {
   private final Function<NodeId, RaftApplication<?, ?, ?>> applications;
   private final Map<NodeId, Config> nodeSettings = new LinkedHashMap<>();
   private Config settings = ConfigFactory.empty();
+  private Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named = node -> List.of();
   private int nodes = 3;
   private Duration timeout = Duration.ofMinutes(1);
   private @Nullable Path directory;
 
   TestClusterBuilder(Function<NodeId, RaftApplication<?, ?, ?>> applications) {
     this.applications = applications;
+  }
+
+  /**
+   * Sets the named applications that every node runs beside the main application. The default is
+   * none. Their requests wait until the cluster has created their partitions.
+   *
+   * @param applications the named applications
+   * @return this builder
+   */
+  public TestClusterBuilder named(NamedApplication<?, ?, ?>... applications) {
+    List<NamedApplication<?, ?, ?>> all = List.of(applications);
+    return namedPerNode(node -> all);
+  }
+
+  /**
+   * Sets named applications that differ between nodes, or between the starts of a node.
+   *
+   * @param applications supplies the named applications at each start of a node
+   * @return this builder
+   */
+  public TestClusterBuilder namedPerNode(Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> applications) {
+    named = Objects.requireNonNull(applications, "applications");
+    return this;
   }
 
   /**
@@ -109,7 +136,7 @@ public final class TestClusterBuilder {
    * @return the cluster, which the caller must close
    */
   public TestCluster start() {
-    TestCluster cluster = new TestCluster(applications, timeout, directory);
+    TestCluster cluster = new TestCluster(applications, named, timeout, directory);
     try {
       cluster.createNodes(nodes, settings, nodeSettings);
       cluster.nodes().forEach(cluster::start);

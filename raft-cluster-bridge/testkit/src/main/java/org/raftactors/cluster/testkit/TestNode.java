@@ -1,5 +1,6 @@
 package org.raftactors.cluster.testkit;
 
+import org.raftactors.cluster.NamedApplication;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
@@ -109,13 +110,13 @@ final class TestNode {
   }
 
   /** Starts a run. The action runs when remoting is up, but before the node sends anything. */
-  void start(RaftApplication<?, ?, ?> application, Runnable beforeFirstMessage) {
+  void start(RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named, Runnable beforeFirstMessage) {
     ActorSystem<Void> created = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
     system = created;
     RaftNode node = RaftNode.get(created);
     run = new Run(created, node);
     beforeFirstMessage.run();
-    started = node.start(application).toCompletableFuture();
+    started = node.start(application, named).toCompletableFuture();
   }
 
   /** Ends the current run, if there is any. The result completes when the node is gone. */

@@ -1,0 +1,53 @@
+package org.raftactors.cluster.status;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
+
+/**
+ * Keeps the failure of a named application from making its nodes unready. A load balancer would
+ * then take all of them out of service, and the other applications with them. So a replica of a
+ * named application counts only while it is catching up after its start.
+ */
+public final class ApplicationHealth {
+
+  /** Time for a replica that has started to hear of a leader. */
+  private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
+
+  private ApplicationHealth() {}
+
+  /** Returns the statuses that the readiness of the node depends on. */
+  public static List<PartitionStatus> counted(
+      List<PartitionStatus> statuses, ClusterMap map, Monitor monitor) {
+    return statuses.stream()
+        .filter(
+            each -> {
+              MappedPartition partition = map.partition(each.partition());
+              return partition == null
+                  || partition.part().isEmpty()
+                  || isCatchingUp(each, monitor.replica(each.partition()));
+            })
+        .toList();
+  }
+
+  private static boolean isCatchingUp(PartitionStatus status, Optional<ReplicaSample> sample) {
+    return switch (status.state()) {
+      case FAILED, RESTARTING -> false;
+      case RESTORING, RUNNING ->
+          !status.caughtUp() && sample.filter(ApplicationHealth::isStuck).isEmpty();
+    };
+  }
+
+  private static boolean isStuck(ReplicaSample sample) {
+    MachineCondition machine = sample.vitals().machine();
+    return machine == MachineCondition.BLOCKED
+        || machine == MachineCondition.STALLED
+        || sample.leaderlessNanos() > LEADER_WITHIN.toNanos();
+  }
+}
