@@ -33,7 +33,14 @@ class ReshapedBackupTest {
 
   private static final class Selection implements BackupSelection {
     private final List<Taken> snapshots = new ArrayList<>();
+    private List<PartitionId> marked = List.of();
     private int given;
+
+    /** The application is created while the backup is taken. */
+    @Override
+    public List<PartitionId> ofApplications() {
+      return given > 1 ? marked : List.of();
+    }
 
     @Override
     public String clusterId() {
@@ -61,8 +68,9 @@ class ReshapedBackupTest {
     }
   }
 
-  private Path write() throws IOException {
+  private Path write(PartitionId... marked) throws IOException {
     Selection selection = new Selection();
+    selection.marked = List.of(marked);
     for (int partition : List.of(1, 1, 5, 3)) {
       byte[] bytes = SnapshotFiles.bytes(root, "c", partition, 10L + selection.snapshots.size(), 8);
       selection.snapshots.add(
@@ -87,6 +95,17 @@ class ReshapedBackupTest {
     assertThat(BackupFile.look(file))
         .isEqualTo(contents.label())
         .returns(3, BackupLabel::partitions);
+  }
+
+  @Test
+  void partitionsOfApplications_areMarked_byATrailerThatEarlierReleasesRefuse() throws IOException {
+    assertThat(BackupSnapshots.ofApplications(write())).isEmpty();
+    Files.delete(root.resolve("backup"));
+    Path file = write(new PartitionId(3));
+    assertThat(BackupFile.verify(file).layout()).contains(LAYOUT);
+    assertThat(BackupSnapshots.ofApplications(file)).containsExactly(new PartitionId(3));
+    byte[] bytes = Files.readAllBytes(file);
+    assertThat(bytes[bytes.length - BackupFormat.TRAILER_BYTES]).isEqualTo((byte) 124);
   }
 
   @Test

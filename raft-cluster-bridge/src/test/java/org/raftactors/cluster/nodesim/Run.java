@@ -147,7 +147,7 @@ final class Run {
 
   /** The judge remembers the partitions of one cluster, so each cluster gets its own judge. */
   private void judgeProgressAnew() {
-    progress = new Progress(site, Clients.KEYS, this::writeAndRead);
+    progress = new Progress(site, Clients.keys(site), this::writeAndRead);
   }
 
   private void awaitStarts() {
@@ -176,7 +176,7 @@ final class Run {
 
   /** The last reads show to the judges whatever has been lost. */
   private void readEverything() {
-    for (String key : Clients.KEYS) {
+    for (String key : Clients.keys(site)) {
       long end = world.now() + Progress.PATIENCE.toNanos();
       boolean answered = false;
       while (!answered && world.now() < end) {

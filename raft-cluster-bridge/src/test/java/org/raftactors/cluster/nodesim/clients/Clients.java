@@ -1,5 +1,7 @@
 package org.raftactors.cluster.nodesim.clients;
 
+import java.util.stream.Stream;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +46,7 @@ public final class Clients {
   private final RandomGenerator random;
   private final Map<String, RaftSession<String, String>> sessions = new HashMap<>();
   private final Map<String, Written> written = new HashMap<>();
+  private final List<String> keys;
   private final boolean hosted;
   private final Tickets tickets;
   private final Timers timers;
@@ -63,6 +66,7 @@ public final class Clients {
     this.chronicle = chronicle;
     this.linearizability = linearizability;
     this.random = calls.random;
+    this.keys = keys(site);
     this.hosted = random.nextInt(3) > 0; // Other clusters stay at the first format level.
     this.tickets = new Tickets(calls);
     this.timers = new Timers(calls);
@@ -72,6 +76,11 @@ public final class Clients {
       projections.add(new Projection(calls, partitions, anyKey()));
     }
     next();
+  }
+
+  /** Returns the keys of all applications that the nodes of a site run. */
+  public static List<String> keys(Site site) {
+    return SecondLedger.isIn(site.shape().settings()) ? Stream.concat(KEYS.stream(), SecondLedger.KEYS.stream()).toList() : KEYS;
   }
 
   /** Demands what the clients are still owed. The cluster must have healed. */
@@ -106,7 +115,7 @@ public final class Clients {
   }
 
   private String anyKey() {
-    return KEYS.get(random.nextInt(KEYS.size()));
+    return keys.get(random.nextInt(keys.size()));
   }
 
   private void request(NodeProcess at, String key) {
@@ -120,7 +129,7 @@ public final class Clients {
       case 6 ->
           calls.watch(
               partitions.read(at, key, random.nextInt(4) == 0 ? stale : ReadLevel.LINEARIZABLE));
-      case 7, 8 -> calls.watch(write(at, key, command -> session(at).propose(key, command)));
+      case 7, 8 -> calls.watch(write(at, key, command -> session(at, key).propose(key, command)));
       case 9 -> writeWithId(at, key);
       case 10 -> tickets.prepare(at, key);
       default -> timers.set(at, key);
@@ -129,7 +138,7 @@ public final class Clients {
 
   /** Makes a plain write, and tells whether it was acknowledged. */
   public CompletableFuture<Boolean> write(NodeProcess at, String key) {
-    return write(at, key, command -> at.client().propose(key, command, DEADLINE));
+    return write(at, key, command -> at.client(key).propose(key, command, DEADLINE));
   }
 
   private CompletableFuture<Boolean> write(
@@ -156,7 +165,7 @@ public final class Clients {
         node ->
             attempts.send(
                 node,
-                () -> node.client().propose(key, key + " " + entry, RequestId.of(entry)),
+                () -> node.client(key).propose(key, key + " " + entry, RequestId.of(entry)),
                 result -> {
                   if (result instanceof ProposalResult.Committed<String> committed) {
                     attempts.applied(committed.result());
@@ -178,14 +187,14 @@ public final class Clients {
     return false;
   }
 
-  private RaftSession<String, String> session(NodeProcess at) {
+  private RaftSession<String, String> session(NodeProcess at, String key) {
     return sessions.compute(
-        at.process().name(),
-        (name, known) -> known == null || known.isExpired() ? newSession(at) : known);
+        at.process().name() + " " + SecondLedger.has(key),
+        (name, known) -> known == null || known.isExpired() ? newSession(at, key) : known);
   }
 
-  private RaftSession<String, String> newSession(NodeProcess at) {
-    return sessions.size() % 2 == 0 ? at.client().renewingSession() : at.client().session();
+  private RaftSession<String, String> newSession(NodeProcess at, String key) {
+    return sessions.size() % 2 == 0 ? at.client(key).renewingSession() : at.client(key).session();
   }
 
   /** Reads a key, and tells whether the read was answered. */
@@ -195,7 +204,7 @@ public final class Clients {
             ? linearizability.invoke(new Request(key, null))
             : null;
     return calls
-        .call(at, "read of " + key, () -> at.client().read(key, key, level, DEADLINE))
+        .call(at, "read of " + key, () -> at.client(key).read(key, key, level, DEADLINE))
         .thenApply(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer) {
@@ -214,7 +223,7 @@ public final class Clients {
       return write(at, key);
     }
     return calls
-        .call(at, "read of " + key, () -> at.client().read(key, key, ReadLevel.atLeast(last.token)))
+        .call(at, "read of " + key, () -> at.client(key).read(key, key, ReadLevel.atLeast(last.token)))
         .thenAccept(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.clients;
 
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,12 +59,12 @@ final class PartitionReads {
     /** Lists and reads in one task, so that the node's map cannot change in between. */
     CompletionStage<ReadResult<String>> send(String key) {
       for (ClusterPartition partition : at.node().cluster().partitions().list()) {
-        if (partition.range().filter(range -> range.contains(key)).isPresent()) {
-          keys = Clients.KEYS.stream().filter(partition.range().get()::contains).toList();
+        if (SecondLedger.holds(partition, key)) {
+          keys = (SecondLedger.has(key) ? SecondLedger.KEYS : Clients.KEYS).stream().filter(each -> SecondLedger.holds(partition, each)).toList();
           if (level instanceof ReadLevel.Linearizable) {
             keys.forEach(k -> reads.put(k, calls.linearizability.invoke(new Request(k, null))));
           }
-          return at.client().read(partition.id(), Ledger.ALL, level, Calls.DEADLINE);
+          return at.client(key).read(partition.id(), Ledger.ALL, level, Calls.DEADLINE);
         }
       }
       return CompletableFuture.completedFuture(null);

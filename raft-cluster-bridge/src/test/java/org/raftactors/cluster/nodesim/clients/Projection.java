@@ -115,8 +115,7 @@ final class Projection {
                 return; // The actor system may already refuse new streams.
               }
               var unused =
-                  at.node()
-                      .streams(at.application())
+                  at.streams(key)
                       .eventsAfter(after)
                       .via(mine.end.flow())
                       .runForeach(event -> take(mine, event), at.system())

@@ -30,10 +30,10 @@ final class Tickets {
         calls.random.nextBoolean() ? LONG_LIFE : Duration.ofMillis(calls.random.nextInt(1, 5_000));
     Attempts commits = new Attempts(calls, key, entry);
     calls.judge(
-        calls.call(at, "prepare " + entry, () -> at.client().prepare(key, key + " " + entry, life)),
+        calls.call(at, "prepare " + entry, () -> at.client(key).prepare(key, key + " " + entry, life)),
         result -> {
           if (result instanceof ProposalResult.Committed<Ticket> prepared) {
-            Open open = new Open(commits, entry, prepared.result(), life);
+            Open open = new Open(commits, key, entry, prepared.result(), life);
             calls.later(DECIDED_WITHIN, open::decide);
             calls.later(DECIDED_WITHIN, open::decide);
           }
@@ -43,6 +43,7 @@ final class Tickets {
   /** A prepared ticket, and what its deciders have asked for and were told. */
   private final class Open {
     private final Attempts commits;
+    private final String key;
     private final String entry;
     private final Ticket ticket;
     private final Duration life;
@@ -51,8 +52,9 @@ final class Tickets {
     /** The calls to roll back that were not rejected, and so may take effect. */
     private int rollBacks;
 
-    Open(Attempts commits, String entry, Ticket ticket, Duration life) {
+    Open(Attempts commits, String key, String entry, Ticket ticket, Duration life) {
       this.commits = commits;
+      this.key = key;
       this.entry = entry;
       this.ticket = ticket;
       this.life = life;
@@ -60,7 +62,7 @@ final class Tickets {
 
     void decide(NodeProcess at) {
       if (calls.random.nextInt(3) > 0) {
-        commits.send(at, () -> at.client().commit(ticket), this::answered);
+        commits.send(at, () -> at.client(key).commit(ticket), this::answered);
       } else {
         rollBack(at);
       }
@@ -69,7 +71,7 @@ final class Tickets {
     private void rollBack(NodeProcess at) {
       rollBacks++;
       calls.judge(
-          calls.call(at, "roll back " + entry, () -> at.client().rollBack(ticket)),
+          calls.call(at, "roll back " + entry, () -> at.client(key).rollBack(ticket)),
           result -> {
             rollBacks -= result instanceof ProposalResult.Rejected<?> ? 1 : 0;
             answered(result);

@@ -39,7 +39,7 @@ final class Timers {
     var unused = calls.linearizability.invoke(new Request(key, entry));
     calls.judge(
         calls.call(
-            at, "set " + entry, () -> at.client().setTimer(key, entry, due, key + " " + entry)),
+            at, "set " + entry, () -> at.client(key).setTimer(key, entry, due, key + " " + entry)),
         result -> {
           if (result instanceof ProposalResult.Rejected<?>) {
             calls.chronicle.rejected(entry, result);
@@ -55,7 +55,7 @@ final class Timers {
   private void cancel(NodeProcess at, String key, String entry) {
     owed.remove(entry);
     calls.judge(
-        calls.call(at, "cancel " + entry, () -> at.client().cancelTimer(key, entry)),
+        calls.call(at, "cancel " + entry, () -> at.client(key).cancelTimer(key, entry)),
         result -> {
           if (result instanceof ProposalResult.Rejected<Boolean>) {
             owed.add(entry);

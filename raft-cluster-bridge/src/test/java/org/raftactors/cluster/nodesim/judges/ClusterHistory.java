@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -43,6 +44,7 @@ public final class ClusterHistory {
   private final Linearizability linearizability;
   private final Map<Position, Map<String, String>> committed = new HashMap<>();
   private final Map<PartitionId, KeyRange> recoveredRanges = new TreeMap<>();
+  private final Map<String, PartitionId> namedOwners = new HashMap<>();
   private final Set<Write> copied = new HashSet<>();
 
   /** The values in the copied logs, including those of keys that the recovery has cut off. */
@@ -84,7 +86,7 @@ public final class ClusterHistory {
   /** Judges a command that a state machine of this cluster has applied. */
   public void applied(
       String machine, PartitionId partition, ApplyContext context, String key, String value) {
-    note(context, key, value);
+    note(partition, context, key, value);
     if (copied.contains(new Write(Position.of(context), value))) {
       return; // The first state covers this entry.
     }
@@ -113,7 +115,7 @@ public final class ClusterHistory {
     return new Ledger.Observer() {
       @Override
       public void applied(PartitionId partition, ApplyContext context, String key, String value) {
-        note(context, key, value);
+        note(partition, context, key, value);
         copied.add(new Write(Position.of(context), value));
         replayed.add(value);
       }
@@ -125,13 +127,21 @@ public final class ClusterHistory {
     };
   }
 
-  private void note(ApplyContext context, String key, String value) {
+  private void note(PartitionId partition, ApplyContext context, String key, String value) {
+    if (SecondLedger.has(key)) {
+      namedOwners.put(key, partition);
+    }
     committed.computeIfAbsent(Position.of(context), any -> new TreeMap<>()).put(key, value);
   }
 
   /** Returns the values that the applied entries at a place gave their keys, in any partition. */
   Map<String, String> valuesAt(long generation, long index, long term) {
     return committed.getOrDefault(new Position(generation, index, term), Map.of());
+  }
+
+  /** Tells whether a partition has applied a key of the named application. */
+  boolean isNamedOwner(PartitionId partition, String key) {
+    return partition.equals(namedOwners.get(key));
   }
 
   /** Returns the ranges that a recovery has begun this cluster with, if it was recovered. */

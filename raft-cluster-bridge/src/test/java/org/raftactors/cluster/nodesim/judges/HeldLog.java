@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -148,7 +149,8 @@ final class HeldLog {
         generation = entry.configuration().fence().generation();
       }
       for (var write : cluster.valuesAt(generation, index, entry.term()).entrySet()) {
-        if (range.test(write.getKey())) {
+        String key = write.getKey();
+        if (SecondLedger.has(key) ? cluster.isNamedOwner(partition, key) : range.test(key)) {
           values.put(write.getKey(), write.getValue());
         }
       }

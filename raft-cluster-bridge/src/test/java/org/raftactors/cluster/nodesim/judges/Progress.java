@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,9 +133,7 @@ public final class Progress {
   }
 
   private String keyOf(ClusterPartition partition) {
-    return partition
-        .range()
-        .flatMap(range -> keys.stream().filter(range::contains).findFirst())
+    return keys.stream().filter(key -> SecondLedger.holds(partition, key)).findFirst()
         .orElse(null);
   }
 

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.util.Optional;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Path;
@@ -42,6 +44,7 @@ public final class Recoveries {
   private final Map<String, String> recovered = new TreeMap<>();
   private final Set<PartitionId> written = new HashSet<>();
   private final Map<PartitionId, KeyRange> ranges = new TreeMap<>();
+  private final Map<PartitionId, Optional<String>> names = new TreeMap<>();
   private final Map<PartitionId, PlannedPartition> planned = new TreeMap<>();
 
   /** Reads the disks of stopped machines, before any step of the recovery has run on them. */
@@ -71,10 +74,10 @@ public final class Recoveries {
     }
     for (String key : keys) {
       List<PartitionId> owners =
-          ranges.keySet().stream().filter(each -> ranges.get(each).contains(key)).toList();
+          names.keySet().stream().filter(each -> holds(each, key)).toList();
       if (owners.size() == 1) {
         judge(key, owners.get(0), after);
-      } else {
+      } else if (!owners.isEmpty() || !isOfAnUnknownApplication(key)) {
         fail(key + " belongs to the partitions " + owners);
       }
     }
@@ -101,6 +104,7 @@ public final class Recoveries {
             .range()
             .map(each -> new Span(map.initialPartitions(), each.first(), each.last()))
             .ifPresent(span -> ranges.put(id, KeyRange.of(span)));
+        names.put(id, map.partition(id).name());
         long last = replica.last().index();
         if (!written.add(id)) {
           fail("two survivors have a recovered log of " + id);
@@ -114,8 +118,19 @@ public final class Recoveries {
     return null;
   }
 
+  private boolean holds(PartitionId partition, String key) {
+    return SecondLedger.has(key)
+        ? SecondLedger.partitionOf(key).equals(names.get(partition))
+        : ranges.containsKey(partition) && ranges.get(partition).contains(key);
+  }
+
+  /** The survivors may all be older than the named application, which is then created anew. */
+  private boolean isOfAnUnknownApplication(String key) {
+    return SecondLedger.has(key) && held.stream().allMatch(log -> log.value(key).isEmpty());
+  }
+
   private void take(PartitionId partition, String[] keyAndValue) {
-    if (!ranges.containsKey(partition) || !ranges.get(partition).contains(keyAndValue[0])) {
+    if (!holds(partition, keyAndValue[0])) {
       fail(partition + " has kept " + keyAndValue[0] + ", which is outside of its range");
     }
     recovered.put(keyAndValue[0], keyAndValue[1]);

@@ -79,7 +79,7 @@ final class Rebuilding {
     survivors = operator.survivors();
     recoveredId = plan.id();
     ClusterHistory after = clusters.add(before);
-    judge.judge(plan, survivors, Clients.KEYS, after);
+    judge.judge(plan, survivors, Clients.keys(site), after);
     leaveBehind(before);
     site.allowVoters(1);
     // The recovered cluster has one copy of each partition, so no machine may lose a write again.

@@ -1,5 +1,8 @@
 package org.raftactors.cluster.nodesim.machine;
 
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.RaftStreams;
+import java.util.List;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,16 +35,22 @@ import org.raftactors.cluster.nodesim.store.ProcessStores;
 public final class NodeProcess {
 
   private final class Ledgers implements StateMachineFactory<String, String, String> {
+    private final Ledger.Observer observer;
+
+    Ledgers(boolean second) {
+      observer = SecondLedger.guard(machine.world(), second, machine.observer());
+    }
+
     @Override
     public Ledger create(PartitionId partition) {
       machine.discarded().remove(partition);
-      return new Ledger(partition, machine.observer());
+      return new Ledger(partition, observer);
     }
 
     /** The copy of a merge's source has no storage, so it does not need to be discarded. */
     @Override
     public Optional<StateMachine<String, String, String>> createTemporary(PartitionId source) {
-      return Optional.of(new Ledger(source, machine.observer()));
+      return Optional.of(new Ledger(source, observer));
     }
 
     @Override
@@ -56,10 +65,12 @@ public final class NodeProcess {
   private final ProcessStores stores;
   private final Endpoint endpoint;
   private final RaftApplication<String, String, String> application;
+  private final NamedApplication<String, String, String> second;
   private final long begunAt;
   private @Nullable ActorSystem<Void> system;
   private @Nullable RaftNode node;
   private @Nullable RaftClient<String, String, String> client;
+  private @Nullable RaftClient<String, String, String> secondClient;
   private boolean started;
   private boolean stopRequested;
 
@@ -69,7 +80,8 @@ public final class NodeProcess {
     this.process = new SimulatedProcess(network.world(), name, machine.clock(), files);
     this.stores = machine.device().newProcess(process);
     this.endpoint = network.listen(process, machine.name(), address);
-    this.application = RaftApplication.of(Ledger.CODECS, new Ledgers());
+    this.application = RaftApplication.of(Ledger.CODECS, new Ledgers(false));
+    this.second = NamedApplication.of(SecondLedger.NAME, SecondLedger.PARTITIONS, RaftApplication.of(Ledger.CODECS, new Ledgers(true)));
     this.begunAt = network.world().now();
     Map<String, Object> settings = new HashMap<>(machine.settings());
     settings.put("pekko.remote.artery.canonical.hostname", machine.host());
@@ -92,7 +104,7 @@ public final class NodeProcess {
     }
     var unusedExit = system.getWhenTerminated().thenRunAsync(this::exit, process);
     node = RaftNode.get(system);
-    var unusedStart = node.start(application).thenRun(() -> started = true);
+    var unusedStart = node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of()).thenRun(() -> started = true);
     client = node.client(application);
   }
 
@@ -139,6 +151,19 @@ public final class NodeProcess {
 
   public RaftClient<String, String, String> client() {
     return Objects.requireNonNull(client);
+  }
+
+  /** Returns the client of the application that a key belongs to. */
+  public RaftClient<String, String, String> client(String key) {
+    if (SecondLedger.has(key) && secondClient == null) {
+      secondClient = node().client(second);
+    }
+    return SecondLedger.has(key) ? secondClient : client();
+  }
+
+  /** Returns the streams of the application that a key belongs to. */
+  public RaftStreams<String> streams(String key) {
+    return SecondLedger.has(key) ? node().streams(second) : node().streams(application);
   }
 
   public RaftApplication<String, String, String> application() {

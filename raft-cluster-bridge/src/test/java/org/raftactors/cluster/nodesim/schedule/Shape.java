@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.schedule;
 
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -37,6 +38,10 @@ public record Shape(int nodes, int zones, long networkNanos, Map<String, Object>
       settings.put(Room.SNAPSHOT_SETTING, SECOND_DISK + "/snapshots");
     }
     int zones = nodes >= 3 && random.nextInt(4) == 0 ? 3 : 0;
-    return new Shape(nodes, zones, random.nextInt(4) == 0 ? 20_000_000 : 1_000_000, settings);
+    long networkNanos = random.nextInt(4) == 0 ? 20_000_000 : 1_000_000;
+    if (random.nextInt(3) == 0) {
+      settings.put(SecondLedger.SETTING, true);
+    }
+    return new Shape(nodes, zones, networkNanos, settings);
   }
 }

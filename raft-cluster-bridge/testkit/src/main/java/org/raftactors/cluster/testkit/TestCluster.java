@@ -407,6 +407,10 @@ Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
                     < replicas.size());
   }
 
+  Waiting waiting() {
+    return waiting;
+  }
+
   private boolean isCut(NodeId one, NodeId other) {
     return !one.equals(other) && cuts.contains(Set.of(one, other));
   }
