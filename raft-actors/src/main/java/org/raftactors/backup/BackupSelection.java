@@ -40,7 +40,8 @@ public interface BackupSelection {
   Optional<BackupLayout> layout();
 
   /**
-   * {@return the partitions of named applications: at the beginning those that are known so far, and at the end those of the layout}
+   * {@return the partitions of named applications: at the beginning those that are known so far,
+   * and at the end those of the layout}
    */
   default List<PartitionId> ofApplications() {
     return List.of();

@@ -1,10 +1,10 @@
 package org.raftactors.backup;
 
-import org.raftactors.PartitionId;
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.raftactors.PartitionId;
 import org.raftactors.snapshot.ForeignSnapshot;
 
 /** Reads the whole snapshots of a backup, with their hosted state. Internal. */

@@ -72,7 +72,10 @@ public final class BackupStream extends InputStream {
     this.process = process;
     this.source = source;
     this.silenceMillis = silenceMillis;
-    int version = !source.ofApplications().isEmpty() ? BackupFormat.APPLICATIONS_VERSION : source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
+    int version =
+        !source.ofApplications().isEmpty()
+            ? BackupFormat.APPLICATIONS_VERSION
+            : source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
     this.frame =
         BackupFormat.header(
             version, source.clusterId(), createdAtMillis, source.initialPartitions());
@@ -193,8 +196,10 @@ public final class BackupStream extends InputStream {
   }
 
   private void finish() {
-    Optional<LayoutFrame> last = source.layout().map(each -> new LayoutFrame(each, lastSections, source.ofApplications()));
-    ByteBuffer layout = last.map(each -> each.encode(headerCheck, sections)).orElse(BackupFormat.allocate(0));
+    Optional<LayoutFrame> last =
+        source.layout().map(each -> new LayoutFrame(each, lastSections, source.ofApplications()));
+    ByteBuffer layout =
+        last.map(each -> each.encode(headerCheck, sections)).orElse(BackupFormat.allocate(0));
     account(layout);
     byte kind = last.map(LayoutFrame::trailerKind).orElse(BackupFormat.TRAILER);
     ByteBuffer counts = BackupFormat.counts(kind, sections, written + BackupFormat.TRAILER_BYTES);

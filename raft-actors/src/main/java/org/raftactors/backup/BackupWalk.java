@@ -1,6 +1,5 @@
 package org.raftactors.backup;
 
-import java.util.List;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +129,8 @@ final class BackupWalk implements Closeable {
     }
     ByteBuffer trailer = readAt(trailerAt, BackupFormat.TRAILER_BYTES);
     byte kind = trailer.get(0);
-    if ((kind != BackupFormat.RESHAPED_TRAILER && kind != BackupFormat.APPLICATIONS_TRAILER) || !isIntact(trailer)) {
+    if ((kind != BackupFormat.RESHAPED_TRAILER && kind != BackupFormat.APPLICATIONS_TRAILER)
+        || !isIntact(trailer)) {
       return;
     }
     int length = readAt(trailerAt - 4, 4).getInt();
@@ -207,7 +208,9 @@ final class BackupWalk implements Closeable {
         }
         case BackupFormat.GIVEN_UP -> throw unusable("it was given up: " + reason());
         case BackupFormat.LAYOUT -> passLayout();
-        case BackupFormat.TRAILER, BackupFormat.RESHAPED_TRAILER, BackupFormat.APPLICATIONS_TRAILER -> {
+        case BackupFormat.TRAILER,
+            BackupFormat.RESHAPED_TRAILER,
+            BackupFormat.APPLICATIONS_TRAILER -> {
           readTrailer();
           return false;
         }

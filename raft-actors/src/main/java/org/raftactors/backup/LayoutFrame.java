@@ -35,7 +35,7 @@ record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections, List<Pa
   ByteBuffer encode(int headerCheck, long number) {
     int length =
         MIN_BYTES
- + (marked.isEmpty() ? 0 : 4 + 8 * marked.size())
+            + (marked.isEmpty() ? 0 : 4 + 8 * marked.size())
             + layout.members().stream().mapToInt(each -> MEMBER_BYTES + name(each).length).sum();
     ByteBuffer out = BackupFormat.allocate(length);
     out.put(BackupFormat.LAYOUT).putLong(layout.lastPartition()).putInt(layout.members().size());
@@ -78,7 +78,8 @@ record LayoutFrame(BackupLayout layout, Map<PartitionId, Long> sections, List<Pa
       members.add(
           new BackupLayout.Member(partition, in.getLong(), in.getLong(), in.getLong(), text(in)));
     }
-    return new LayoutFrame(new BackupLayout(initialPartitions, lastPartition, members), sections, marked(in));
+    return new LayoutFrame(
+        new BackupLayout(initialPartitions, lastPartition, members), sections, marked(in));
   }
 
   private static List<PartitionId> marked(ByteBuffer in) {

@@ -35,6 +35,18 @@ final class Applications {
     }
   }
 
+  RaftApplication<?, ?, ?> main() {
+    return main;
+  }
+
+  /** Returns a name under which an application was started, if there is any. */
+  Optional<String> nameOf(RaftApplication<?, ?, ?> application) {
+    return named.values().stream()
+        .filter(each -> each.application().equals(application))
+        .map(NamedApplication::name)
+        .findFirst();
+  }
+
   /** Returns the number of partitions that each named application asks for. */
   Map<String, Integer> counts() {
     Map<String, Integer> counts = new TreeMap<>();

@@ -37,6 +37,7 @@ final class HostedRequests<C, R> {
   private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T23:59:59Z");
 
   private final ClientEngine engine;
+  private final ClientHost host;
   private final HostedGate gate;
 
   /** Stamps the tickets of all clients in the process. */
@@ -56,6 +57,7 @@ final class HostedRequests<C, R> {
 
   HostedRequests(ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs) {
     this.engine = engine;
+    this.host = host;
     this.clock = engine.process().shared(HybridClock.class, HybridClock::new);
     this.gate = host.gate();
     this.codecs = codecs;
@@ -71,6 +73,7 @@ final class HostedRequests<C, R> {
       HostedRequests<C, R> other, Function<? super C, String> typeOf, HostedScope scope) {
     this.scope = scope;
     this.engine = other.engine;
+    this.host = other.host;
     this.clock = other.clock;
     this.gate = other.gate;
     this.codecs = other.codecs;
@@ -268,7 +271,10 @@ final class HostedRequests<C, R> {
 
   private Command encoded(String key, C command) {
     RequestKeys.checkCommand(codecs, command, key, scope.keys());
-    return Command.of(typeOf.apply(command), ReadBack.encode(codecs.command(), command));
+    String type = typeOf.apply(command);
+    byte[] bytes = ReadBack.encode(codecs.command(), command);
+    host.check(command, bytes);
+    return Command.of(type, bytes);
   }
 
   private static <V> ProposalResult<V> outcome(

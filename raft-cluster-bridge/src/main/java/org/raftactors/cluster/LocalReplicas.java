@@ -1,7 +1,5 @@
 package org.raftactors.cluster;
 
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.cluster.status.ApplicationHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +16,10 @@ import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.status.ApplicationHealth;
 import org.raftactors.cluster.status.Health;
 import org.raftactors.cluster.status.ReplicaStatuses;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.snapshot.TimerLimit;
@@ -64,7 +64,7 @@ record LocalReplicas(
               List<String> problems =
                   failure == null
                       ? Health.problems(
-ApplicationHealth.counted(statuses, state.map(), Monitor.get(system)),
+                          ApplicationHealth.counted(statuses, state.map(), Monitor.get(system)),
                           StartProgress.of(system),
                           lifecycle.partitionSettings().snapshots().directory(),
                           Health.byTheMap(state, placement::nextChange),

@@ -13,12 +13,13 @@ import org.raftactors.cluster.state.NodeRoutes;
 record NodeClients(
     ActorSystem<?> system,
     NodeSettings settings,
-    ClientHost host,
+    NodeHost host,
     NodeRoutes routes,
     NodeLifecycle lifecycle) {
 
   <C, Q, R> RaftClient<C, Q, R> of(RaftApplication<C, Q, R> application) {
-    return new RaftClient<>(host, engine(routes.forClients()), application.codecs());
+    NodeHost own = new NodeHost(host, new ApplicationCheck(application, lifecycle::applications));
+    return new RaftClient<>(own, engine(routes.forClients()), application.codecs());
   }
 
   <C, Q, R> RaftClient<C, Q, R> of(NamedApplication<C, Q, R> named) {

@@ -17,6 +17,7 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedReplica;
@@ -151,6 +152,37 @@ public final class NodeData implements AutoCloseable {
     Optional<ClusterMap> map = level < ClusterMap.RESHAPE_LEVEL ? Optional.empty() : files.map();
     return map.map(known -> known.partitions().at(position).id())
         .orElseGet(() -> keys.initialPartition(position));
+  }
+
+  /**
+   * Finds the partition of a key of a named application.
+   *
+   * @param application any named application
+   * @param key as it is given to {@link RaftClient}
+   * @return its partition; empty if this node has not heard of the application's creation
+   * @throws IOException if the map of the cluster is damaged
+   */
+  public Optional<PartitionId> partitionOf(NamedApplication<?, ?, ?> application, String key)
+      throws IOException {
+    return files.applicationParts().entrySet().stream()
+        .filter(each -> each.getValue().application().equals(application.name()))
+        .filter(each -> each.getValue().range().contains(each.getValue().keys().position(key)))
+        .map(Map.Entry::getKey)
+        .max(PartitionId::compareTo);
+  }
+
+  /**
+   * Tells which application's state machine can open a partition.
+   *
+   * @param partition any
+   * @return the name of its named application; empty for the main application
+   * @throws IOException if the map of the cluster is damaged
+   */
+  public Optional<String> applicationOf(PartitionId partition) throws IOException {
+    return partition.value() <= files.record().partitions()
+        ? Optional.empty()
+        : Optional.ofNullable(files.applicationParts().get(partition))
+            .map(ApplicationPart::application);
   }
 
   /**

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -18,6 +19,7 @@ final class NodeHost implements ClientHost {
   private final ReplicaFinder replicas;
   private final Duration ordinary;
   private final Duration beforeCluster;
+  private final @Nullable ApplicationCheck check;
 
   NodeHost(NodeState node, ReplicaFinder replicas, NodeSettings settings, Config config) {
     this.node = node;
@@ -25,6 +27,23 @@ final class NodeHost implements ClientHost {
     this.ordinary = settings.client().deadline();
     boolean alone = settings.roster().othersThan(settings.self()).isEmpty();
     this.beforeCluster = alone ? ordinary.plus(NodeSettings.foundingDelay(config)) : ordinary;
+    this.check = null;
+  }
+
+  /** Makes the host of one client of the main application. */
+  NodeHost(NodeHost shared, ApplicationCheck check) {
+    this.node = shared.node;
+    this.replicas = shared.replicas;
+    this.ordinary = shared.ordinary;
+    this.beforeCluster = shared.beforeCluster;
+    this.check = check;
+  }
+
+  @Override
+  public void check(Object command, byte[] bytes) {
+    if (check != null) {
+      check.check(command, bytes);
+    }
   }
 
   @Override

@@ -88,6 +88,7 @@ final class NodeLifecycle {
   private final LeaderBalancing balancing;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Set<ClientEngine> clients;
+  private volatile @Nullable Applications applications;
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
   private volatile @Nullable RocksDbLogStore logStore;
@@ -130,6 +131,7 @@ final class NodeLifecycle {
               "node %s has been started before. To run several applications, pass them all to one call of start(application, List.of(NamedApplication.of(name, partitions, other)))"
                   .formatted(settings.self())));
     }
+    this.applications = applications;
     state.presence().announcements().heard(settings.self(), applications.counts());
     registerShutdown();
     RaftPartition.refuseUndelivered(system, partitionSettings);
@@ -213,6 +215,11 @@ final class NodeLifecycle {
   /** An actor system can also terminate without the coordinated shutdown that stops the node. */
   private synchronized boolean isStopping() {
     return stopping || ((ExtendedActorSystem) system.classicSystem()).isTerminating();
+  }
+
+  /** The applications that the node was started with; null before that. */
+  @Nullable Applications applications() {
+    return applications;
   }
 
   /** Backups made on this node. */

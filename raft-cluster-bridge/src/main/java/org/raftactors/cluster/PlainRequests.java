@@ -76,6 +76,7 @@ final class PlainRequests<C, Q, R> {
       return CompletableFuture.completedFuture(refusal.get());
     }
     byte[] bytes = ReadBack.encode(codecs.command(), command);
+    host.check(command, bytes);
     Duration deadline = RaftClient.checked(within);
     if (named != null) {
       return engine.propose(named.id(), bytes, deadline).thenApply(results::decoded);

@@ -172,7 +172,7 @@ public final class RaftNode implements Extension {
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
     this.local = new LocalReplicas(system, settings, state, placement, lifecycle);
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
-    ClientHost host = new NodeHost(state, replicas, settings, config);
+    NodeHost host = new NodeHost(state, replicas, settings, config);
     this.clients = new NodeClients(system, settings, host, routes, lifecycle);
     Duration longestDrain = settings.reshape().waitForReaders();
     this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
@@ -455,7 +455,8 @@ public final class RaftNode implements Extension {
   /**
    * Tells whether the node can serve: every replica on it knows a leader, and has applied the
    * commit index of the first leader that it heard after its start. Replicas that start when they
-   * are needed count once they have caught up, or failed. The map must have been replayed. A failure of a named application leaves the node ready.
+   * are needed count once they have caught up, or failed. The map must have been replayed. A
+   * failure of a named application leaves the node ready.
    *
    * @return false also while it is not known; never fails
    */

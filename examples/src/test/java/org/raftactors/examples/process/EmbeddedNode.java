@@ -27,7 +27,8 @@ final class EmbeddedNode implements AutoCloseable {
       RaftApplication.of(
           new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT), any -> new Echo());
 
-  static final NamedApplication<String, String, String> NAMED = NamedApplication.of("echo", 2, ECHO);
+  static final NamedApplication<String, String, String> NAMED =
+      NamedApplication.of("echo", 2, ECHO);
 
   private static final class Echo implements StateMachine<String, String, String> {
     @Override
@@ -55,9 +56,18 @@ final class EmbeddedNode implements AutoCloseable {
   EmbeddedNode(TestCluster cluster, int number) {
     String host = TestCluster.HOST;
     List<String> initial =
-        IntStream.rangeClosed(1, 3).mapToObj(n -> "n" + n + "@" + host + ":" + cluster.port(n)).toList();
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(n -> "n" + n + "@" + host + ":" + cluster.port(n))
+            .toList();
     NodeConfig config =
-        new NodeConfig("n" + number, host, cluster.port(number), host, initial, cluster.dataDir(number), TestCluster.PARTITIONS);
+        new NodeConfig(
+            "n" + number,
+            host,
+            cluster.port(number),
+            host,
+            initial,
+            cluster.dataDir(number),
+            TestCluster.PARTITIONS);
     system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -74,6 +84,10 @@ final class EmbeddedNode implements AutoCloseable {
   @Override
   public void close() {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().orTimeout(TestCluster.CEILING.toSeconds(), TimeUnit.SECONDS).join();
+    system
+        .getWhenTerminated()
+        .toCompletableFuture()
+        .orTimeout(TestCluster.CEILING.toSeconds(), TimeUnit.SECONDS)
+        .join();
   }
 }

@@ -3,11 +3,6 @@ package org.raftactors.examples.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.process.TestCluster.awaiting;
 
-import org.raftactors.ProposalResult;
-import org.raftactors.RejectCause;
-import org.raftactors.Rejection;
-import org.raftactors.cluster.RequestId;
-import org.raftactors.cluster.RaftCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +19,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.RequestId;
 
 /**
  * A cluster of each earlier release is upgraded under load, as the manual says, and a node is taken
@@ -65,19 +65,33 @@ class UpgradeIT {
       RaftCluster view = second.node.cluster();
       cluster.awaitReady(old);
       awaiting("the levels of the new nodes in the map")
-          .until(() -> view.nodes().toCompletableFuture().join().stream().filter(each -> each.level() == 4).count() == 2);
+          .until(
+              () ->
+                  view.nodes().toCompletableFuture().join().stream()
+                          .filter(each -> each.level() == 4)
+                          .count()
+                      == 2);
       var client = third.node.client(EmbeddedNode.NAMED);
       assertThat(client.propose("key", "a", Duration.ofSeconds(5)).toCompletableFuture().join())
-          .isInstanceOfSatisfying(Rejection.class, no -> assertThat(no.cause()).isEqualTo(RejectCause.APPLICATION_MISSING));
+          .isInstanceOfSatisfying(
+              Rejection.class,
+              no -> assertThat(no.cause()).isEqualTo(RejectCause.APPLICATION_MISSING));
       assertThat(view.explain().toCompletableFuture().join().findings())
           .anyMatch(each -> each.text().contains("nodes [n1] were started without it"));
-      assertThat(view.partitions().latest().toCompletableFuture().join()).hasSize(TestCluster.PARTITIONS);
+      assertThat(view.partitions().latest().toCompletableFuture().join())
+          .hasSize(TestCluster.PARTITIONS);
       assertThat(view.level()).isZero();
       assertThat(old.terminate()).isZero();
       assertThat(old.output()).doesNotContain(" ERROR ");
 
       try (EmbeddedNode first = new EmbeddedNode(cluster, 1)) {
-        assertThat(first.node.client(EmbeddedNode.NAMED).propose("key", "b", RequestId.of("b"), TestCluster.CEILING).toCompletableFuture().join())
+        assertThat(
+                first
+                    .node
+                    .client(EmbeddedNode.NAMED)
+                    .propose("key", "b", RequestId.of("b"), TestCluster.CEILING)
+                    .toCompletableFuture()
+                    .join())
             .isInstanceOf(ProposalResult.Committed.class);
         assertThat(first.node.cluster().level()).isEqualTo(4);
       }

@@ -125,7 +125,11 @@ public final class NodeBackup implements BackupSelection {
     this.within = within;
     this.covered = confirmed.thenApply(Coverage::new);
     this.blocking = SnapshotLimits.get(system).blocking();
-    this.ofApplications = cluster.map().get().partitions().all().stream().filter(each -> each.part().isPresent()).map(MappedPartition::id).toList();
+    this.ofApplications =
+        cluster.map().get().partitions().all().stream()
+            .filter(each -> each.part().isPresent())
+            .map(MappedPartition::id)
+            .toList();
     this.reshaped =
         !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
   }

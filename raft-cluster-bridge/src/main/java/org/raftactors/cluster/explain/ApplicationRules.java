@@ -51,12 +51,17 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
               Code.APPLICATION_WAITS,
               "The named application '%s' has only %d of its %d partitions, and serves no requests"
                   .formatted(name, application.partitions().size(), application.count()))
-          .remedy("It was removed while its backup was taken. Start the nodes without it, and " + removal + ".");
+          .remedy(
+              "It was removed while its backup was taken. Start the nodes without it, and "
+                  + removal
+                  + ".");
     }
     for (MappedNode node : survey.nodes()) {
-      int count = announced(node.id()).map(its -> its.getOrDefault(name, 0)).orElse(application.count());
+      int count =
+          announced(node.id()).map(its -> its.getOrDefault(name, 0)).orElse(application.count());
       if (count == 0) {
-            findings.warning(
+        findings
+            .warning(
                 Code.APPLICATION_MISSING,
                 "%s was started without the named application '%s', so it runs none of its replicas"
                     .formatted(node.id(), name))
@@ -75,7 +80,8 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
             .at(node.id())
             .figure("asked", count)
             .figure("partitions", application.count())
-            .remedy("Correct the number in NamedApplication.of. It cannot change after the creation.");
+            .remedy(
+                "Correct the number in NamedApplication.of. It cannot change after the creation.");
       }
     }
   }

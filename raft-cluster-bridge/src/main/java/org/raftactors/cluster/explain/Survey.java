@@ -1,6 +1,5 @@
 package org.raftactors.cluster.explain;
 
-import org.raftactors.cluster.system.MappedPartition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
 
 /**
  * Everything that one node has learned by asking all.
@@ -31,7 +31,8 @@ public record Survey(
   /** Tells whether a node was started without the named application of a partition. */
   boolean lacks(NodeId node, MappedPartition partition) {
     Map<String, Integer> own = applications.get(node);
-    return own != null && partition.application().filter(name -> !own.containsKey(name)).isPresent();
+    return own != null
+        && partition.application().filter(name -> !own.containsKey(name)).isPresent();
   }
 
   NodeAnswer answer(NodeId node) {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,10 +29,12 @@ import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.NotesActor;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
@@ -181,10 +185,7 @@ public final class NodeFiles implements AutoCloseable {
     if (partition.value() <= partitions) {
       return InitialKeys.of(partitions, partition);
     }
-    if (laterPartitions == null) {
-      laterPartitions = mapped();
-    }
-    MappedPartition mapped = laterPartitions.get(partition);
+    MappedPartition mapped = laterPartitions().get(partition);
     if (mapped == null) {
       throw new UnreadableDataException(
           "the keys of partition %d are unknown, because no map of the cluster in %s lists it"
@@ -192,6 +193,23 @@ public final class NodeFiles implements AutoCloseable {
           null);
     }
     return InitialKeys.of(partitions, mapped);
+  }
+
+  private Map<PartitionId, MappedPartition> laterPartitions() throws IOException {
+    if (laterPartitions == null) {
+      laterPartitions = mapped();
+    }
+    return laterPartitions;
+  }
+
+  /** Returns the partitions of named applications by id, also those that were removed. */
+  public SortedMap<PartitionId, ApplicationPart> applicationParts() throws IOException {
+    SortedMap<PartitionId, ApplicationPart> parts = new TreeMap<>();
+    int level = notes().whereabouts().map(Whereabouts::level).orElse(0);
+    if (level >= ClusterMap.THIRD_RELEASE_LEVEL) { // else a damaged map must not matter
+      laterPartitions().forEach((id, each) -> each.part().ifPresent(part -> parts.put(id, part)));
+    }
+    return parts;
   }
 
   /**

@@ -37,7 +37,8 @@ record ReportedSight(
   @Override
   public boolean isLost(PartitionId partition, MappedReplica replica) {
     NodeId node = replica.node();
-    return (!isPresent(node) || isDamaged(partition, node) || lacks(partition, node)) && heard.isLost(partition, replica);
+    return (!isPresent(node) || isDamaged(partition, node) || lacks(partition, node))
+        && heard.isLost(partition, replica);
   }
 
   @Override

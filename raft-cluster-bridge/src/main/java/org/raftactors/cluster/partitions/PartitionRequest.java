@@ -1,8 +1,5 @@
 package org.raftactors.cluster.partitions;
 
-import org.raftactors.cluster.system.ApplicationPart;
-import org.slf4j.LoggerFactory;
-import org.raftactors.monitoring.ThrottledLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -23,10 +20,13 @@ import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.NotChangedException;
+import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request on its way to the system partition: judged by the latest map, checked, given its
@@ -39,7 +39,8 @@ public final class PartitionRequest {
   /** Subject of the sentence about a level that is not reached. */
   public static final String FEATURES = "changes of partitions";
 
-  private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(PartitionRequest.class));
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(PartitionRequest.class));
 
   private final ProcessEnvironment process;
   private final NodeState state;
@@ -74,7 +75,10 @@ public final class PartitionRequest {
   /** Warns of a new name that only a cluster without named applications accepts. */
   public static void warnIfReserved(String name) {
     if (name.startsWith(ApplicationPart.PREFIX)) {
-      LOG.warn("a partition is to be created under a name that begins with {}, which is reserved: a cluster with named applications refuses such names", ApplicationPart.PREFIX);
+      LOG.warn(
+          "a partition is to be created under a name that begins with {}, which is reserved: a"
+              + " cluster with named applications refuses such names",
+          ApplicationPart.PREFIX);
     }
   }
 

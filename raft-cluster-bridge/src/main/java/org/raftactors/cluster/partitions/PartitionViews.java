@@ -51,7 +51,8 @@ public final class PartitionViews {
   /** Finds the partition of a named application that holds a key. */
   public static Optional<ClusterPartition> ownerOf(ClusterMap map, String application, String key) {
     return Optional.ofNullable(map.partitions().applications().get(application))
-        .flatMap(found -> found.ownerOf(key)).map(owner -> of(map, owner));
+        .flatMap(found -> found.ownerOf(key))
+        .map(owner -> of(map, owner));
   }
 
   /** Finds a partition of the application. */

@@ -1,7 +1,5 @@
 package org.raftactors.cluster.partitions;
 
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.MappedNode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -19,8 +17,10 @@ import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.Role;
 import org.raftactors.process.ProcessEnvironment;
@@ -117,13 +117,19 @@ public record Preflight(
 
   /** Nodes that run a named application would create it again as soon as it is removed. */
   private Optional<PartitionChange> stillRun(ClusterMap map, MappedPartition partition) {
-    List<NodeId> running = map.nodes().stream()
-        .filter(node -> node.standing() != NodeStanding.GONE)
-        .map(MappedNode::id)
-        .filter(node -> !isSilent(node) && !state.presence().announcements().lacks(node, partition))
-        .toList();
-    return running.isEmpty() ? Optional.empty() : refused(Reason.INVALID,
-        "nodes %s still run the application '%s': start them without it, and then remove it".formatted(running, partition.application().orElse("")));
+    List<NodeId> running =
+        map.nodes().stream()
+            .filter(node -> node.standing() != NodeStanding.GONE)
+            .map(MappedNode::id)
+            .filter(
+                node -> !isSilent(node) && !state.presence().announcements().lacks(node, partition))
+            .toList();
+    return running.isEmpty()
+        ? Optional.empty()
+        : refused(
+            Reason.INVALID,
+            "nodes %s still run the application '%s': start them without it, and then remove it"
+                .formatted(running, partition.application().orElse("")));
   }
 
   private static List<MappedPartition> partitions(ClusterMap map, PartitionId... ids) {

@@ -1,7 +1,5 @@
 package org.raftactors.cluster.partitions;
 
-import org.raftactors.cluster.system.MappedApplication;
-import org.raftactors.cluster.system.ApplicationPart;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +15,9 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.partitions.Wish.Verdict;
+import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedApplication;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -176,10 +176,14 @@ public record Wishes(ClusterMap first) {
     return map -> {
       MappedPartition there = PartitionViews.find(map, name).orElse(null);
       if (name.startsWith(ApplicationPart.PREFIX)
-          && (there == null ? !map.partitions().applications().isEmpty() : there.part().isPresent())) {
+          && (there == null
+              ? !map.partitions().applications().isEmpty()
+              : there.part().isPresent())) {
         // Programs for release 0.2.0 may use such names, but they have no named applications.
-        return refused(Reason.INVALID,
-            "names that begin with %s belong to named applications: choose another name".formatted(ApplicationPart.PREFIX));
+        return refused(
+            Reason.INVALID,
+            "names that begin with %s belong to named applications: choose another name"
+                .formatted(ApplicationPart.PREFIX));
       } else if (there != null) {
         return existing(map, there, factor);
       } else if (name.chars().anyMatch(Character::isISOControl)
@@ -219,18 +223,27 @@ public record Wishes(ClusterMap first) {
                 .formatted(name, there.id(), map.factorOf(there)));
   }
 
-  /** Removes the partition or named application that has a name now, and never a later one of that name. */
+  /**
+   * Removes the partition or named application that has a name now, and never a later one of that
+   * name.
+   */
   public Wish remove(String name) {
     MappedPartition found = PartitionViews.find(first, name).orElse(null);
-    MappedApplication application = name.startsWith(ApplicationPart.PREFIX)
-        ? first.partitions().applications().get(name.substring(ApplicationPart.PREFIX.length())) : null;
+    MappedApplication application =
+        name.startsWith(ApplicationPart.PREFIX)
+            ? first.partitions().applications().get(name.substring(ApplicationPart.PREFIX.length()))
+            : null;
     if (found == null && application != null) {
       PartitionId any = application.partitions().get(0).id();
-      return map -> map.isGone(any) ? done(any) : reshape(map, new SystemCommand.Remove(map.version(), any));
+      return map ->
+          map.isGone(any) ? done(any) : reshape(map, new SystemCommand.Remove(map.version(), any));
     } else if (found != null && found.part().isPresent()) {
       String whole = ApplicationPart.PREFIX + found.part().get().application();
-      return map -> refused(Reason.INVALID,
-          "'%s' can only be removed with its whole application: remove '%s'".formatted(name, whole));
+      return map ->
+          refused(
+              Reason.INVALID,
+              "'%s' can only be removed with its whole application: remove '%s'"
+                  .formatted(name, whole));
     } else if (found == null) {
       return map ->
           refused(

@@ -62,9 +62,13 @@ public record Objections(ClusterMap map, Planner.Sight sight) {
 
   private Optional<Objection> toMove(SystemCommand.Assign move) {
     MappedPartition partition = partition(move.partition());
-    Optional<NodeId> lacking = move.add().map(SystemCommand.NewReplica::node).filter(node -> sight.lacks(partition.id(), node));
+    Optional<NodeId> lacking =
+        move.add()
+            .map(SystemCommand.NewReplica::node)
+            .filter(node -> sight.lacks(partition.id(), node));
     if (lacking.isPresent()) {
-      return objection(Obstacle.NO_NODE,
+      return objection(
+          Obstacle.NO_NODE,
           "node %s was started without the application '%s' of %s: start it with that application, or choose another node"
               .formatted(lacking.get(), partition.application().orElse(""), partition.id()));
     }
@@ -77,7 +81,11 @@ public record Objections(ClusterMap map, Planner.Sight sight) {
               .formatted(
                   partition.id(),
                   failing,
-                  partition.part().isPresent() ? "remove its application" : partition.name().isPresent() ? "remove the partition" : "recover the cluster"));
+                  partition.part().isPresent()
+                      ? "remove its application"
+                      : partition.name().isPresent()
+                          ? "remove the partition"
+                          : "recover the cluster"));
     }
     Optional<MappedReplica> lost =
         Occupancy.voters(partition).stream()

@@ -139,7 +139,9 @@ final class Occupancy {
 
   /** The nodes that can take a replica of a partition, and have none. */
   List<NodeId> without(MappedPartition partition) {
-    return nodes().stream().filter(node -> partition.replicaOn(node) == null && !sight.lacks(partition.id(), node)).toList();
+    return nodes().stream()
+        .filter(node -> partition.replicaOn(node) == null && !sight.lacks(partition.id(), node))
+        .toList();
   }
 
   boolean hasRoom(NodeId node, MappedPartition partition) {
@@ -171,7 +173,9 @@ final class Occupancy {
   }
 
   boolean isWell(MappedPartition partition, MappedReplica replica) {
-    return sight.isPresent(replica.node()) && !sight.lacks(partition.id(), replica.node()) && !sight.isLost(partition.id(), replica);
+    return sight.isPresent(replica.node())
+        && !sight.lacks(partition.id(), replica.node())
+        && !sight.isLost(partition.id(), replica);
   }
 
   boolean hasMajority(MappedPartition partition) {
@@ -239,7 +243,9 @@ final class Occupancy {
             .filter(voter -> !voter.equals(old) && loads.containsKey(voter.node()))
             .filter(voter -> !mustLeave(partition, voter))
             .count();
-    return loads.containsKey(old.node()) && !sight.lacks(partition.id(), old.node()) && others > voters.size() / 2;
+    return loads.containsKey(old.node())
+        && !sight.lacks(partition.id(), old.node())
+        && others > voters.size() / 2;
   }
 
   /** A move that gives a node a role in a partition, removes a replica, or both. */

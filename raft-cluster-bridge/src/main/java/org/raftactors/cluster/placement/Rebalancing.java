@@ -140,7 +140,10 @@ final class Rebalancing {
 
   private boolean fits(MappedPartition partition, Way way) {
     MappedReplica old = partition.replicaOn(way.from());
-    if (old == null || old.role() != VOTER || partition.replicaOn(way.to()) != null || sight.lacks(partition.id(), way.to())) {
+    if (old == null
+        || old.role() != VOTER
+        || partition.replicaOn(way.to()) != null
+        || sight.lacks(partition.id(), way.to())) {
       return false;
     }
     int crowding = 0;

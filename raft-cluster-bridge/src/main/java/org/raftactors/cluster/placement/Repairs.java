@@ -122,7 +122,9 @@ final class Repairs {
 
   private Intent replace(MappedPartition partition, MappedReplica old) {
     String reason = nodes.whyLeaving(partition, old);
-    if (old.role() == LEARNER && nodes.nodes().contains(old.node()) && !sight.lacks(partition.id(), old.node())) {
+    if (old.role() == LEARNER
+        && nodes.nodes().contains(old.node())
+        && !sight.lacks(partition.id(), old.node())) {
       // It is wanted on that node.
       return renew(partition, old, reason)
           .orElseGet(
@@ -172,7 +174,11 @@ final class Repairs {
 
   private Intent noTarget(MappedPartition partition, @Nullable MappedReplica old, String reason) {
     List<NodeId> full = nodes.without(partition);
-    String none = partition.application().map("no other node that runs the application '%s' is up"::formatted).orElse("no other node is up to take one");
+    String none =
+        partition
+            .application()
+            .map("no other node that runs the application '%s' is up"::formatted)
+            .orElse("no other node is up to take one");
     return full.isEmpty()
         ? waits(partition, old, reason, Obstacle.NO_NODE, none)
         : waits(

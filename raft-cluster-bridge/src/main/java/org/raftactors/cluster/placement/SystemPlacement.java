@@ -95,7 +95,8 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
   private Optional<Intent> demote(MappedReplica voter) {
     return nodes.keepsMajority(map.system(), voter)
         ? move(voter.node(), LEARNER, null, nodes.whyLeaving(map.system(), voter))
-        : Optional.of(nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(map.system(), voter)));
+        : Optional.of(
+            nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(map.system(), voter)));
   }
 
   /**

@@ -112,7 +112,12 @@ public final class ClusterReports {
               asked.forEach((node, answer) -> answers.put(node, answer.join()));
               return Diagnosis.of(
                   new Survey(
-                      self, ProcessEnvironment.of(system).now(), state.map(), nodes, answers, state.presence().announcements().all()),
+                      self,
+                      ProcessEnvironment.of(system).now(),
+                      state.map(),
+                      nodes,
+                      answers,
+                      state.presence().announcements().all()),
                   only);
             },
             system.executionContext());

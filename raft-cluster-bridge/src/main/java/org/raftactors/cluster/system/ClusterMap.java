@@ -233,7 +233,11 @@ public record ClusterMap(
 
   /** The next version, without the partitions of a named application. */
   ClusterMap withoutApplication(String name) {
-    PartitionTable rest = PartitionTable.of(partitions.all().stream().filter(each -> !each.application().equals(Optional.of(name))).toList());
+    PartitionTable rest =
+        PartitionTable.of(
+            partitions.all().stream()
+                .filter(each -> !each.application().equals(Optional.of(name)))
+                .toList());
     return next(level, nodes, system, rest, lastPartition, lastPlan, settings);
   }
 

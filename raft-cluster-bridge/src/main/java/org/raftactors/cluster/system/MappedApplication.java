@@ -1,6 +1,5 @@
 package org.raftactors.cluster.system;
 
-import org.raftactors.KeySpace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.raftactors.KeySpace;
 
 /**
  * A named application in the {@link ClusterMap}.

@@ -83,7 +83,8 @@ final class PlanRules {
 
   private static Decision remove(ClusterMap map, MappedPartition partition, String reason) {
     if (partition.part().isPresent()) {
-      return Decision.refused(map, Reason.INVALID, partition.id() + " can only be removed with its whole application");
+      return Decision.refused(
+          map, Reason.INVALID, partition.id() + " can only be removed with its whole application");
     }
     return partition.range().isPresent()
         ? PartitionRules.holdsKeys(map, partition.id())

@@ -1,10 +1,10 @@
 package org.raftactors.cluster.system;
 
-import org.raftactors.PartitionId;
 import java.util.HashSet;
-import java.util.Set;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 
@@ -34,7 +34,16 @@ public final class RestoredMap {
         level,
         plain.nodes().stream().map(node -> node.at(node.host(), node.port(), level)).toList(),
         plain.system(),
-        PartitionTable.of(layout.members().stream().map(each -> partition(each, like).as(parts.contains(each.partition()) ? Optional.of(part(each)) : Optional.empty())).toList()),
+        PartitionTable.of(
+            layout.members().stream()
+                .map(
+                    each ->
+                        partition(each, like)
+                            .as(
+                                parts.contains(each.partition())
+                                    ? Optional.of(part(each))
+                                    : Optional.empty()))
+                .toList()),
         layout.lastPartition(),
         0,
         plain.settings());
@@ -42,8 +51,11 @@ public final class RestoredMap {
 
   private static ApplicationPart part(BackupLayout.Member member) {
     return ApplicationPart.parse(member.name())
-        .orElseThrow(() -> new IllegalArgumentException(
-            "the backup gives %s to a named application, but its name is %s".formatted(member.partition(), member.describe())));
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the backup gives %s to a named application, but its name is %s"
+                        .formatted(member.partition(), member.describe())));
   }
 
   private static MappedPartition partition(BackupLayout.Member member, MappedPartition like) {

@@ -137,8 +137,8 @@ public sealed interface SystemCommand {
   record NewReplica(NodeId node, ReplicaRole role) {}
 
   /**
-   * Removes a partition that goes by its name, with its data. If it belongs to a named
-   * application, all partitions of that application are removed.
+   * Removes a partition that goes by its name, with its data. If it belongs to a named application,
+   * all partitions of that application are removed.
    *
    * @param expected version
    * @param partition its id

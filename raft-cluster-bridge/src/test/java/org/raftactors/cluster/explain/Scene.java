@@ -1,12 +1,12 @@
 package org.raftactors.cluster.explain;
 
-import java.util.TreeMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -90,7 +90,8 @@ final class Scene {
   Explanation explain(Optional<PartitionId> only) {
     Map<NodeId, NodeAnswer> answers = new HashMap<>();
     ALL.forEach(number -> answers.put(id(number), answer(number)));
-    return Diagnosis.of(new Survey(id(1), Instant.EPOCH, map, map.nodes(), answers, applications), only);
+    return Diagnosis.of(
+        new Survey(id(1), Instant.EPOCH, map, map.nodes(), answers, applications), only);
   }
 
   NodeAnswer answer(int number) {

@@ -3,7 +3,6 @@ package org.raftactors.cluster.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.raftactors.cluster.RaftApplication;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.partitions.Wish;
@@ -75,7 +75,8 @@ class NamedApplicationRulesTest {
   }
 
   private ApplicationCreation creation() {
-    return new ApplicationCreation(map.now(), sight, node -> Optional.ofNullable(announced.get(node)), "locks", 2);
+    return new ApplicationCreation(
+        map.now(), sight, node -> Optional.ofNullable(announced.get(node)), "locks", 2);
   }
 
   private void create() {
@@ -94,7 +95,7 @@ class NamedApplicationRulesTest {
   }
 
   @Test
-  void creation_waitsUntilAllNodesAgree_andEnoughOfThemAreHeard() {
+  void creation_waitsUntilAllNodesAgreeAndEnoughOfThemAreHeard() {
     assertThat(creation().obstacle()).isEmpty();
     announced.put(N3, Map.of("locks", 3));
     assertThat(creation().obstacle().orElseThrow()).contains("different numbers", "n3=3");
@@ -108,7 +109,7 @@ class NamedApplicationRulesTest {
   }
 
   @Test
-  void map_takesOnlyAWholeApplication_once_andOnlyAtItsLevel() {
+  void map_takesOnlyAWholeApplicationOnce_atItsLevel() {
     done(new SystemCommand.RaiseLevel(map.version(), 3));
     assertThat(refusal(creation().command())).isEqualTo(Reason.LEVEL_TOO_LOW);
     done(new SystemCommand.RaiseLevel(map.version(), 4));
@@ -117,21 +118,25 @@ class NamedApplicationRulesTest {
     done(creation().command());
     var other = new ApplicationCreation(map.now(), sight, node -> Optional.empty(), "locks", 3);
     assertThat(refusal(other.command())).isEqualTo(Reason.NAME_TAKEN);
-    assertThat(map.now().partitions().applications().get("locks").isWhole()).isTrue();
+    assertThat(map.now().partitions().applications().values())
+        .singleElement()
+        .matches(MappedApplication::isWhole);
   }
 
   @Test
-  void removal_takesAllPartitionsInOneStep_andNeverASingleOne() {
+  void removal_takesAllPartitionsInOneStepAndNeverASingleOne() {
     create();
-    assertThat(refusal(new SystemCommand.PlanRemoval(map.version(), FIRST, ""))).isEqualTo(Reason.INVALID);
+    assertThat(refusal(new SystemCommand.PlanRemoval(map.version(), FIRST, "")))
+        .isEqualTo(Reason.INVALID);
     Wish removal = new Wishes(map.now()).remove("raft-actors.app/locks");
     done(((Wish.Propose) removal.judge(map.now())).command());
     assertThat(map.now().partitions().all()).hasSize(4);
-    assertThat(removal.judge(map.now())).isEqualTo(new Wish.Answer(new PartitionChange.Done(FIRST)));
+    assertThat(removal.judge(map.now()))
+        .isEqualTo(new Wish.Answer(new PartitionChange.Done(FIRST)));
   }
 
   @Test
-  void partitionOfAReleasedProgram_staysWithTheMainApplication_whateverItsName() {
+  void partitionOfAReleasedProgram_staysWithTheMainApplicationDespiteItsName() {
     done(new SystemCommand.RaiseLevel(map.version(), 4));
     done(((Wish.Propose) createPlain(TAKEN)).command());
     assertThat(map.partition(5).application()).isEmpty();
@@ -147,7 +152,13 @@ class NamedApplicationRulesTest {
   @Test
   void restoredMap_marksOnlyThePartitionsThatTheBackupMarks() {
     NodeRecord record = new NodeRecord("c", 1, Map.of("n1", "s1"), "backup");
-    BackupLayout layout = new BackupLayout(1, 5, List.of(new BackupLayout.Member(new PartitionId(1), 1, 0, -1, ""), new BackupLayout.Member(FIRST, 1, 0, 0, "raft-actors.app/locks/1/1")));
+    BackupLayout layout =
+        new BackupLayout(
+            1,
+            5,
+            List.of(
+                new BackupLayout.Member(new PartitionId(1), 1, 0, -1, ""),
+                new BackupLayout.Member(FIRST, 1, 0, 0, "raft-actors.app/locks/1/1")));
     ClusterMap plain = RestoredMap.of(record, layout, List.of());
     assertThat(plain.partitions().applications()).isEmpty();
     assertThat(plain.level()).isEqualTo(3);
@@ -166,7 +177,8 @@ class NamedApplicationRulesTest {
       }
       settled = Planner.after(settled, step.command());
     }
-    return settled.partitions().applications().get("locks").partitions().stream()
+    return settled.partitions().all().stream()
+        .filter(each -> each.part().isPresent())
         .flatMap(each -> each.replicas().stream())
         .map(each -> each.node() + " " + each.role())
         .toList();
@@ -179,24 +191,36 @@ class NamedApplicationRulesTest {
     assertThat(plans(withFourthNode())).contains("n4 VOTER");
     lacking.add(N4);
     assertThat(plans(withFourthNode())).doesNotContain("n4 VOTER");
-    assertThat(Planner.waits(withFourthNode(), sight, MoveLimits.NONE)).anyMatch(each -> each.text().contains("no other node that runs the application 'locks'"));
-    var move = new SystemCommand.Assign(0, FIRST, Optional.of(new SystemCommand.NewReplica(N4, ReplicaRole.VOTER)), Optional.empty());
-    assertThat(new Objections(withFourthNode(), sight).to(move).orElseThrow().text()).contains("n4 was started without the application 'locks'");
+    assertThat(Planner.waits(withFourthNode(), sight, MoveLimits.NONE))
+        .anyMatch(each -> each.text().contains("no other node that runs the application 'locks'"));
+    var move =
+        new SystemCommand.Assign(
+            0,
+            FIRST,
+            Optional.of(new SystemCommand.NewReplica(N4, ReplicaRole.VOTER)),
+            Optional.empty());
+    assertThat(new Objections(withFourthNode(), sight).to(move).orElseThrow().text())
+        .contains("n4 was started without the application 'locks'");
   }
 
   @Test
-  void balancing_evensOutANodeWithoutTheApplication_withOtherPartitionsOnly() {
+  void balancing_evensOutANodeWithoutTheApplicationByOtherPartitions() {
     create();
     lacking.add(N4);
     ClusterMap busy = withFourthNode();
     for (long id = 1; id <= 4; id++) {
-      busy = busy.with(map.partition(id).tuned(2, false).with(map.partition(id).replicas().subList(0, 2), 3, 0, Optional.empty()), 0);
+      busy =
+          busy.with(
+              map.partition(id)
+                  .tuned(2, false)
+                  .with(map.partition(id).replicas().subList(0, 2), 3, 0, Optional.empty()),
+              0);
     }
     assertThat(plans(busy)).doesNotContain("n4 VOTER");
   }
 
   @Test
-  void replicaWithoutItsApplication_movesAwayAfterTheRepairTime_andIsNotRenewedInPlace() {
+  void replicaWithoutItsApplication_movesAwayAfterTheRepairTimeAndIsNotRenewedInPlace() {
     create();
     lacking.add(N3);
     assertThat(plans(withFourthNode())).doesNotContain("n3 LEAVING");
@@ -207,9 +231,14 @@ class NamedApplicationRulesTest {
 
   @Test
   void nameAndNumberOfPartitions_areChecked() {
-    var application = RaftApplication.<String, String, String>of(Ledger.CODECS, partition -> new Ledger(partition, null));
-    assertThatThrownBy(() -> NamedApplication.of("a/b", 1, application)).hasMessageContaining("name = \"a/b\"");
-    assertThatThrownBy(() -> NamedApplication.of("a", 101, application)).hasMessageContaining("partitions = 101");
-    assertThatThrownBy(() -> NamedApplication.of("a", 0, application)).hasMessageContaining("1 to 100");
+    var application =
+        RaftApplication.<String, String, String>of(
+            Ledger.CODECS, partition -> new Ledger(partition, null));
+    assertThatThrownBy(() -> NamedApplication.of("a/b", 1, application))
+        .hasMessageContaining("name = \"a/b\"");
+    assertThatThrownBy(() -> NamedApplication.of("a", 101, application))
+        .hasMessageContaining("partitions = 101");
+    assertThatThrownBy(() -> NamedApplication.of("a", 0, application))
+        .hasMessageContaining("1 to 100");
   }
 }

@@ -42,6 +42,14 @@ record GetCommand<C, Q, R>(
       throw new BadArgumentException("get needs one key");
     }
     try (NodeData data = places.open(dataDir)) {
+      Optional<String> named =
+          partition.isEmpty() ? Optional.empty() : data.applicationOf(partition.get());
+      if (named.isPresent()) {
+        output.complain(
+            "partition %d belongs to the named application '%s', but get reads only the main application"
+                .formatted(partition.get().value(), named.get()));
+        return false;
+      }
       return reader.read(
           data,
           data.replica(partition.isPresent() ? partition.get() : data.partitionOf(key)),

@@ -1,7 +1,5 @@
 package org.raftactors.cluster.nodesim.clients;
 
-import java.util.stream.Stream;
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -25,6 +24,7 @@ import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.testkit.linearizability.History;
@@ -80,7 +80,9 @@ public final class Clients {
 
   /** Returns the keys of all applications that the nodes of a site run. */
   public static List<String> keys(Site site) {
-    return SecondLedger.isIn(site.shape().settings()) ? Stream.concat(KEYS.stream(), SecondLedger.KEYS.stream()).toList() : KEYS;
+    return SecondLedger.isIn(site.shape().settings())
+        ? Stream.concat(KEYS.stream(), SecondLedger.KEYS.stream()).toList()
+        : KEYS;
   }
 
   /** Demands what the clients are still owed. The cluster must have healed. */
@@ -223,7 +225,10 @@ public final class Clients {
       return write(at, key);
     }
     return calls
-        .call(at, "read of " + key, () -> at.client(key).read(key, key, ReadLevel.atLeast(last.token)))
+        .call(
+            at,
+            "read of " + key,
+            () -> at.client(key).read(key, key, ReadLevel.atLeast(last.token)))
         .thenAccept(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer

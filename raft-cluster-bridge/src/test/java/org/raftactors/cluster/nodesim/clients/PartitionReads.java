@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.clients;
 
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.testkit.linearizability.History;
 
 /**
@@ -60,7 +60,9 @@ final class PartitionReads {
     CompletionStage<ReadResult<String>> send(String key) {
       for (ClusterPartition partition : at.node().cluster().partitions().list()) {
         if (SecondLedger.holds(partition, key)) {
-          keys = (SecondLedger.has(key) ? SecondLedger.KEYS : Clients.KEYS).stream().filter(each -> SecondLedger.holds(partition, each)).toList();
+          keys =
+              (SecondLedger.has(key) ? SecondLedger.KEYS : Clients.KEYS)
+                  .stream().filter(each -> SecondLedger.holds(partition, each)).toList();
           if (level instanceof ReadLevel.Linearizable) {
             keys.forEach(k -> reads.put(k, calls.linearizability.invoke(new Request(k, null))));
           }

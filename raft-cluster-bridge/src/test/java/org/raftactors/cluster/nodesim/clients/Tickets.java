@@ -30,7 +30,8 @@ final class Tickets {
         calls.random.nextBoolean() ? LONG_LIFE : Duration.ofMillis(calls.random.nextInt(1, 5_000));
     Attempts commits = new Attempts(calls, key, entry);
     calls.judge(
-        calls.call(at, "prepare " + entry, () -> at.client(key).prepare(key, key + " " + entry, life)),
+        calls.call(
+            at, "prepare " + entry, () -> at.client(key).prepare(key, key + " " + entry, life)),
         result -> {
           if (result instanceof ProposalResult.Committed<Ticket> prepared) {
             Open open = new Open(commits, key, entry, prepared.result(), life);

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -133,8 +133,7 @@ public final class Progress {
   }
 
   private String keyOf(ClusterPartition partition) {
-    return keys.stream().filter(key -> SecondLedger.holds(partition, key)).findFirst()
-        .orElse(null);
+    return keys.stream().filter(key -> SecondLedger.holds(partition, key)).findFirst().orElse(null);
   }
 
   private void tryUntilDone(Demand demand, List<Demand> open) {

@@ -1,7 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.util.Optional;
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Path;
@@ -21,6 +19,7 @@ import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.machine.Tool;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.recovery.PlannedPartition;
@@ -73,8 +72,7 @@ public final class Recoveries {
       }
     }
     for (String key : keys) {
-      List<PartitionId> owners =
-          names.keySet().stream().filter(each -> holds(each, key)).toList();
+      List<PartitionId> owners = names.keySet().stream().filter(each -> holds(each, key)).toList();
       if (owners.size() == 1) {
         judge(key, owners.get(0), after);
       } else if (!owners.isEmpty() || !isOfAnUnknownApplication(key)) {

@@ -1,13 +1,11 @@
 package org.raftactors.cluster.nodesim.machine;
 
-import org.raftactors.cluster.NamedApplication;
-import org.raftactors.RaftStreams;
-import java.util.List;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystem;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,10 +14,12 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.RaftStreams;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.ReplicaEnvironment;
 import org.raftactors.cluster.ExitCodes;
+import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -81,7 +81,11 @@ public final class NodeProcess {
     this.stores = machine.device().newProcess(process);
     this.endpoint = network.listen(process, machine.name(), address);
     this.application = RaftApplication.of(Ledger.CODECS, new Ledgers(false));
-    this.second = NamedApplication.of(SecondLedger.NAME, SecondLedger.PARTITIONS, RaftApplication.of(Ledger.CODECS, new Ledgers(true)));
+    this.second =
+        NamedApplication.of(
+            SecondLedger.NAME,
+            SecondLedger.PARTITIONS,
+            RaftApplication.of(Ledger.CODECS, new Ledgers(true)));
     this.begunAt = network.world().now();
     Map<String, Object> settings = new HashMap<>(machine.settings());
     settings.put("pekko.remote.artery.canonical.hostname", machine.host());
@@ -104,7 +108,9 @@ public final class NodeProcess {
     }
     var unusedExit = system.getWhenTerminated().thenRunAsync(this::exit, process);
     node = RaftNode.get(system);
-    var unusedStart = node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of()).thenRun(() -> started = true);
+    var unusedStart =
+        node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())
+            .thenRun(() -> started = true);
     client = node.client(application);
   }
 

@@ -49,7 +49,9 @@ public final class SecondLedger {
         : partition.range().filter(range -> range.contains(key)).isPresent();
   }
 
-  /** Returns an observer that fails the run if a state machine meets the other application's key. */
+  /**
+   * Returns an observer that fails the run if a state machine meets the other application's key.
+   */
   static Ledger.Observer guard(World world, boolean second, Ledger.Observer observer) {
     return new Ledger.Observer() {
       @Override

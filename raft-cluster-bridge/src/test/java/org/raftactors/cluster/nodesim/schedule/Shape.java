@@ -1,10 +1,10 @@
 package org.raftactors.cluster.nodesim.schedule;
 
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 
 /**
  * The cluster with which a run begins.

@@ -1,7 +1,5 @@
 package org.raftactors.cluster.testkit;
 
-import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.NamedApplication;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -25,6 +23,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
@@ -65,7 +65,7 @@ public final class TestCluster implements AutoCloseable {
 
   TestCluster(
       Function<NodeId, RaftApplication<?, ?, ?>> applications,
-Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
+      Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
       Duration timeout,
       @Nullable Path parent) {
     this.applications = applications;
@@ -345,8 +345,14 @@ Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
    */
   public NodeId leaderOf(NamedApplication<?, ?, ?> application, String key) {
     checkOpen();
-    ClusterPartition owner = waiting.until("the creation of the application " + application,
-        () -> running().stream().flatMap(id -> node(id).cluster().partitions().ownerOf(application, key).stream()).findFirst());
+    ClusterPartition owner =
+        waiting.until(
+            "the creation of the application " + application,
+            () ->
+                running().stream()
+                    .flatMap(
+                        id -> node(id).cluster().partitions().ownerOf(application, key).stream())
+                    .findFirst());
     return leaderOf(owner.id());
   }
 

@@ -1,16 +1,16 @@
 package org.raftactors.cluster.testkit;
 
-import java.util.Objects;
-import java.util.List;
-import org.raftactors.cluster.NamedApplication;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 
@@ -22,7 +22,8 @@ public final class TestClusterBuilder {
   private final Function<NodeId, RaftApplication<?, ?, ?>> applications;
   private final Map<NodeId, Config> nodeSettings = new LinkedHashMap<>();
   private Config settings = ConfigFactory.empty();
-  private Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named = node -> List.of();
+  private Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named =
+      node -> List.of();
   private int nodes = 3;
   private Duration timeout = Duration.ofMinutes(1);
   private @Nullable Path directory;
@@ -49,7 +50,8 @@ public final class TestClusterBuilder {
    * @param applications supplies the named applications at each start of a node
    * @return this builder
    */
-  public TestClusterBuilder namedPerNode(Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> applications) {
+  public TestClusterBuilder namedPerNode(
+      Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> applications) {
     named = Objects.requireNonNull(applications, "applications");
     return this;
   }

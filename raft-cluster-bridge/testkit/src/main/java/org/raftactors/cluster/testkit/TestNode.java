@@ -1,6 +1,5 @@
 package org.raftactors.cluster.testkit;
 
-import org.raftactors.cluster.NamedApplication;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
@@ -19,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
@@ -110,7 +110,10 @@ final class TestNode {
   }
 
   /** Starts a run. The action runs when remoting is up, but before the node sends anything. */
-  void start(RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named, Runnable beforeFirstMessage) {
+  void start(
+      RaftApplication<?, ?, ?> application,
+      List<? extends NamedApplication<?, ?, ?>> named,
+      Runnable beforeFirstMessage) {
     ActorSystem<Void> created = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
     system = created;
     RaftNode node = RaftNode.get(created);

@@ -143,7 +143,9 @@ class NamedApplicationsTest {
     until(
         cluster,
         code + ": " + text,
-        () -> findings(cluster, asked).stream().anyMatch(each -> each.code().equals(code) && each.text().contains(text)));
+        () ->
+            findings(cluster, asked).stream()
+                .anyMatch(each -> each.code().equals(code) && each.text().contains(text)));
   }
 
   private static List<Finding> findings(TestCluster cluster, NodeId asked) {
@@ -151,7 +153,7 @@ class NamedApplicationsTest {
   }
 
   @Test
-  void application_hasAllRequests_andSurvivesABackupIntoAnotherCluster() throws IOException {
+  void application_hasAllRequestsAndSurvivesABackupIntoAnotherCluster() throws IOException {
     Path backup = root.resolve("backup");
     try (TestCluster cluster = builder().nodes(1).named(COUNTERS).start()) {
       RaftNode node = cluster.node(N1);
@@ -163,7 +165,8 @@ class NamedApplicationsTest {
         assertThat(committed(cluster, counters.propose(key, one))).isEqualTo(2);
         assertThat(committed(cluster, counters.propose(key, one, RequestId.of("a")))).isEqualTo(3);
         var ticket = committed(cluster, counters.prepare(key, one, LONG));
-        assertThat(committed(cluster, counters.commit(ticket))).isEqualTo(new TicketOutcome.Applied<>(4));
+        assertThat(committed(cluster, counters.commit(ticket)))
+            .isEqualTo(new TicketOutcome.Applied<>(4));
       }
       Journal.append(cluster, N1, "main");
       assertSeparation(cluster, node);
@@ -181,7 +184,8 @@ class NamedApplicationsTest {
       cluster.start(N1);
       var counters = cluster.client(N1, COUNTERS);
       for (String key : KEYS) {
-        assertThat(committed(cluster, counters.propose(key, new Add(key, 1), RequestId.of("a")))).isEqualTo(3);
+        assertThat(committed(cluster, counters.propose(key, new Add(key, 1), RequestId.of("a"))))
+            .isEqualTo(3);
         assertThat(total(cluster, counters, key)).isEqualTo(4);
       }
       assertThat(Journal.read(cluster, N1)).isEqualTo("main");
@@ -195,7 +199,8 @@ class NamedApplicationsTest {
       assertThat(data.applicationOf(owner)).contains("counters");
       assertThat(data.applicationOf(new PartitionId(1))).isEmpty();
       var replica = data.replica(owner);
-      try (var state = replica.asOfUncommitted(replica.last().index(), CODECS.command(), COUNTING.factory())) {
+      try (var state =
+          replica.asOfUncommitted(replica.last().index(), CODECS.command(), COUNTING.factory())) {
         assertThat(state.query("k0")).isEqualTo(4);
         assertThat(KEYS).filteredOn(key -> state.query(key) == 0).isNotEmpty();
         for (String key : KEYS) {
@@ -209,36 +214,69 @@ class NamedApplicationsTest {
   private static void assertSeparation(TestCluster cluster, RaftNode node) {
     ClusterPartitions partitions = node.cluster().partitions();
     List<PartitionId> own = partitions.list(COUNTERS).stream().map(ClusterPartition::id).toList();
-    assertThat(partitions.list(COUNTERS)).extracting(each -> each.name().orElseThrow())
-        .containsExactly("raft-actors.app/counters/1/3", "raft-actors.app/counters/2/3", "raft-actors.app/counters/3/3");
+    assertThat(partitions.list(COUNTERS))
+        .extracting(each -> each.name().orElseThrow())
+        .containsExactly(
+            "raft-actors.app/counters/1/3",
+            "raft-actors.app/counters/2/3",
+            "raft-actors.app/counters/3/3");
     Set<PartitionId> named = ConcurrentHashMap.newKeySet();
     Set<PartitionId> main = ConcurrentHashMap.newKeySet();
-    node.leaders().run("named", COUNTERS, led -> { named.add(led.partition()); return Behaviors.empty(); });
-    node.leaders().run("main", led -> { main.add(led.partition()); return Behaviors.empty(); });
-    until(cluster, "all work", () -> named.containsAll(own) && main.containsAll(node.partitionIds()));
+    node.leaders()
+        .run(
+            "named",
+            COUNTERS,
+            led -> {
+              named.add(led.partition());
+              return Behaviors.empty();
+            });
+    node.leaders()
+        .run(
+            "main",
+            led -> {
+              main.add(led.partition());
+              return Behaviors.empty();
+            });
+    until(
+        cluster, "all work", () -> named.containsAll(own) && main.containsAll(node.partitionIds()));
     assertThat(named).hasSize(3);
     assertThat(main).hasSize(2);
 
     PartitionId first = partitions.ownerOf(COUNTERS, "k0").orElseThrow().id();
     var streamed = node.streams(COUNTERS).fromStart(first).runWith(Sink.head(), cluster.system(N1));
     assertThat(cluster.await(streamed).commands()).containsExactly(new Add("k0", 1));
-    var foreign = node.streams(Journal.APPLICATION).fromStart(first).runWith(Sink.head(), cluster.system(N1));
-    assertThatThrownBy(() -> cluster.await(foreign)).hasStackTraceContaining("belongs to the named application 'counters'");
-    assertThatThrownBy(() -> node.client(Journal.APPLICATION).forPartition(first)).hasMessageContaining("belongs to the named application 'counters'");
-    assertThatThrownBy(() -> node.client(COUNTERS).read(new PartitionId(1), "k0", ReadLevel.LINEARIZABLE, LONG)).hasMessageContaining("is none of " + own);
-    assertThatThrownBy(() -> node.client(COUNTING).propose("k0", new Add("k0", 1))).hasMessageContaining("was started as the named application 'counters'");
-    assertThatThrownBy(() -> cluster.await(node.start(COUNTING))).hasStackTraceContaining("List.of(NamedApplication.of(");
-    assertThat(cluster.await(partitions.create("raft-actors.app/mine"))).isInstanceOf(PartitionChange.Refused.class);
+    var foreign =
+        node.streams(Journal.APPLICATION).fromStart(first).runWith(Sink.head(), cluster.system(N1));
+    assertThatThrownBy(() -> cluster.await(foreign))
+        .hasStackTraceContaining("belongs to the named application 'counters'");
+    assertThatThrownBy(() -> node.client(Journal.APPLICATION).forPartition(first))
+        .hasMessageContaining("belongs to the named application 'counters'");
+    assertThatThrownBy(
+            () ->
+                node.client(COUNTERS).read(new PartitionId(1), "k0", ReadLevel.LINEARIZABLE, LONG))
+        .hasMessageContaining("is none of " + own);
+    assertThatThrownBy(() -> node.client(COUNTING).propose("k0", new Add("k0", 1)))
+        .hasMessageContaining("was started as the named application 'counters'");
+    assertThatThrownBy(() -> cluster.await(node.start(COUNTING)))
+        .hasStackTraceContaining("List.of(NamedApplication.of(");
+    assertThat(cluster.await(partitions.create("raft-actors.app/mine")))
+        .isInstanceOf(PartitionChange.Refused.class);
   }
 
   @Test
-  void clientOfAnApplicationThatWasNotStarted_isToldSo_butAnEqualApplicationWorks() {
+  void clientOfAnApplicationThatWasNotStarted_isToldSoButAnEqualApplicationWorks() {
     try (TestCluster cluster = TestCluster.builder(COUNTING).nodes(1).timeout(LONG).start()) {
       var other = cluster.client(N1, Journal.APPLICATION);
-      assertThatThrownBy(() -> other.propose("k0", "text")).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("was started with another application").hasMessageContaining("NamedApplication");
-      assertThatThrownBy(() -> other.propose("k0", "text", RequestId.of("a"))).hasMessageContaining("was started with another application");
-      var again = new Codecs<>(CborCodec.of(Add.class), PlainCodecs.TEXT, CborCodec.of(Integer.class));
-      var equal = cluster.client(N1, RaftApplication.of(again, partition -> new Counters(() -> {})));
+      assertThatThrownBy(() -> other.propose("k0", "text"))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("was started with another application")
+          .hasMessageContaining("NamedApplication");
+      assertThatThrownBy(() -> other.propose("k0", "text", RequestId.of("a")))
+          .hasMessageContaining("was started with another application");
+      var again =
+          new Codecs<>(CborCodec.of(Add.class), PlainCodecs.TEXT, CborCodec.of(Integer.class));
+      var equal =
+          cluster.client(N1, RaftApplication.of(again, partition -> new Counters(() -> {})));
       assertThat(committed(cluster, equal.propose("k0", new Add("k0", 2)))).isEqualTo(2);
     }
   }
@@ -250,13 +288,23 @@ class NamedApplicationsTest {
     try (TestCluster cluster = builder().start()) {
       var counters = cluster.client(N1, COUNTERS);
       Add one = new Add("k0", 1);
-      assertThat(List.of(cluster.await(counters.propose("k0", one, BRIEF)), cluster.await(counters.propose("k0", one, RequestId.of("a"), BRIEF)), cluster.await(counters.read("k0", "k0", ReadLevel.LINEARIZABLE, BRIEF))))
-          .allSatisfy(each -> assertThat(((Rejection) each).cause()).isEqualTo(RejectCause.APPLICATION_MISSING));
+      assertThat(
+              List.of(
+                  cluster.await(counters.propose("k0", one, BRIEF)),
+                  cluster.await(counters.propose("k0", one, RequestId.of("a"), BRIEF)),
+                  cluster.await(counters.read("k0", "k0", ReadLevel.LINEARIZABLE, BRIEF))))
+          .allSatisfy(
+              each ->
+                  assertThat(((Rejection) each).cause())
+                      .isEqualTo(RejectCause.APPLICATION_MISSING));
       awaitFinding(cluster, N1, "application-waits", "nodes [n3] were started without it");
       assertThat(cluster.node(N1).cluster().level()).isZero();
 
       var early = KEYS.stream().map(key -> counters.propose(key, new Add(key, 1), LONG)).toList();
-      var earlyOnce = KEYS.stream().map(key -> counters.propose(key, new Add(key, 1), RequestId.of("b"), LONG)).toList();
+      var earlyOnce =
+          KEYS.stream()
+              .map(key -> counters.propose(key, new Add(key, 1), RequestId.of("b"), LONG))
+              .toList();
       deploy(cluster, N3, COUNTERS);
       early.forEach(each -> assertThat(committed(cluster, each)).isPositive());
       earlyOnce.forEach(each -> assertThat(committed(cluster, each)).isPositive());
@@ -277,25 +325,44 @@ class NamedApplicationsTest {
 
   private void assertRemoval(TestCluster cluster) {
     var onlooker = cluster.client(N3, COUNTERS);
-    assertThat(committed(cluster, onlooker.propose("k0", new Add("k0", 1), RequestId.of("c")))).isEqualTo(3);
+    assertThat(committed(cluster, onlooker.propose("k0", new Add("k0", 1), RequestId.of("c"))))
+        .isEqualTo(3);
     ClusterPartitions partitions = cluster.node(N3).cluster().partitions();
-    assertThat(cluster.await(partitions.remove("raft-actors.app/counters")).toString()).contains("nodes [n1, n2] still run");
-    assertThat(cluster.await(partitions.remove("raft-actors.app/counters/1/3")).toString()).contains("with its whole application");
+    assertThat(cluster.await(partitions.remove("raft-actors.app/counters")).toString())
+        .contains("nodes [n1, n2] still run");
+    assertThat(cluster.await(partitions.remove("raft-actors.app/counters/1/3")).toString())
+        .contains("with its whole application");
     deploy(cluster, N1);
     deploy(cluster, N2);
     Journal.append(cluster, N3, "main");
-    assertThat(cluster.await(partitions.remove("raft-actors.app/counters"))).isInstanceOf(PartitionChange.Done.class);
+    assertThat(cluster.await(partitions.remove("raft-actors.app/counters")))
+        .isInstanceOf(PartitionChange.Done.class);
     assertThat(cluster.await(partitions.latest())).hasSize(2);
   }
 
   @Test
-  void failingApplications_stopNoOther_andLeaveTheNodeReady() {
+  void failingApplications_stopNoOtherAndLeaveTheNodeReady() {
     CountDownLatch released = new CountDownLatch(1);
-    var throwing = failing("throwing", () -> { throw new IllegalStateException("planted"); });
+    var throwing =
+        failing(
+            "throwing",
+            () -> {
+              throw new IllegalStateException("planted");
+            });
     var hanging = failing("hanging", () -> awaitQuietly(released));
-    var unborn = NamedApplication.<Add, String, Integer>of("unborn", 1, RaftApplication.of(CODECS, partition -> { throw new IllegalStateException("planted"); }));
-    String settings = "raft-actors.node.client.max-in-flight = 8, raft-actors.partition.apply-stall-timeout = 1s";
-    try (TestCluster cluster = builder().nodes(1).settings(settings).named(throwing, hanging, unborn, COUNTERS).start()) {
+    var unborn =
+        NamedApplication.<Add, String, Integer>of(
+            "unborn",
+            1,
+            RaftApplication.of(
+                CODECS,
+                partition -> {
+                  throw new IllegalStateException("planted");
+                }));
+    String settings =
+        "raft-actors.node.client.max-in-flight = 8, raft-actors.partition.apply-stall-timeout = 1s";
+    try (TestCluster cluster =
+        builder().nodes(1).settings(settings).named(throwing, hanging, unborn, COUNTERS).start()) {
       try {
         cluster.leaderOf(throwing, "k0");
         cluster.leaderOf(hanging, "k0");
@@ -303,9 +370,18 @@ class NamedApplicationsTest {
         var stuck = cluster.client(N1, hanging);
         List<CompletionStage<ProposalResult<Integer>>> flood = new ArrayList<>();
         IntStream.range(0, 20).forEach(i -> flood.add(stuck.propose("k0", new Add("k0", 1), LONG)));
-        assertThat(((Rejection) cluster.await(flood.get(19))).reason()).isEqualTo(RejectReason.OVERLOADED);
+        assertThat(((Rejection) cluster.await(flood.get(19))).reason())
+            .isEqualTo(RejectReason.OVERLOADED);
         awaitFinding(cluster, N1, "state-machine-hung", "");
-        until(cluster, "two failed replicas", () -> findings(cluster, N1).stream().filter(each -> each.code().equals("replica-failed")).mapToInt(each -> each.partitions().size()).sum() == 2);
+        until(
+            cluster,
+            "two failed replicas",
+            () ->
+                findings(cluster, N1).stream()
+                        .filter(each -> each.code().equals("replica-failed"))
+                        .mapToInt(each -> each.partitions().size())
+                        .sum()
+                    == 2);
         assertOthersServe(cluster, "a", 1);
       } finally {
         released.countDown();
@@ -318,11 +394,13 @@ class NamedApplicationsTest {
   private static void assertOthersServe(TestCluster cluster, String text, int total) {
     cluster.awaitReady();
     Journal.append(cluster, N1, text);
-    assertThat(committed(cluster, cluster.client(N1, COUNTERS).propose("k0", new Add("k0", 1)))).isEqualTo(total);
+    assertThat(committed(cluster, cluster.client(N1, COUNTERS).propose("k0", new Add("k0", 1))))
+        .isEqualTo(total);
   }
 
   private static NamedApplication<Add, String, Integer> failing(String name, Runnable failure) {
-    return NamedApplication.of(name, 1, RaftApplication.of(CODECS, partition -> new Counters(failure)));
+    return NamedApplication.of(
+        name, 1, RaftApplication.of(CODECS, partition -> new Counters(failure)));
   }
 
   private static void awaitQuietly(CountDownLatch latch) {

@@ -1,0 +1,50 @@
+package org.raftactors.cluster;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.ApplicationFailures;
+
+/**
+ * Notices a client that was made for an application which its node was not started with. Programs
+ * may make an equal application twice, and neither codecs nor factories can be compared. So the
+ * started application must be able to read the first command of each class. Thread-safe.
+ */
+final class ApplicationCheck {
+
+  private final RaftApplication<?, ?, ?> used;
+  private final Supplier<@Nullable Applications> started;
+  private final Set<Class<?>> readable = ConcurrentHashMap.newKeySet();
+
+  /** The supplier gives null until the node is started. */
+  ApplicationCheck(RaftApplication<?, ?, ?> used, Supplier<@Nullable Applications> started) {
+    this.used = used;
+    this.started = started;
+  }
+
+  /** Throws an {@link IllegalArgumentException} if a command is not for the main application. */
+  @SuppressWarnings("ReferenceEquality") // the usual case must cost nothing
+  void check(Object command, byte[] bytes) {
+    Applications all = started.get();
+    if (all == null || all.main() == used || readable.contains(command.getClass())) {
+      return;
+    }
+    String name = all.main().equals(used) ? null : all.nameOf(used).orElse(null);
+    if (name != null) {
+      throw new IllegalArgumentException(
+          "%s is not proposed: its application was started as the named application '%s', so pass the NamedApplication to RaftNode.client"
+              .formatted(command.getClass().getName(), name));
+    }
+    try {
+      var unused = all.main().codecs().command().decode(bytes, 0, bytes.length);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      throw new IllegalArgumentException(
+          "%s is not proposed: the node was started with another application than this client's, and that one cannot read the command. To run both, pass this one to RaftNode.start and RaftNode.client as a NamedApplication"
+              .formatted(command.getClass().getName()),
+          e);
+    }
+    readable.add(command.getClass());
+  }
+}
