@@ -1,5 +1,10 @@
 package org.raftactors.actor;
 
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.util.BackOff;
 
 /**
@@ -17,6 +22,7 @@ final class FullDiskTransfer {
   private BackOff wait;
   private long refusingInTerm = -1;
   private long dueAt;
+  private @Nullable ReplicaId lastSuccessor;
 
   /**
    * Makes one.
@@ -45,6 +51,20 @@ final class FullDiskTransfer {
     wait = wait.doubled();
     dueAt = now + wait.pause(); // if nobody takes it
     return true;
+  }
+
+  /**
+   * Chooses the next leader. The candidates take turns in the order of their ids, because two full
+   * replicas would otherwise pass the leadership back and forth while a third replica has room.
+   *
+   * @param candidates the other voters that have all committed entries
+   * @return null if there is no candidate
+   */
+  @Nullable ReplicaId successor(ReplicaId self, List<ReplicaId> candidates) {
+    NavigableSet<ReplicaId> ordered = new TreeSet<>(candidates);
+    ReplicaId next = ordered.higher(lastSuccessor == null ? self : lastSuccessor);
+    lastSuccessor = next == null ? ordered.pollFirst() : next;
+    return lastSuccessor;
   }
 
   /** A proposal was not refused. */

@@ -15,6 +15,8 @@ import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WrongGeneration;
+import org.raftactors.core.CoreStatus;
+import org.raftactors.core.PeerStatus;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
@@ -207,7 +209,6 @@ final class ProposalIntake {
         command.isIntact() ? RejectCause.COMMAND_UNREADABLE : RejectCause.COMMAND_DAMAGED);
   }
 
-  /** To the follower that has most of the log: one without room soon has less than others. */
   private void handOverIfDue(RaftCore core, long now) {
     if (fullDisk.isDue(core.hardState().term(), now)) {
       monitor
@@ -216,9 +217,17 @@ final class ProposalIntake {
               "{} leads with a full disk and rejects writes. It hands leadership over if it has"
                   + " another voter",
               blueprint.label());
+      CoreStatus status = core.status();
+      List<ReplicaId> candidates =
+          status.peers().stream()
+              .filter(peer -> peer.matchIndex() >= status.commitIndex())
+              .map(PeerStatus::replica)
+              .filter(status.configuration()::isVoter)
+              .toList();
+      ReplicaId successor = fullDisk.successor(blueprint.spec().self(), candidates);
       // The next proposals show the outcome.
       core.transferLeadership(
-          new TransferLeadership(Optional.empty(), system.ignoreRef()), null, now);
+          new TransferLeadership(Optional.ofNullable(successor), system.ignoreRef()), successor, now);
     }
   }
 }

@@ -2,12 +2,26 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.raftactors.core.membership.ReplicaId;
 
 class FullDiskTransferTest {
 
   private final long start = Math.subtractExact(Long.MAX_VALUE, 50); // the time may overflow
   private final FullDiskTransfer leader = new FullDiskTransfer(100);
+
+  @Test
+  void fullLeader_triesEachCandidateInTurn_beginningAfterItself() {
+    ReplicaId self = new ReplicaId(2);
+    List<ReplicaId> others = List.of(new ReplicaId(5), new ReplicaId(1), new ReplicaId(3));
+
+    assertThat(Stream.generate(() -> leader.successor(self, others)).limit(4))
+        .extracting(ReplicaId::value)
+        .containsExactly(3L, 5L, 1L, 3L);
+    assertThat(leader.successor(self, List.of())).isNull();
+  }
 
   @Test
   void fullLeader_handsOverAfterAWhileAndLessOftenEachTime() {
