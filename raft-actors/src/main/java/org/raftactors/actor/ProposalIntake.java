@@ -227,7 +227,9 @@ final class ProposalIntake {
       ReplicaId successor = fullDisk.successor(blueprint.spec().self(), candidates);
       // The next proposals show the outcome.
       core.transferLeadership(
-          new TransferLeadership(Optional.ofNullable(successor), system.ignoreRef()), successor, now);
+          new TransferLeadership(Optional.ofNullable(successor), system.ignoreRef()),
+          successor,
+          now);
     }
   }
 }

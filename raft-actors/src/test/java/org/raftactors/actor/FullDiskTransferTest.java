@@ -13,7 +13,7 @@ class FullDiskTransferTest {
   private final FullDiskTransfer leader = new FullDiskTransfer(100);
 
   @Test
-  void fullLeader_triesEachCandidateInTurn_beginningAfterItself() {
+  void fullLeader_triesEachCandidateInTurn() {
     ReplicaId self = new ReplicaId(2);
     List<ReplicaId> others = List.of(new ReplicaId(5), new ReplicaId(1), new ReplicaId(3));
 

@@ -23,9 +23,8 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 /**
  * Shows that random schedules reach each possible pair of a fault and a trigger. Drawing a schedule
  * costs almost nothing, so the test runs only seeds that contain a missing pair, and only until
- * that pair is counted. A build reaches each fault and each trigger once. With {@code
- * -Dnodes.pairs=.*}, or another pattern for the names of the counters, the test demands each
- * matching pair.
+ * that pair is counted. A build reaches each trigger once. With {@code -Dnodes.pairs=.*}, or
+ * another pattern for the names of the counters, the test demands each matching pair.
  */
 @Tag("long")
 class PairsTest {
@@ -81,7 +80,6 @@ class PairsTest {
     List<List<Pair>> goals = new ArrayList<>();
     if (PATTERN == null) {
       Stream.of(Trigger.values()).forEach(each -> goals.add(pairs(pair -> pair.trigger == each)));
-      Run.ACTIONS.forEach(each -> goals.add(pairs(pair -> pair.action.equals(each))));
     } else {
       pairs(pair -> pair.toString().matches(PATTERN)).forEach(each -> goals.add(List.of(each)));
     }

@@ -167,19 +167,23 @@ public final class Losses {
    * meantime, the cluster is recovered instead, and the result is true.
    */
   public boolean replaceTheLost() {
-    if (!lost.isEmpty() && !Quorums.awaitWorking(site)) {
-      struck = true;
-      return rebuildIfStruck();
-    }
-    lost.forEach(this::replace);
-    return false;
+    // A request that is committed only now can still create a partition on a lost machine.
+    struck = !lost.stream().allMatch(this::replace);
+    return rebuildIfStruck();
   }
 
-  private void replace(Machine machine) {
+  /** Returns false if a partition has no majority, so that the machine cannot be replaced. */
+  private boolean replace(Machine machine) {
+    if (!Quorums.awaitWorking(site)) {
+      return false;
+    }
     if (successors.containsKey(machine)) {
       Quorums.awaitReplacement(site, machine, successors.get(machine));
     }
     for (int left = REPLACEMENT_ATTEMPTS; left > 0 && Quorums.isMember(site, machine); left--) {
+      if (!Quorums.awaitWorking(site)) {
+        return false;
+      }
       Machine successor = NodeCall.join(site, machine);
       Quorums.awaitReplacement(site, machine, successor);
       if (site.marks(successor).contains(Mark.GONE) && Quorums.isMember(site, machine)) {
@@ -188,6 +192,7 @@ public final class Losses {
       }
       site.world().count("lost node replaced");
     }
+    return true;
   }
 
   /** Does what is left to do when the cluster has come to rest. */

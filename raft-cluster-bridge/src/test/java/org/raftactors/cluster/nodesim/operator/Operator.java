@@ -60,6 +60,7 @@ public final class Operator {
       operator.addCalls();
     }
     if (schedule.shape().nodes() == 1 && operator.random.nextBoolean()) {
+      changes = true;
       operator.growAndWipe();
     }
     Shape shape = changes ? withEarlyRepairs(schedule.shape()) : schedule.shape();
