@@ -191,12 +191,29 @@ public final class RejectCause {
               + " every node with the application. The explanation of the cluster names what is"
               + " missing.");
 
-  /** The client's node has stopped. Another node can serve the request. */
+  /** The client has stopped with its node or actor system. Another process can serve it. */
   public static final RejectCause NODE_STOPPED =
       lasting(
           "node-stopped",
           RejectReason.UNAVAILABLE,
-          "The client's node has stopped. Another node can serve the request.");
+          "The client has stopped with its node or its actor system. Another process can serve"
+              + " the request.");
+
+  /** A client without a replica has not reached any node yet. */
+  public static final RejectCause CLUSTER_NOT_REACHED =
+      passing(
+          "cluster-not-reached",
+          RejectReason.UNAVAILABLE,
+          "No node in raft-actors.remote.nodes has sent the cluster's map to this client yet. The"
+              + " log of RaftRemote says why.");
+
+  /** A client without a replica has stopped, because another cluster has replaced its cluster. */
+  public static final RejectCause OTHER_CLUSTER =
+      lasting(
+          "other-cluster",
+          RejectReason.UNAVAILABLE,
+          "Another cluster has taken the place of this client's cluster. Restart the process to"
+              + " use the other cluster.");
 
   /** No replica of the partition was reached before the deadline. */
   public static final RejectCause NO_ANSWER =

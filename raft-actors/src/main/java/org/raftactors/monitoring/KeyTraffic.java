@@ -45,6 +45,9 @@ public final class KeyTraffic implements Extension {
   /** The most requests that a node samples in one window, from which it estimates the load. */
   static final int KEPT = 8_192;
 
+  /** The most requests that count for one report of another process, which bounds its cost. */
+  private static final long MOST_REPORTED = 1 << 22;
+
   private static final int WIDEST_STRIDE = 64;
   private static final Id ID = new Id();
 
@@ -75,11 +78,31 @@ public final class KeyTraffic implements Extension {
     Window window = open;
 
     if ((random.nextInt() & (window.stride() - 1)) == 0) {
-      long before = window.offered().getAndIncrement();
-      long slot = before < KEPT ? before : random.nextLong(before + 1);
-      if (slot < KEPT) {
-        window.positions().lazySet((int) slot, position);
-      }
+      offer(window, position);
+    }
+  }
+
+  /**
+   * Notes the requests of a client in another process.
+   *
+   * @param requests their number
+   * @param positions a uniform sample of the positions of their keys
+   */
+  public void sawElsewhere(long requests, List<Long> positions) {
+    Window window = open;
+    // The random addend rounds without a bias, so that quiet clients count too.
+    long offers =
+        (Math.min(requests, MOST_REPORTED) + random.nextInt(window.stride())) / window.stride();
+    for (long i = 0; i < offers && !positions.isEmpty(); i++) {
+      offer(window, positions.get(random.nextInt(positions.size())));
+    }
+  }
+
+  private void offer(Window window, long position) {
+    long before = window.offered().getAndIncrement();
+    long slot = before < KEPT ? before : random.nextLong(before + 1);
+    if (slot < KEPT) {
+      window.positions().lazySet((int) slot, position);
     }
   }
 

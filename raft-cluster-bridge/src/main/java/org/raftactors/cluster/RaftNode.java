@@ -27,6 +27,7 @@ import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.moves.ReportPolls;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
@@ -135,6 +136,7 @@ public final class RaftNode implements Extension {
 
     @Override
     public RaftNode createExtension(ActorSystem<?> system) {
+      RemoteSettings.requireNode(system.settings().config()); // not a reason to end the actor system
       try {
         return new RaftNode(system);
       } catch (RuntimeException e) {
@@ -196,7 +198,8 @@ public final class RaftNode implements Extension {
    * @param system configured under {@code raft-actors.node}
    * @return the node, not started by this
    * @throws IllegalArgumentException naming the key, its value and the rule, if a setting is wrong;
-   *     the actor system is shut down then
+   *     the actor system is shut down then, unless it has neither a node id nor initial nodes; such
+   *     a process uses {@link RaftRemote}
    */
   public static RaftNode get(ActorSystem<?> system) {
     return system.registerExtension(Id.INSTANCE);

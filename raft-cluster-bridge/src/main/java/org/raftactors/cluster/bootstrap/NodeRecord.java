@@ -57,6 +57,11 @@ public record NodeRecord(
    * name no cluster, so those from the cluster before a recovery must find no actor.
    */
   public String nameSuffix() {
-    return wasRecovered() ? "-" + clusterId : "";
+    return wasRecovered() ? nameSuffixOfRecovered(clusterId) : "";
+  }
+
+  /** Returns the {@link #nameSuffix} of a cluster that a recovery has made. */
+  public static String nameSuffixOfRecovered(String clusterId) {
+    return "-" + clusterId;
   }
 }

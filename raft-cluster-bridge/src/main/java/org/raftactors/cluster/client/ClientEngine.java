@@ -51,6 +51,7 @@ public final class ClientEngine {
   private final Set<HostedSender> senders;
 
   private volatile boolean closed;
+  private volatile RejectCause closedFor = RejectCause.NODE_STOPPED;
 
   /**
    * Makes a client.
@@ -291,6 +292,12 @@ public final class ClientEngine {
     reads.forEach(ClientEngine::abandon);
   }
 
+  /** Closes this client, and rejects later requests with another cause than a stopped node. */
+  public void close(RejectCause cause) {
+    closedFor = cause;
+    close();
+  }
+
   private static void abandon(PendingRead read) {
     read.answer.complete(Rejections.NODE_STOPPED.asReadResult());
   }
@@ -305,7 +312,7 @@ public final class ClientEngine {
   private @Nullable Rejection admit(PartitionId owner, int bytes, RejectCause tooLarge) {
     Rejection refusal = null;
     if (closed) {
-      refusal = Rejections.NODE_STOPPED;
+      refusal = Rejections.of(closedFor);
     } else if (bytes > environment.maxRequestBytes()) {
       refusal = Rejections.tooLarge(tooLarge, bytes, environment.maxRequestBytes());
     } else if (environment.large().exceedsFrame(bytes)) {

@@ -37,6 +37,13 @@ final class Rejections {
     return routes.isStarted() ? PARTITION_REMOVED : of(routes.whyNotStarted());
   }
 
+  /** Tells whether a cause says that the client did not know its cluster or application yet. */
+  static boolean isBeforeStart(RejectCause cause) {
+    return cause.equals(RejectCause.NODE_NOT_STARTED)
+        || cause.equals(RejectCause.CLUSTER_NOT_REACHED)
+        || cause.equals(RejectCause.APPLICATION_MISSING);
+  }
+
   /** Rejects a command or query for its size. */
   static Rejected<byte[]> tooLarge(RejectCause cause, int bytes, int maxBytes) {
     String detail =
@@ -63,8 +70,7 @@ final class Rejections {
     String format = "a request is rejected as {} ({}): {}";
     boolean isMistake =
         cause.retryCanHelp()
-            ? cause.equals(RejectCause.NODE_NOT_STARTED)
-                || cause.equals(RejectCause.APPLICATION_MISSING)
+            ? isBeforeStart(cause)
             : !cause.equals(RejectCause.NODE_STOPPED);
     if (isMistake) {
       log.about(cause).warn(format, rejection.reason(), cause, rejection.detail());

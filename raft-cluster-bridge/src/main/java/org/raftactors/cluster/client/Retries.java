@@ -27,8 +27,7 @@ final class Retries {
    */
   static <T extends Rejection> T toReport(T earlier, T later) {
     return later.cause().equals(RejectCause.NO_ANSWER)
-            && !earlier.cause().equals(RejectCause.NODE_NOT_STARTED)
-            && !earlier.cause().equals(RejectCause.APPLICATION_MISSING)
+            && !Rejections.isBeforeStart(earlier.cause())
         ? earlier
         : later;
   }

@@ -183,6 +183,12 @@ public final class Addresses {
     member = new Member(self, cluster);
   }
 
+  /** Returns the {@linkplain NodeRecord#lineage lineage} of this node's cluster, if it has one. */
+  List<String> lineage() {
+    Member own = member;
+    return own == null ? List.of() : own.cluster().lineage();
+  }
+
   /** A replica on another node. */
   public ActorRef<RaftPartition.Command> replica(
       MappedNode node, MappedPartition partition, ReplicaId replica) {

@@ -21,7 +21,7 @@ import org.raftactors.cluster.NodeId;
  * reference. The name lasts as long as the actor system. {@code OtherClusterTest} fails if a
  * version of Pekko resolves it differently.
  */
-final class ClusterPath {
+public final class ClusterPath {
 
   private ClusterPath() {}
 
@@ -36,7 +36,7 @@ final class ClusterPath {
   }
 
   /** Returns the path that stands for {@code /system} on one node of one cluster. */
-  static String of(String cluster, NodeId node) {
+  public static String of(String cluster, NodeId node) {
     return "/temp/" + name(cluster, node);
   }
 

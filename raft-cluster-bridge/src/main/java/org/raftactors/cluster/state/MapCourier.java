@@ -1,7 +1,9 @@
 package org.raftactors.cluster.state;
 
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -9,7 +11,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.state.MapMessage.Part;
 import org.raftactors.cluster.state.MapMessage.Request;
 import org.raftactors.cluster.system.ClusterMap;
@@ -18,8 +19,9 @@ import org.raftactors.cluster.system.SystemMachine;
 
 /**
  * Fetches the map for this node's clients while its replica of the system partition lags, and hands
- * the node's own map to others. Only committed maps travel, and only requests are routed by them.
- * Nothing is durable.
+ * the node's own map to other nodes and to clients without a replica. Only committed maps travel,
+ * and only requests are routed by them. Nothing is durable, and nothing is kept about those who
+ * ask.
  */
 public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
@@ -32,35 +34,31 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
   /** Repetitions of one request, after which another node is asked. */
   private static final int MOST_REPETITIONS = 6;
 
+  /** Versions that stay on offer, so that a quick client does not end a slow client's transfer. */
+  private static final int MOST_OFFERS = 3;
+
   /** Messages that the courier understands. */
   public interface Command {}
 
   /** Asks a node for its map, or repeats the last request of a transfer that is under way. */
   public record Fetch(MappedNode from) implements Command {}
 
-  private record Transfer(ActorRef<Request> lender, long version, ByteArrayOutputStream received) {
-
-    boolean goesOnWith(Part part) {
-      return part.lender().equals(lender)
-          && part.version() == version
-          && part.offset() == received.size();
-    }
-  }
-
   private final NodeState state;
   private final Addresses addresses;
-  private @Nullable Transfer transfer;
-  private int repetitions;
+  private final ActorRef<MapMessage> self;
+  private final MapTransfer transfer;
+  private final ClientDesk desk;
 
-  /** The map that was asked for last, encoded. */
-  private byte[] offered = new byte[0];
-
-  private long offeredVersion = -1;
+  /** The maps that were asked for last, encoded, by version. */
+  private final NavigableMap<Long, byte[]> offers = new TreeMap<>();
 
   private MapCourier(ActorContext<Command> context, NodeState state, Addresses addresses) {
     super(context);
     this.state = state;
     this.addresses = addresses;
+    this.self = context.getSelf().narrow();
+    this.transfer = new MapTransfer(self, MOST_REPETITIONS);
+    this.desk = new ClientDesk(context.getSystem(), state, addresses, self);
   }
 
   public static Behavior<Command> create(NodeState state, Addresses addresses) {
@@ -75,81 +73,74 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
         .onMessage(Fetch.class, this::onFetch)
         .onMessage(Request.class, this::onRequest)
         .onMessage(Part.class, this::onPart)
+        .onMessage(MapMessage.Raise.class, raise -> after(() -> desk.raise(raise)))
+        .onMessage(MapMessage.Load.class, load -> after(() -> desk.count(load)))
         .build();
   }
 
+  private Behavior<Command> after(Runnable action) {
+    action.run();
+    return this;
+  }
+
   private Behavior<Command> onFetch(Fetch order) {
-    Transfer open = transfer;
-    if (open != null
-        && open.version() > state.routingMap().version()
-        && ++repetitions <= MOST_REPETITIONS) {
-      askForMore(open);
-    } else {
-      transfer = null;
-      ActorRef<Request> courier = addresses.service(order.from(), Addresses.NODE + "/" + NAME);
-      ask(courier, state.routingMap().version(), 0);
+    long known = state.routingMap().version();
+    if (!transfer.retry(state.clusterId(), known)) {
+      addresses
+          .<Request>service(order.from(), Addresses.NODE + "/" + NAME)
+          .tell(new Request(state.clusterId(), known, 0, self));
     }
     return this;
   }
 
-  private void askForMore(Transfer open) {
-    ask(open.lender(), open.version(), open.received().size());
-  }
-
-  private void ask(ActorRef<Request> lender, long version, int offset) {
-    lender.tell(new Request(state.clusterId(), version, offset, getContext().getSelf().narrow()));
-  }
-
-  /** Keeps the offered map while it is of use to the sender: others may be fetching it. */
   private Behavior<Command> onRequest(Request request) {
-    if (!request.cluster().equals(state.clusterId())) {
-      return this;
+    if (request.cluster().isEmpty()) {
+      request.replyTo().tell(desk.introduction());
+    } else if (request.cluster().equals(state.clusterId())) {
+      int from = request.offset();
+      long version = from == 0 ? offerAfter(request.version()) : request.version();
+      byte[] whole = offers.get(version);
+      if (whole != null && from >= 0 && from < whole.length) {
+        byte[] bytes = Arrays.copyOfRange(whole, from, Math.min(whole.length, from + PART_BYTES));
+        request.replyTo().tell(new Part(version, from, whole.length, bytes, self));
+      }
+    }
+    return this;
+  }
+
+  /**
+   * Returns the version to send, or -1 if this node has no newer map. The last offer is used while
+   * it is of use to the sender, since encoding a large map takes time.
+   */
+  private long offerAfter(long known) {
+    Map.Entry<Long, byte[]> last = offers.lastEntry();
+    if (last != null && last.getKey() > known) {
+      return last.getKey();
     }
     ClusterMap newest = state.decided();
-    long known = Math.max(0, request.version());
-    int from = request.offset();
-    if (from == 0 && offeredVersion <= known && newest.version() > known) {
-      offered = SystemMachine.STATE.encode(newest);
-      offeredVersion = newest.version();
+    if (newest.version() <= Math.max(-1, known)) {
+      return -1;
     }
-    boolean isWanted = from == 0 ? offeredVersion > known : offeredVersion == known;
-    if (isWanted && from >= 0 && from < offered.length) {
-      byte[] bytes = Arrays.copyOfRange(offered, from, Math.min(offered.length, from + PART_BYTES));
-      ActorRef<Request> self = getContext().getSelf().narrow();
-      request.replyTo().tell(new Part(offeredVersion, from, offered.length, bytes, self));
+    offers.put(newest.version(), SystemMachine.STATE.encode(newest));
+    if (offers.size() > MOST_OFFERS) {
+      offers.pollFirstEntry();
     }
-    return this;
+    return newest.version();
   }
 
   private Behavior<Command> onPart(Part part) {
-    if (transfer == null && part.offset() == 0 && part.version() > state.routingMap().version()) {
-      transfer = new Transfer(part.lender(), part.version(), new ByteArrayOutputStream());
-    }
-    Transfer open = transfer;
-    if (open == null || !open.goesOnWith(part)) {
-      return this;
-    }
-    repetitions = 0;
-    open.received().writeBytes(part.bytes());
-    if (open.received().size() < part.size()) {
-      askForMore(open);
-    } else {
-      transfer = null;
-      adopt(open);
-    }
-    return this;
-  }
-
-  private void adopt(Transfer done) {
-    byte[] whole = done.received().toByteArray();
-    if (state.borrow(SystemMachine.STATE.decode(whole, 0, whole.length))) {
+    if (transfer
+        .add(part, state.clusterId(), state.routingMap().version())
+        .filter(state::borrow)
+        .isPresent()) {
       getContext()
           .getLog()
           .info(
               "this node's replica of the system partition lags: its clients go by version {} of"
                   + " the map, from {}",
-              done.version(),
-              done.lender().path().address());
+              part.version(),
+              part.lender().path().address());
     }
+    return this;
   }
 }

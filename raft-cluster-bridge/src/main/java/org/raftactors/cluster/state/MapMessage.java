@@ -1,19 +1,26 @@
 package org.raftactors.cluster.state;
 
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages by which one node fetches the cluster's map from another, a part at a time. */
-public sealed interface MapMessage extends MapCourier.Command {
+/**
+ * Messages by which a node, or a client without a replica, fetches the cluster's map from a node, a
+ * part at a time. Release 0.2.0 reads only {@link Request} and {@link Part}, so a client sends the
+ * other messages only to nodes that have sent it an {@link Introduction}.
+ */
+public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppression {
 
   /**
    * Asks for a part. A node without such a map stays silent.
    *
-   * @param cluster id of the sender's cluster
+   * @param cluster id of the sender's cluster; empty to ask for an {@link Introduction} instead
    * @param version for the first part, the one that the sender goes by; later, that of the first
    *     part
    * @param offset bytes that the sender has
    */
-  record Request(String cluster, long version, int offset, ActorRef<Part> replyTo)
+  record Request(String cluster, long version, int offset, ActorRef<MapMessage> replyTo)
       implements MapMessage {}
 
   /**
@@ -23,6 +30,60 @@ public sealed interface MapMessage extends MapCourier.Command {
    * @param lender has the other parts
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-  record Part(long version, int offset, int size, byte[] bytes, ActorRef<Request> lender)
+  record Part(long version, int offset, int size, byte[] bytes, ActorRef<MapMessage> lender)
       implements MapMessage {}
+
+  /**
+   * What a node tells a client about itself and its cluster.
+   *
+   * @param lineage the ids of the clusters that recoveries have replaced, and last the id of the
+   *     node's cluster; empty while the node has not started
+   * @param version the version of the map that the node can send
+   * @param detours the nodes that cannot be reached by the map alone
+   * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
+   * @param maxEntryBytes the largest command that the node accepts
+   * @param courier the sender
+   */
+  record Introduction(
+      String node,
+      List<String> lineage,
+      long version,
+      List<Detour> detours,
+      Optional<String> refusalOfParts,
+      long maxEntryBytes,
+      ActorRef<MapMessage> courier)
+      implements MapMessage {}
+
+  /**
+   * A node that was heard just now at another address than the map has, or that runs an earlier
+   * release.
+   *
+   * @param plain true if the node has no {@link ClusterPath}
+   */
+  record Detour(String node, String host, int port, boolean plain) {}
+
+  /**
+   * Asks a node to raise the cluster's format level as it would for a client of its own.
+   *
+   * @param owners true for request ids and timers, and false for the other hosted requests
+   */
+  record Raise(String cluster, boolean owners, ActorRef<MapMessage> replyTo)
+      implements MapMessage {}
+
+  /**
+   * The answer to a {@link Raise}.
+   *
+   * @param open true if the node's own clients would send such requests now, without naming their
+   *     keys; otherwise the client waits for a map with a higher level
+   * @param refusal names the nodes that stand in the way
+   */
+  record Permission(boolean owners, boolean open, Optional<String> refusal) implements MapMessage {}
+
+  /**
+   * A sample of a client's requests, which counts for automatic splits and merges.
+   *
+   * @param requests the number of requests since the last sample
+   * @param positions the positions of the keys of some of them
+   */
+  record Load(String cluster, long requests, List<Long> positions) implements MapMessage {}
 }

@@ -14,7 +14,6 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ThrottledLog;
@@ -91,23 +90,15 @@ public final class NodeRoutes implements Routes {
 
   @Override
   public Optional<RejectCause> refusalOfParts() {
-    ClusterMap map = map();
-    if (!state.isMapped() || map.level() > 0) {
-      return Optional.empty();
-    }
     Releases releases = state.releases();
-    for (MappedNode node : map.nodes()) {
-      if (node.standing() != NodeStanding.GONE && releases.level(node) == 0) {
-        boolean known = releases.isFirstRelease(node.id());
-        LOG.warn(
-            "a request that exceeds a frame of remoting is rejected: node {} {} an older release",
-            node.id(),
-            known ? "runs" : "is silent, and may run");
-        return Optional.of(
-            known ? RejectCause.TOO_LARGE_FOR_OLDER_RELEASE : RejectCause.LEVEL_NOT_RAISED);
-      }
-    }
-    return Optional.empty();
+    Optional<MappedNode> older = state.isMapped() ? releases.withoutParts(map()) : Optional.empty();
+    older.ifPresent(
+        node ->
+            LOG.warn(
+                "a request that exceeds a frame of remoting is rejected: node {} {} an older release",
+                node.id(),
+                releases.isFirstRelease(node.id()) ? "runs" : "is silent, and may run"));
+    return older.map(releases::refusalOfParts);
   }
 
   /** A replica that only the map of another node names has not been started. */

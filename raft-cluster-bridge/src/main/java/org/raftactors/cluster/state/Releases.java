@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -85,6 +86,22 @@ public final class Releases {
   private static Stream<MappedNode> withoutLevel(ClusterMap map) {
     return map.nodes().stream()
         .filter(node -> node.standing() != NodeStanding.GONE && node.level() == 0);
+  }
+
+  /** Returns a node that may be unable to take a request in parts, as release 0.1.0 is. */
+  Optional<MappedNode> withoutParts(ClusterMap map) {
+    return map.level() > 0
+        ? Optional.empty()
+        : map.nodes().stream()
+            .filter(node -> node.standing() != NodeStanding.GONE && level(node) == 0)
+            .findFirst();
+  }
+
+  /** Returns the cause for which requests in parts are rejected because of such a node. */
+  RejectCause refusalOfParts(MappedNode node) {
+    return isFirstRelease(node.id())
+        ? RejectCause.TOO_LARGE_FOR_OLDER_RELEASE
+        : RejectCause.LEVEL_NOT_RAISED;
   }
 
   /** The gate that hosted entries pass once all releases know them. */

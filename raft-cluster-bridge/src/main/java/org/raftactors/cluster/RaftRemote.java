@@ -1,0 +1,215 @@
+package org.raftactors.cluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.Codecs;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftStreams;
+import org.raftactors.cluster.node.RemotePreconditions;
+import org.raftactors.cluster.partitions.PartitionViews;
+import org.raftactors.cluster.remote.RemoteCluster;
+import org.raftactors.cluster.settings.RemoteSettings;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.settings.SettingNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Clients and streams for a process that holds no replica. Such a process needs no disk and no node
+ * id, the cluster does not record it, and it may start and stop at any time. This is an extension
+ * of the actor system, configured under {@code raft-actors.remote}. The process includes {@code
+ * raft-remote.conf} or {@code raft-remote-tls.conf}.
+ *
+ * <p>The actor system needs remoting and the same name as those of the nodes. It may be a member of
+ * a Pekko cluster, but need not be. The nodes must be able to connect to its address.
+ *
+ * <p>The extension asks the configured nodes for the cluster's map, and then follows moves, splits,
+ * merges and changes of the nodes. Requests go directly to the replicas. Those that are made before
+ * a node has answered wait until their deadlines, and are then rejected with the cause {@code
+ * cluster-not-reached}. The clients stop in the last phases of Pekko's coordinated shutdown, so
+ * entities and servers can still write while they stop.
+ *
+ * <p>A process uses only one cluster, which is the first that answers or the configured one. If a
+ * restore or a recovery has replaced that cluster, all clients stop for good: see {@link
+ * #whenReplaced}. Thread-safe.
+ */
+public final class RaftRemote implements Extension {
+
+  /** Reason of a shutdown: another cluster has taken the place of this process's cluster. */
+  public static final class OtherCluster implements CoordinatedShutdown.Reason {
+    private final String text;
+
+    OtherCluster(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  private static final class Id extends ExtensionId<RaftRemote> {
+    private static final Id INSTANCE = new Id();
+
+    @Override
+    public RaftRemote createExtension(ActorSystem<?> system) {
+      return new RaftRemote(system);
+    }
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(RaftRemote.class);
+
+  private final ActorSystem<?> system;
+  private final RemoteSettings settings;
+  private final RemoteCluster cluster;
+  private final ClientHost host;
+
+  private RaftRemote(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    this.system = system;
+    RemotePreconditions.check(system);
+    this.settings = ProcessEnvironment.of(system).call(() -> RemoteSettings.read(config));
+    SettingNames.warn(config);
+    this.cluster = new RemoteCluster(system, settings);
+    this.host = new RemoteHost(cluster, settings.client().deadline());
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            "raft-remote-stop",
+            () -> {
+              cluster.close();
+              return CompletableFuture.completedStage(Done.getInstance());
+            });
+    system.classicSystem().registerOnTermination((Runnable) cluster::close);
+    var unused = cluster.replaced().thenAccept(this::onReplaced);
+  }
+
+  private void onReplaced(String reason) {
+    LOG.error(
+        "all Raft clients of this process have stopped: {}. Restart the process to use the other"
+            + " cluster{}",
+        reason,
+        settings.clusterId().isEmpty() ? "" : ", after changing raft-actors.remote.cluster-id");
+    if (settings.shutDownAtOtherCluster()) {
+      var unused = CoordinatedShutdown.get(system).runAll(new OtherCluster(reason));
+    }
+  }
+
+  /**
+   * Returns the extension of an actor system. The first call begins to look for the cluster, and
+   * does not wait for it.
+   *
+   * @param system configured under {@code raft-actors.remote}
+   * @return always the same
+   * @throws IllegalArgumentException naming the key, its value and the rule, if a setting is wrong;
+   *     the actor system keeps running
+   */
+  public static RaftRemote get(ActorSystem<?> system) {
+    return system.registerExtension(Id.INSTANCE);
+  }
+
+  /**
+   * Returns the settings of {@code raft-remote.conf}.
+   *
+   * @return a fallback for the application's own configuration
+   */
+  public static Config defaults() {
+    return ConfigFactory.parseResources(RaftRemote.class.getClassLoader(), "raft-remote.conf");
+  }
+
+  /**
+   * Makes a client for the application that owns the cluster's key ranges. Make one and keep it,
+   * because order is kept within a client. It uses the settings of {@code raft-actors.node.client}.
+   *
+   * @param codecs those of the application that the nodes were started with
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a client that can be used at once; call {@link #partitions} before naming a partition
+   */
+  public <C, Q, R> RaftClient<C, Q, R> client(Codecs<C, Q, R> codecs) {
+    return new RaftClient<>(host, cluster.newEngine(), codecs);
+  }
+
+  /**
+   * Returns the streams of applied commands.
+   *
+   * @param codecs those of the application that the nodes were started with
+   * @param <C> commands
+   * @return streams that wait for the cluster, and fail after the clients have stopped
+   */
+  public <C> RaftStreams<C> streams(Codecs<C, ?, ?> codecs) {
+    return RaftStreams.of(codecs.command(), host::feeds);
+  }
+
+  /**
+   * Lists the partitions with their ranges, names and generations. The list includes every change
+   * that the cluster decided before this call, and the clients know these partitions afterwards. So
+   * this call also waits until the cluster has been reached.
+   *
+   * @param within longest wait for the cluster's answer: more than zero; a day at most counts
+   * @return the ranges by position, and then the partitions with names by id; fails with a {@link
+   *     java.util.concurrent.TimeoutException} if no node answers or the system partition has no
+   *     majority, and with an {@link IllegalStateException} after the clients have stopped
+   */
+  public CompletionStage<List<ClusterPartition>> partitions(Duration within) {
+    return cluster.latest(RaftClient.checked(within)).thenApply(PartitionViews::all);
+  }
+
+  /**
+   * Lists the partitions as this process knows them now, without asking the cluster. While a node
+   * answers, the list lags by about {@code raft-actors.remote.probe-interval}.
+   *
+   * @return in the order of {@link #partitions}; empty until the cluster has been reached
+   */
+  public List<ClusterPartition> knownPartitions() {
+    return cluster.routes().isStarted() ? PartitionViews.all(host.map()) : List.of();
+  }
+
+  /**
+   * Returns the partition of a key, as this process knows the ranges now.
+   *
+   * @param key any text
+   * @return empty until the cluster has been reached
+   */
+  public Optional<PartitionId> partitionFor(String key) {
+    return cluster.routes().isStarted()
+        ? Optional.of(host.map().partitions().at(host.keys().position(key)).id())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the id of the cluster that this process uses.
+   *
+   * @return empty until the cluster has been reached
+   */
+  public Optional<String> clusterId() {
+    return cluster.routes().isStarted()
+        ? Optional.of(cluster.routes().clusterId())
+        : Optional.empty();
+  }
+
+  /**
+   * Tells when another cluster has taken the place of this process's cluster, as after a restore or
+   * a recovery. The new cluster may lack writes that this process has seen acknowledged, so the
+   * clients do not go on with it: they reject all requests with the cause {@code other-cluster}.
+   * With {@code raft-actors.remote.shut-down-at-other-cluster}, the actor system is also shut down,
+   * for the reason {@link OtherCluster}.
+   *
+   * @return completes with a sentence that names both clusters; never fails
+   */
+  public CompletionStage<String> whenReplaced() {
+    return cluster.replaced().thenApplyAsync(reason -> reason, system.executionContext());
+  }
+}

@@ -1,0 +1,45 @@
+package org.raftactors.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.remote.RemoteCluster;
+import org.raftactors.cluster.system.ClusterMap;
+
+/** A process without replicas as the host of clients and streams. */
+record RemoteHost(RemoteCluster cluster, Duration deadline) implements ClientHost {
+
+  @Override
+  public ClusterMap map() {
+    return cluster.routes().map();
+  }
+
+  @Override
+  public KeySpace keys() {
+    return new KeySpace(map().initialPartitions());
+  }
+
+  @Override
+  public IllegalArgumentException noSuchPartition(PartitionId partition) {
+    return cluster.noSuchPartition(partition);
+  }
+
+  @Override
+  public HostedGate gate() {
+    return cluster.gate();
+  }
+
+  @Override
+  public HostedGate gateForOwners() {
+    return cluster.gateForOwners();
+  }
+
+  @Override
+  public List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition) {
+    return cluster.feeds(partition);
+  }
+}

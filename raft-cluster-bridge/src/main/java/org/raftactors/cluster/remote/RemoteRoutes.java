@@ -1,0 +1,199 @@
+package org.raftactors.cluster.remote;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.RejectCause;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.remote.Contacts.Place;
+import org.raftactors.cluster.remote.Contacts.Way;
+import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.ClusterPath;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.security.NodeDirectory;
+
+/**
+ * The ways from a process without replicas to the replicas of a cluster. The {@link Prober} writes,
+ * and any thread may read.
+ *
+ * <p>References lead along the {@link ClusterPath} of their node, so a request never reaches a
+ * replica of another cluster, whoever has the node's address by now.
+ */
+public final class RemoteRoutes implements Routes, NodeDirectory {
+
+  /** The version of the map that stands in until a node has sent the cluster's map. */
+  private static final long PROVISIONAL = -1;
+
+  /** A map and the ways to its nodes, with the references that were made from both. */
+  private record View(
+      String cluster,
+      boolean recovered,
+      ClusterMap map,
+      Map<NodeId, Way> ways,
+      Map<PartitionId, Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>>> references) {}
+
+  private final ActorSystem<?> system;
+  private final Roster configured;
+  private volatile View view;
+  private volatile Optional<RejectCause> refusalOfParts = Optional.empty();
+
+  /** Begins without routes. */
+  public RemoteRoutes(ActorSystem<?> system, Roster configured) {
+    this.system = system;
+    this.configured = configured;
+    Map<String, String> stores = new HashMap<>();
+    configured.ids().forEach(id -> stores.put(id, ""));
+    ClusterMap map = ClusterMap.initial(new NodeRecord("", 1, stores, ""), configured);
+    this.view = new View("", false, map.withVersion(PROVISIONAL), Map.of(), Map.of());
+  }
+
+  /** Uses a map from now on, and the ways to its nodes that are known at present. */
+  @SuppressWarnings("ReferenceEquality") // comparing two large maps would take long
+  void follow(ClusterMap map, Contacts contacts) {
+    Map<NodeId, Way> ways = new HashMap<>(contacts.ways(map));
+    if (map != view.map() || !ways.equals(view.ways())) {
+      view =
+          new View(
+              contacts.cluster(), contacts.wasRecovered(), map, ways, new ConcurrentHashMap<>());
+    }
+  }
+
+  void refuseParts(Optional<RejectCause> cause) {
+    refusalOfParts = cause;
+  }
+
+  /** Returns the id of the cluster, which is known once {@link #isStarted} is true. */
+  public String clusterId() {
+    return view.cluster();
+  }
+
+  @Override
+  public ClusterMap map() {
+    return view.map();
+  }
+
+  @Override
+  public boolean isStarted() {
+    return view.map().version() > PROVISIONAL;
+  }
+
+  @Override
+  public RejectCause whyNotStarted() {
+    return RejectCause.CLUSTER_NOT_REACHED;
+  }
+
+  @Override
+  public boolean isHere(MappedPartition partition) {
+    return false;
+  }
+
+  @Override
+  public Optional<RejectCause> refusalOfParts() {
+    return map().level() > 0 ? Optional.empty() : refusalOfParts;
+  }
+
+  /** Called for each proposal, so it allocates nothing. */
+  @Override
+  public ReplicaId nearest(MappedPartition partition) {
+    MappedReplica best = partition.replicas().get(0);
+    int lowest = Integer.MAX_VALUE;
+    for (MappedReplica replica : partition.replicas()) {
+      int rank = rank(replica);
+      if (rank < lowest) {
+        best = replica;
+        lowest = rank;
+      }
+    }
+    return best.id();
+  }
+
+  /** Of two replicas, the replica with the lower rank is asked first. */
+  int rank(MappedReplica replica) {
+    Way way = view.ways().get(replica.node());
+    // Among nodes that answer equally well, a replica that is about to leave comes last.
+    return way == null
+        ? Integer.MAX_VALUE
+        : way.rank() | (replica.role() == ReplicaRole.LEAVING ? 0xFFFF : 0);
+  }
+
+  @Override
+  public Optional<ActorRef<RaftPartition.Command>> replica(
+      PartitionId partition, ReplicaId replica) {
+    View now = view;
+    MappedPartition mapped = now.map().partition(partition);
+    if (now.map().version() == PROVISIONAL || mapped == null) {
+      return Optional.empty();
+    }
+    var known = now.references().get(partition);
+    if (known == null) {
+      known = references(now, mapped);
+      now.references().put(partition, known);
+    }
+    return known.getOrDefault(replica, Optional.empty());
+  }
+
+  private Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> references(
+      View now, MappedPartition partition) {
+    Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> references = new HashMap<>();
+    String suffix = now.recovered() ? NodeRecord.nameSuffixOfRecovered(now.cluster()) : "";
+    for (MappedReplica replica : partition.replicas()) {
+      Way way = now.ways().get(replica.node());
+      if (way != null) {
+        String root = way.plain() ? "/system" : ClusterPath.of(now.cluster(), replica.node());
+        String name = Addresses.name(partition, replica.id()) + suffix;
+        references.put(
+            replica.id(),
+            Optional.of(resolve(way.place(), root + "/" + Addresses.NODE + "/" + name)));
+      }
+    }
+    return references;
+  }
+
+  <T> ActorRef<T> resolve(Place place, String path) {
+    return ActorRefResolver.get(system).resolveActorRef(address(place) + path);
+  }
+
+  Address address(Place place) {
+    return new Address(system.address().protocol(), system.name(), place.host(), place.port());
+  }
+
+  /** With TLS, the certificate at an address must name one of these nodes. */
+  @Override
+  public Set<String> nodesAt(String host, int port) {
+    View now = view;
+    return Stream.of(
+            configured.nodes().stream().map(node -> Map.entry(node.id(), Place.of(node))),
+            now.map().nodes().stream()
+                .map(node -> Map.entry(node.id(), new Place(node.host(), node.port()))),
+            now.ways().entrySet().stream()
+                .map(way -> Map.entry(way.getKey(), way.getValue().place())))
+        .flatMap(places -> places)
+        .filter(at -> at.getValue().port() == port && at.getValue().host().equalsIgnoreCase(host))
+        .map(at -> at.getKey().value())
+        .collect(Collectors.toSet());
+  }
+
+  /** A client has no replication links, whose messages are checked with this method. */
+  @Override
+  public @Nullable String nodeOf(long group, ReplicaId replica) {
+    return null;
+  }
+}

@@ -1,0 +1,89 @@
+package org.raftactors.cluster.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.RejectCause;
+import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.state.MapMessage.Detour;
+import org.raftactors.cluster.state.MapMessage.Introduction;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.monitoring.KeyTraffic;
+
+/**
+ * A node's answers to clients without a replica. It keeps nothing about a client, so clients can
+ * come and go. It belongs to the {@link MapCourier}.
+ */
+final class ClientDesk {
+  private final NodeState state;
+  private final Addresses addresses;
+  private final ActorRef<MapMessage> courier;
+  private final KeyTraffic traffic;
+  private final long maxEntryBytes;
+
+  ClientDesk(
+      ActorSystem<?> system, NodeState state, Addresses addresses, ActorRef<MapMessage> courier) {
+    this.state = state;
+    this.addresses = addresses;
+    this.courier = courier;
+    this.traffic = KeyTraffic.get(system);
+    this.maxEntryBytes =
+        system.settings().config().getBytes("raft-actors.partition.max-entry-bytes");
+  }
+
+  /** Names the cluster only after the start, since the node's first map may be a guess before. */
+  Introduction introduction() {
+    boolean serves =
+        state.started().isDone()
+            && !state.started().isCompletedExceptionally()
+            && !state.refused().isDone();
+    ClusterMap map = state.decided();
+    Releases releases = state.releases();
+    return new Introduction(
+        state.presence().self().value(),
+        serves ? addresses.lineage() : List.of(),
+        map.version(),
+        detours(map),
+        releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
+        maxEntryBytes,
+        courier);
+  }
+
+  private List<Detour> detours(ClusterMap map) {
+    Sightings sightings = addresses.sightings();
+    List<Detour> detours = new ArrayList<>();
+    for (MappedNode node : map.nodes()) {
+      if (sightings.isRecent(node.id())) {
+        RosterNode at = addresses.locate(node);
+        boolean plain = sightings.lacksClusterPath(node.id());
+        if (plain || !at.equals(Addresses.mapped(node))) {
+          detours.add(new Detour(node.id().value(), at.host(), at.port(), plain));
+        }
+      }
+    }
+    return detours;
+  }
+
+  void raise(MapMessage.Raise request) {
+    if (request.cluster().equals(state.clusterId())) {
+      LevelGate levels = state.releases().gate();
+      HostedGate gate = request.owners() ? levels.forOwners() : levels;
+      boolean open = gate.isOpen() && !gate.admitsOwners();
+      request
+          .replyTo()
+          .tell(
+              new MapMessage.Permission(
+                  request.owners(), open, open ? Optional.empty() : gate.ask()));
+    }
+  }
+
+  void count(MapMessage.Load load) {
+    if (load.cluster().equals(state.clusterId())) {
+      traffic.sawElsewhere(load.requests(), load.positions());
+    }
+  }
+}
