@@ -136,7 +136,8 @@ public final class RaftNode implements Extension {
 
     @Override
     public RaftNode createExtension(ActorSystem<?> system) {
-      RemoteSettings.requireNode(system.settings().config()); // not a reason to end the actor system
+      RemoteSettings.requireNode(
+          system.settings().config()); // not a reason to end the actor system
       try {
         return new RaftNode(system);
       } catch (RuntimeException e) {

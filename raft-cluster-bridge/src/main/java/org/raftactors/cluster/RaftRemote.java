@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftStreams;
+import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.remote.RemoteCluster;
@@ -136,10 +137,26 @@ public final class RaftRemote implements Extension {
    * @param <C> commands
    * @param <Q> queries
    * @param <R> results
-   * @return a client that can be used at once; call {@link #partitions} before naming a partition
+   * @return a client that can be used at once; call {@link #partitions(Duration)} before naming a
+   *     partition
    */
   public <C, Q, R> RaftClient<C, Q, R> client(Codecs<C, Q, R> codecs) {
-    return new RaftClient<>(host, cluster.newEngine(), codecs);
+    return new RaftClient<>(host, cluster.newEngine(cluster.routes()), codecs);
+  }
+
+  /**
+   * Makes a client of a named application, with bounds of its own. Make one and keep it.
+   *
+   * @param named the application, of which only the name and the codecs are used
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a client; its requests wait for the creation of the application, up to their deadlines
+   */
+  public <C, Q, R> RaftClient<C, Q, R> client(NamedApplication<C, Q, R> named) {
+    ApplicationRoutes own = new ApplicationRoutes(cluster.routes(), named.name());
+    return new RaftClient<>(
+        new ApplicationHost(host, own), cluster.newEngine(own), named.application().codecs());
   }
 
   /**
@@ -150,7 +167,20 @@ public final class RaftRemote implements Extension {
    * @return streams that wait for the cluster, and fail after the clients have stopped
    */
   public <C> RaftStreams<C> streams(Codecs<C, ?, ?> codecs) {
-    return RaftStreams.of(codecs.command(), host::feeds);
+    return ApplicationHost.streams(host, codecs.command(), Optional.empty());
+  }
+
+  /**
+   * Returns the streams of the applied commands of a named application.
+   *
+   * @param named the application, whose partitions {@link #partitions(NamedApplication, Duration)}
+   *     lists
+   * @param <C> commands
+   * @return streams that wait for the cluster, and fail after the clients have stopped
+   */
+  public <C> RaftStreams<C> streams(NamedApplication<C, ?, ?> named) {
+    return ApplicationHost.streams(
+        host, named.application().codecs().command(), Optional.of(named.name()));
   }
 
   /**
@@ -168,10 +198,24 @@ public final class RaftRemote implements Extension {
   }
 
   /**
+   * Lists the partitions of a named application, as {@link #partitions(Duration)} does.
+   *
+   * @param named any named application
+   * @param within longest wait for the cluster's answer
+   * @return in the order of their indexes; empty until the cluster has created them
+   */
+  public CompletionStage<List<ClusterPartition>> partitions(
+      NamedApplication<?, ?, ?> named, Duration within) {
+    return cluster
+        .latest(RaftClient.checked(within))
+        .thenApply(map -> PartitionViews.all(map, named.name()));
+  }
+
+  /**
    * Lists the partitions as this process knows them now, without asking the cluster. While a node
    * answers, the list lags by about {@code raft-actors.remote.probe-interval}.
    *
-   * @return in the order of {@link #partitions}; empty until the cluster has been reached
+   * @return in the order of {@link #partitions(Duration)}; empty until the cluster has been reached
    */
   public List<ClusterPartition> knownPartitions() {
     return cluster.routes().isStarted() ? PartitionViews.all(host.map()) : List.of();

@@ -35,9 +35,13 @@ class HostedRequestsTest {
   private TestCluster cluster;
   private RaftClient<String, String, String> client;
 
+  Via via() {
+    return Via.NODE;
+  }
+
   @BeforeAll
   void start(@TempDir Path directory) {
-    cluster = new TestCluster(directory, "n1");
+    cluster = new TestCluster(directory, "n1").through(via());
     client = cluster.up("n1", Tally.APPLICATION).client();
     cluster.awaitReady();
   }
@@ -133,7 +137,7 @@ class HostedRequestsTest {
       BackupFile.write(stream, other.resolve("backup"));
     }
     Restore.restore(other.resolve("backup"), other.resolve("r"));
-    try (TestCluster restored = new TestCluster(other, "r")) {
+    try (TestCluster restored = new TestCluster(other, "r").through(via())) {
       TestCluster.Running node = restored.up("r", Tally.APPLICATION);
       await()
           .atMost(LONG)
@@ -145,7 +149,7 @@ class HostedRequestsTest {
 
   @Test
   void expiry_isFinalOnlyForASessionThatDoesNotRenew(@TempDir Path other) {
-    try (TestCluster brief = new TestCluster(other, "b")) {
+    try (TestCluster brief = new TestCluster(other, "b").through(via())) {
       String settings =
           "raft-actors.node.client { suspect-after = 1m, exactly-once.session-time-to-live = 1s }";
       RaftClient<String, String, String> own = brief.up("b", Tally.APPLICATION, settings).client();

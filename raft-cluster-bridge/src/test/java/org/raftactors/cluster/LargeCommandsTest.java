@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
@@ -26,9 +27,10 @@ class LargeCommandsTest {
 
   @TempDir private Path directory;
 
-  @Test
-  void largestCommand_worksFromAnyNodeAndReachesAReplicaWithoutLinks() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+  @ParameterizedTest
+  @EnumSource(names = {"NODE", "REMOTE"})
+  void largestCommand_worksFromAnyNodeAndReachesAReplicaWithoutLinks(Via via) {
+    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3").through(via)) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, CONFIG));
       cluster.awaitReady();
       cluster.awaitIntroduced();

@@ -10,6 +10,29 @@ public final class NodeConfigs {
 
   private NodeConfigs() {}
 
+  /** A process without replicas on any free port. */
+  static Config remote(List<String> roster, String provider) {
+    return ConfigFactory.parseString(
+            """
+            pekko.actor.provider = %s
+            pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+            pekko.remote.artery.advanced.outbound-restart-backoff = 200ms
+            pekko.remote.artery.advanced.shutdown-flush-timeout = 100ms
+            pekko.cluster.jmx.multi-mbeans-in-same-jvm = on
+            pekko.coordinated-shutdown {
+              run-by-jvm-shutdown-hook = off
+              phases.cluster-exiting.timeout = 500ms
+              phases.cluster-exiting-done.timeout = 500ms
+              reason-overrides."org.raftactors.cluster.RaftRemote$OtherCluster".exit-jvm = off
+            }
+            raft-actors.remote { nodes = ["%s"], probe-interval = 200ms }
+            raft-actors.node.client.deadline = 60s
+            """
+                .formatted(provider, String.join("\",\"", roster)))
+        .withFallback(RaftRemote.defaults())
+        .withFallback(ConfigFactory.load());
+  }
+
   /** A node of a roster, with its store below a directory; what comes first wins. */
   public static Config of(String id, List<String> roster, Path directory, String... more) {
     String own =

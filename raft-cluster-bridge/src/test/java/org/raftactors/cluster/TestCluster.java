@@ -3,6 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
@@ -49,6 +52,9 @@ public final class TestCluster implements AutoCloseable {
   final List<String> roster;
   final Path directory;
   private final Map<String, Running> running = new TreeMap<>();
+  private final List<ActorSystem<Void>> remotes = new ArrayList<>();
+  private Via via = Via.NODE;
+  private @Nullable Certificates certificates;
 
   TestCluster(Path directory, String... ids) {
     this(directory, Ports.roster(ids));
@@ -57,6 +63,46 @@ public final class TestCluster implements AutoCloseable {
   TestCluster(Path directory, List<String> roster) {
     this.directory = directory;
     this.roster = roster;
+  }
+
+  /** Chooses where the clients of {@link Running} run. To be called before a node starts. */
+  TestCluster through(Via process) {
+    via = process;
+    certificates = via == Via.REMOTE_TLS ? new Certificates(directory.resolve("tls")) : null;
+    return this;
+  }
+
+  /** Starts the actor system of a client without a replica, which ends with the cluster. */
+  ActorSystem<Void> remote(String... config) {
+    return remote(ConfigFactory.parseString(String.join("\n", config)));
+  }
+
+  private ActorSystem<Void> remote(Config own) {
+    Config config =
+        own.withFallback(tls("raft-remote-tls.conf", "web"))
+            .withFallback(NodeConfigs.remote(roster, via == Via.MEMBER ? "cluster" : "remote"));
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "node-test", config);
+    remotes.add(system);
+    return system;
+  }
+
+  private Config tls(String file, String id) {
+    return certificates == null
+        ? ConfigFactory.empty()
+        : ConfigFactory.parseString(certificates.issue(id))
+            .withFallback(ConfigFactory.parseResources(file).withOnlyPath("pekko.remote"));
+  }
+
+  /** All clients without a replica share a process, which has the first node's client settings. */
+  private RaftRemote remoteBeside(ActorSystem<?> node) {
+    Config settings = node.settings().config();
+    return RaftRemote.get(
+        remotes.isEmpty()
+            ? remote(
+                settings
+                    .withOnlyPath("raft-actors.node.client")
+                    .withFallback(settings.withOnlyPath("raft-actors.partition.max-entry-bytes")))
+            : remotes.get(0));
   }
 
   Running up(String id, String... config) {
@@ -96,12 +142,23 @@ public final class TestCluster implements AutoCloseable {
 
   private ActorSystem<Void> system(String id, String... config) {
     return ActorSystem.create(
-        Behaviors.empty(), "node-test", NodeConfigs.of(id, roster, directory, config));
+        Behaviors.empty(),
+        "node-test",
+        tls("raft-node-tls.conf", id).withFallback(NodeConfigs.of(id, roster, directory, config)));
   }
 
   /** A node whose state machines are not the usual ones. */
   Running up(String id, RaftApplication<String, String, String> application, String... config) {
-    return start(id, system(id, config), application);
+    return up(id, application, List.of(), config);
+  }
+
+  /** A node with named applications. */
+  Running up(
+      String id,
+      RaftApplication<String, String, String> application,
+      List<NamedApplication<?, ?, ?>> named,
+      String... config) {
+    return start(id, system(id, config), application, named);
   }
 
   /** A node with a named application beside the usual one. Its client is that of the named one. */
@@ -114,13 +171,21 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Running start(String id, ActorSystem<Void> system) {
-    return start(id, system, Register.APPLICATION);
+    return start(id, system, Register.APPLICATION, List.of());
   }
 
   private Running start(
-      String id, ActorSystem<Void> system, RaftApplication<String, String, String> application) {
+      String id,
+      ActorSystem<Void> system,
+      RaftApplication<String, String, String> application,
+      List<NamedApplication<?, ?, ?>> named) {
     RaftNode node = RaftNode.get(system);
-    Running up = new Running(system, node, node.start(application), node.client(application));
+    CompletionStage<Started> started = node.start(application, named);
+    RaftClient<String, String, String> client =
+        via == Via.NODE
+            ? node.client(application)
+            : remoteBeside(system).client(application.codecs());
+    Running up = new Running(system, node, started, client);
     running.put(id, up);
     return up;
   }
@@ -265,6 +330,7 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    remotes.forEach(each -> ActorTestKit.shutdown(each, LONG));
     running.values().forEach(each -> each.system().terminate());
     running.values().forEach(each -> ActorTestKit.shutdown(each.system(), LONG));
     running.clear();

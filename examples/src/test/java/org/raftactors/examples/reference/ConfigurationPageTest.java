@@ -65,6 +65,7 @@ class ConfigurationPageTest {
               "Clients",
               "See [requests](requests.md) and [sessions](sessions.md).",
               "node\\.client"),
+          new Job("Clients without a replica", "See [clients](clients.md).", "remote\\."),
           new Job(
               "Elections and reads",
               "See [leaders](leaders.md) and [reads](reads.md).",
@@ -151,6 +152,15 @@ class ConfigurationPageTest {
         "raft-guest-tls.conf",
         "What raft-guest-tls.conf sets",
         "With TLS, every member includes this file instead. It includes `raft-guest.conf`, and adds"
+            + " these settings.");
+    file(
+        "raft-remote.conf",
+        "What raft-remote.conf sets",
+        "A [client without a replica](clients.md) includes this file.");
+    file(
+        "raft-remote-tls.conf",
+        "What raft-remote-tls.conf sets",
+        "A client with TLS includes this file instead. It includes `raft-remote.conf`, and adds"
             + " these settings.");
     file(
         "application.conf",

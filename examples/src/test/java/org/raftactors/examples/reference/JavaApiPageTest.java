@@ -65,7 +65,8 @@ class JavaApiPageTest {
               "Write and read",
               "See [requests](requests.md) and [reads](reads.md).",
               """
-              cluster.RaftClient ProposalResult ReadResult ReadLevel Token Rejection RejectReason
+              cluster.RaftClient cluster.RaftRemote
+              ProposalResult ReadResult ReadLevel Token Rejection RejectReason
               RejectCause UnknownReason ForeignTokenException cluster.KeysApartException
               cluster.UpgradeRequiredException
               """),

@@ -99,7 +99,8 @@ class LimitsPageTest {
       ## Connections between nodes
 
       A connection is *new* until it has sent its first message. [Limits of the ports](security.md#limits-of-the-ports) explains
-      what happens at each limit.
+      what happens at each limit. Each other node, and each [client without a replica](clients.md#limits), opens up to three
+      connections of remoting.
 
       | What | Pekko's remoting | Replication links |
       |---|---|---|
@@ -140,6 +141,9 @@ class LimitsPageTest {
 
       The node ends the process itself, unless the application does so first or starts another node. A test that expects a node
       to be refused must switch `exit-jvm` off for `RaftNode$Refused` in `pekko.coordinated-shutdown.reason-overrides`.
+
+      A [client without a replica](clients.md#after-a-restore-or-a-recovery) that includes `raft-remote.conf` ends with
+      {REASONS."org.raftactors.cluster.RaftRemote$OtherCluster".exit-code} if another cluster has replaced its cluster. Restart it.
 
       ## Exit codes of the commands
 

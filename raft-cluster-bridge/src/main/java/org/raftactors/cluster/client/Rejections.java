@@ -69,9 +69,7 @@ final class Rejections {
     RejectCause cause = rejection.cause();
     String format = "a request is rejected as {} ({}): {}";
     boolean isMistake =
-        cause.retryCanHelp()
-            ? isBeforeStart(cause)
-            : !cause.equals(RejectCause.NODE_STOPPED);
+        cause.retryCanHelp() ? isBeforeStart(cause) : !cause.equals(RejectCause.NODE_STOPPED);
     if (isMistake) {
       log.about(cause).warn(format, rejection.reason(), cause, rejection.detail());
     } else {

@@ -26,8 +26,7 @@ final class Retries {
    * except that an unreachable replica does not hide what another replica has said.
    */
   static <T extends Rejection> T toReport(T earlier, T later) {
-    return later.cause().equals(RejectCause.NO_ANSWER)
-            && !Rejections.isBeforeStart(earlier.cause())
+    return later.cause().equals(RejectCause.NO_ANSWER) && !Rejections.isBeforeStart(earlier.cause())
         ? earlier
         : later;
   }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,11 +51,12 @@ final class Contacts {
    * @param plain true if the node runs a release without cluster paths
    * @param rank of two nodes, the node with the lower rank is asked first
    * @param session changes when the node is heard again after a silence
+   * @param applications the named applications that the node is known to run
    */
-  record Way(Place place, boolean plain, int rank, long session) {}
+  record Way(Place place, boolean plain, int rank, long session, List<String> applications) {}
 
   /** A node's introduction, without what only the actor needs. */
-  record Heard(NodeId node, List<String> lineage, List<Detour> detours) {
+  record Heard(NodeId node, List<String> lineage, List<Detour> detours, List<String> applications) {
     String cluster() {
       return lineage.isEmpty() ? "" : lineage.get(lineage.size() - 1);
     }
@@ -194,12 +196,14 @@ final class Contacts {
   private Way way(MappedNode node, @Nullable Detour detour) {
     Map.Entry<Place, Contact> own = own(node.id());
     if (own != null) {
-      return new Way(own.getKey(), false, preference(own.getKey()), own.getValue().session);
+      Contact contact = own.getValue();
+      List<String> applications = Objects.requireNonNull(contact.heard).applications();
+      return new Way(own.getKey(), false, preference(own.getKey()), contact.session, applications);
     } else if (detour != null) {
       Place place = new Place(detour.host(), detour.port());
-      return new Way(place, detour.plain(), (1 << 16) + preference(place), -1);
+      return new Way(place, detour.plain(), (1 << 16) + preference(place), -1, List.of());
     }
-    return new Way(mapped(node), false, (2 << 16) + preference(mapped(node)), -1);
+    return new Way(mapped(node), false, (2 << 16) + preference(mapped(node)), -1, List.of());
   }
 
   private Map.@Nullable Entry<Place, Contact> own(NodeId node) {
@@ -245,6 +249,11 @@ final class Contacts {
       }
     }
     return Optional.empty();
+  }
+
+  /** Tells whether no node of the client's cluster has answered for several rounds. */
+  boolean isCutOff() {
+    return round - ownHeardIn >= PATIENCE;
   }
 
   /** Returns a sentence for each address that has been of no use for several rounds. */

@@ -194,7 +194,9 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void onIntroduction(Introduction node) {
     Place place = placeOf(node.courier().path().address());
-    var heard = new Contacts.Heard(new NodeId(node.node()), node.lineage(), node.detours());
+    var heard =
+        new Contacts.Heard(
+            new NodeId(node.node()), node.lineage(), node.detours(), node.applications());
     if (!contacts.heard(place, heard)) {
       contacts.replacement().ifPresent(listener::replaced);
       return;
@@ -269,7 +271,7 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void logProblems() {
     List<String> problems = contacts.problems();
-    if (!problems.isEmpty() && contacts.answering().isEmpty()) {
+    if (!problems.isEmpty() && contacts.isCutOff()) {
       log.about(problems)
           .warn(
               "this client without a replica cannot use any node: {}. It needs a running node at"

@@ -23,6 +23,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.cluster.client.BatchReplies;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.remote.Prober.Signal;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.MapMessage;
@@ -70,7 +71,7 @@ public final class RemoteCluster {
     this.later = process.delayed(PAUSE, system.executionContext());
     this.routes = new RemoteRoutes(system, settings.nodes());
     this.engines = process.newWeakSet();
-    this.ownEngine = newEngine();
+    this.ownEngine = newEngine(routes);
     this.gate = new RemoteGate(false, routes::map, process::nanoTime, this::askForLevel);
     this.gateForOwners = new RemoteGate(true, routes::map, process::nanoTime, this::askForLevel);
     Security.get(system).tls().ifPresent(tls -> tls.expect(routes));
@@ -108,9 +109,9 @@ public final class RemoteCluster {
   }
 
   /** Makes the engine of a client, which follows the map and is closed with this object. */
-  public ClientEngine newEngine() {
+  public ClientEngine newEngine(Routes ways) {
     ClientEngine engine =
-        new ClientEngine(system, settings.client(), routes, settings.maxEntryBytes());
+        new ClientEngine(system, settings.client(), ways, settings.maxEntryBytes());
     engines.add(engine);
     End ended = end;
     if (ended != null) {
@@ -215,7 +216,7 @@ public final class RemoteCluster {
       return List.of();
     } else if (partition != null) {
       return partition.replicas().stream()
-          .sorted(Comparator.comparingInt(routes::rank))
+          .sorted(Comparator.comparingInt(replica -> routes.rank(partition, replica)))
           .flatMap(replica -> routes.replica(id, replica.id()).stream())
           .toList();
     } else if (map.isGone(id)) {
@@ -245,7 +246,8 @@ public final class RemoteCluster {
         routes.isStarted()
             ? "this client knows no partition %s: RaftRemote.partitions lists the present partitions"
                 .formatted(id)
-            : "this client does not know the partitions yet: wait for RaftRemote.partitions before you name "
+            : "this client does not know the partitions yet: wait for RaftRemote.partitions before"
+                + " you name "
                 + id);
   }
 

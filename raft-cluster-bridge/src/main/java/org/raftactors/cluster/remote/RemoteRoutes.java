@@ -23,6 +23,7 @@ import org.raftactors.cluster.remote.Contacts.Way;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.ClusterPath;
+import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -116,7 +117,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     MappedReplica best = partition.replicas().get(0);
     int lowest = Integer.MAX_VALUE;
     for (MappedReplica replica : partition.replicas()) {
-      int rank = rank(replica);
+      int rank = rank(partition, replica);
       if (rank < lowest) {
         best = replica;
         lowest = rank;
@@ -126,12 +127,26 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   }
 
   /** Of two replicas, the replica with the lower rank is asked first. */
-  int rank(MappedReplica replica) {
+  int rank(MappedPartition partition, MappedReplica replica) {
     Way way = view.ways().get(replica.node());
+    if (way == null) {
+      return Integer.MAX_VALUE;
+    }
+    // A node starts no replica of a named application that it lacks.
+    Optional<ApplicationPart> part =
+        view.map().partitions().applications().isEmpty()
+            ? Optional.empty()
+            : partOf(partition.id());
+    boolean lacks = part.isPresent() && !way.applications().contains(part.get().application());
     // Among nodes that answer equally well, a replica that is about to leave comes last.
-    return way == null
-        ? Integer.MAX_VALUE
-        : way.rank() | (replica.role() == ReplicaRole.LEAVING ? 0xFFFF : 0);
+    return (way.rank() | (replica.role() == ReplicaRole.LEAVING ? 0xFFFF : 0))
+        + (lacks ? 1 << 20 : 0);
+  }
+
+  /** The map that an application's clients see does not mark its partitions. */
+  private Optional<ApplicationPart> partOf(PartitionId id) {
+    MappedPartition partition = view.map().partition(id);
+    return partition == null ? Optional.empty() : partition.part();
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.raftactors.cluster.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -42,12 +43,14 @@ final class ClientDesk {
             && !state.started().isCompletedExceptionally()
             && !state.refused().isDone();
     ClusterMap map = state.decided();
+    Presence presence = state.presence();
     Releases releases = state.releases();
     return new Introduction(
-        state.presence().self().value(),
+        presence.self().value(),
         serves ? addresses.lineage() : List.of(),
         map.version(),
         detours(map),
+        List.copyOf(presence.announcements().of(presence.self()).orElse(Map.of()).keySet()),
         releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
         maxEntryBytes,
         courier);

@@ -40,6 +40,7 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    *     node's cluster; empty while the node has not started
    * @param version the version of the map that the node can send
    * @param detours the nodes that cannot be reached by the map alone
+   * @param applications the named applications that the node runs
    * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
    * @param maxEntryBytes the largest command that the node accepts
    * @param courier the sender
@@ -49,6 +50,7 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       List<String> lineage,
       long version,
       List<Detour> detours,
+      List<String> applications,
       Optional<String> refusalOfParts,
       long maxEntryBytes,
       ActorRef<MapMessage> courier)

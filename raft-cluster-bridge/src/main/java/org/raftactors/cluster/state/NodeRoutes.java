@@ -95,7 +95,8 @@ public final class NodeRoutes implements Routes {
     older.ifPresent(
         node ->
             LOG.warn(
-                "a request that exceeds a frame of remoting is rejected: node {} {} an older release",
+                "a request that exceeds a frame of remoting is rejected: node {} {} an older"
+                    + " release",
                 node.id(),
                 releases.isFirstRelease(node.id()) ? "runs" : "is silent, and may run"));
     return older.map(releases::refusalOfParts);

@@ -3,7 +3,6 @@ package org.raftactors.cluster.nodesim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,6 @@ import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
@@ -147,7 +145,7 @@ final class Run {
 
   /** The judge remembers the partitions of one cluster, so each cluster gets its own judge. */
   private void judgeProgressAnew() {
-    progress = new Progress(site, Clients.keys(site), this::writeAndRead);
+    progress = new Progress(site, Clients.keys(site), clusters.clients()::writeAndRead);
   }
 
   private void awaitStarts() {
@@ -189,16 +187,5 @@ final class Run {
         world.fail("progress", key + " cannot be read, although everything has healed");
       }
     }
-  }
-
-  private CompletableFuture<Boolean> writeAndRead(NodeProcess at, String key) {
-    Clients clients = clusters.clients();
-    return clients
-        .write(at, key)
-        .thenCompose(
-            done ->
-                done
-                    ? clients.read(at, key, ReadLevel.LINEARIZABLE)
-                    : CompletableFuture.completedFuture(false));
   }
 }

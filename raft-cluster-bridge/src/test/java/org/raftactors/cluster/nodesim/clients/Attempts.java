@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.testkit.linearizability.History;
 
 /**
@@ -31,7 +31,7 @@ final class Attempts {
 
   /** Makes one more call, and passes its outcome on. */
   <T> void send(
-      NodeProcess at,
+      Caller at,
       Supplier<CompletionStage<ProposalResult<T>>> request,
       Consumer<@Nullable ProposalResult<T>> then) {
     unrejected++;

@@ -14,8 +14,10 @@ import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
+import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
@@ -30,6 +32,7 @@ final class Calls {
   final Chronicle chronicle;
   final Linearizability linearizability;
   final RandomGenerator random;
+  final Remotes remotes;
   private final Supplier<List<Machine>> nodes;
   private int entries;
 
@@ -43,6 +46,7 @@ final class Calls {
     this.chronicle = chronicle;
     this.linearizability = linearizability;
     this.random = world.random("clients of " + chronicle.cluster());
+    this.remotes = new Remotes(site, chronicle.cluster(), nodes);
   }
 
   /** Returns an entry that no command has had yet. */
@@ -56,12 +60,18 @@ final class Calls {
     return serving.isEmpty() ? null : serving.get(random.nextInt(serving.size())).process();
   }
 
-  /** Does something through any node after a random time, unless no node serves then. */
-  void later(Duration atMost, Consumer<NodeProcess> action) {
+  /** Draws a node that serves, or as often a client without a replica. It is null without both. */
+  @Nullable Caller anyCaller() {
+    List<RemoteProcess> up = remotes.up();
+    return up.isEmpty() || random.nextBoolean() ? anyNode() : up.get(random.nextInt(up.size()));
+  }
+
+  /** Does something through any caller after a random time, unless none serves then. */
+  void later(Duration atMost, Consumer<Caller> action) {
     world.after(
         random.nextLong(atMost.toNanos()),
         () -> {
-          NodeProcess at = anyNode();
+          Caller at = anyCaller();
           if (at != null) {
             action.accept(at);
           }
@@ -72,7 +82,7 @@ final class Calls {
    * Calls a client in its process. The result is null after an exception that the API names, and
    * never comes if the process ends first.
    */
-  <T> CompletableFuture<T> call(NodeProcess at, String what, Supplier<CompletionStage<T>> request) {
+  <T> CompletableFuture<T> call(Caller at, String what, Supplier<CompletionStage<T>> request) {
     return CompletableFuture.supplyAsync(request, at.process())
         .thenCompose(stage -> stage)
         .handle(
@@ -83,7 +93,7 @@ final class Calls {
               }
               Object answer = cause == null ? result : cause;
               String outcome = answer == null ? "not sent" : answer.getClass().getSimpleName();
-              world.count("request " + outcome);
+              world.count((at instanceof RemoteProcess ? "remote request " : "request ") + outcome);
               world.trace().mix(outcome.hashCode());
               if (world.trace().isDetailed()) {
                 world.trace().remark(at.process().name(), what + ": " + answer);

@@ -22,14 +22,14 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
+import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.testkit.linearizability.History;
 
-/** The applications' requests through the real clients of the nodes, recorded for the judges. */
+/** The applications' requests through the real clients, recorded for the judges. */
 public final class Clients {
 
   public static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
@@ -87,6 +87,7 @@ public final class Clients {
 
   /** Demands what the clients are still owed. The cluster must have healed. */
   public void finish() {
+    calls.remotes.finish(this::writeAndRead);
     timers.finish();
     projections.forEach(Projection::finish);
     backups.finish();
@@ -104,13 +105,14 @@ public final class Clients {
   /** Starts or stops the random requests. */
   public void load(boolean on) {
     loading = on;
+    calls.remotes.storm(on);
   }
 
   /** Mostly short pauses, and now and then a pause in which the partitions fall asleep. */
   private void next() {
     long millis = random.nextInt(100) == 0 ? random.nextInt(2_000, 5_000) : random.nextInt(150);
     world.after(Duration.ofMillis(millis), this::next);
-    NodeProcess at = loading ? calls.anyNode() : null;
+    Caller at = loading ? calls.anyCaller() : null;
     if (at != null) {
       request(at, anyKey());
     }
@@ -120,7 +122,7 @@ public final class Clients {
     return keys.get(random.nextInt(keys.size()));
   }
 
-  private void request(NodeProcess at, String key) {
+  private void request(Caller at, String key) {
     ReadLevel stale = ReadLevel.stale(Duration.ofSeconds(2));
     switch (random.nextInt(hosted ? 12 : 7)) {
       case 0, 1 -> calls.watch(write(at, key));
@@ -138,13 +140,23 @@ public final class Clients {
     }
   }
 
+  /** Writes and then reads a key, and tells whether both succeeded. */
+  public CompletableFuture<Boolean> writeAndRead(Caller at, String key) {
+    return write(at, key)
+        .thenCompose(
+            done ->
+                done
+                    ? read(at, key, ReadLevel.LINEARIZABLE)
+                    : CompletableFuture.completedFuture(false));
+  }
+
   /** Makes a plain write, and tells whether it was acknowledged. */
-  public CompletableFuture<Boolean> write(NodeProcess at, String key) {
+  public CompletableFuture<Boolean> write(Caller at, String key) {
     return write(at, key, command -> at.client(key).propose(key, command, DEADLINE));
   }
 
   private CompletableFuture<Boolean> write(
-      NodeProcess at, String key, Function<String, CompletionStage<ProposalResult<String>>> send) {
+      Caller at, String key, Function<String, CompletionStage<ProposalResult<String>>> send) {
     String entry = calls.newEntry();
     var call = linearizability.invoke(new Request(key, entry));
     return calls
@@ -160,10 +172,10 @@ public final class Clients {
   }
 
   /** Sends one request twice, the second time later and through any node. */
-  private void writeWithId(NodeProcess at, String key) {
+  private void writeWithId(Caller at, String key) {
     String entry = calls.newEntry();
     Attempts attempts = new Attempts(calls, key, entry);
-    Consumer<NodeProcess> send =
+    Consumer<Caller> send =
         node ->
             attempts.send(
                 node,
@@ -189,18 +201,18 @@ public final class Clients {
     return false;
   }
 
-  private RaftSession<String, String> session(NodeProcess at, String key) {
+  private RaftSession<String, String> session(Caller at, String key) {
     return sessions.compute(
         at.process().name() + " " + SecondLedger.has(key),
         (name, known) -> known == null || known.isExpired() ? newSession(at, key) : known);
   }
 
-  private RaftSession<String, String> newSession(NodeProcess at, String key) {
+  private RaftSession<String, String> newSession(Caller at, String key) {
     return sessions.size() % 2 == 0 ? at.client(key).renewingSession() : at.client(key).session();
   }
 
   /** Reads a key, and tells whether the read was answered. */
-  public CompletableFuture<Boolean> read(NodeProcess at, String key, ReadLevel level) {
+  public CompletableFuture<Boolean> read(Caller at, String key, ReadLevel level) {
     var call =
         level instanceof ReadLevel.Linearizable
             ? linearizability.invoke(new Request(key, null))
@@ -219,7 +231,7 @@ public final class Clients {
             });
   }
 
-  private CompletableFuture<?> readOwnWrite(NodeProcess at, String key) {
+  private CompletableFuture<?> readOwnWrite(Caller at, String key) {
     Written last = written.get(key);
     if (last == null) {
       return write(at, key);

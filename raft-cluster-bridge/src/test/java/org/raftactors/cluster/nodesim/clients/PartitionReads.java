@@ -11,8 +11,8 @@ import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
+import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.testkit.linearizability.History;
 
@@ -32,7 +32,7 @@ final class PartitionReads {
   }
 
   /** Reads the partition that a node lists for a key. The result is empty without an answer. */
-  CompletableFuture<Optional<State>> read(NodeProcess at, String key, ReadLevel level) {
+  CompletableFuture<Optional<State>> read(Caller at, String key, ReadLevel level) {
     Read read = new Read(at, level);
     CompletableFuture<Optional<State>> state = new CompletableFuture<>();
     calls.judge(
@@ -46,19 +46,19 @@ final class PartitionReads {
   }
 
   private final class Read {
-    private final NodeProcess at;
+    private final Caller at;
     private final ReadLevel level;
     private final Map<String, History.Call<Request, String>> reads = new TreeMap<>();
     private List<String> keys = List.of();
 
-    Read(NodeProcess at, ReadLevel level) {
+    Read(Caller at, ReadLevel level) {
       this.at = at;
       this.level = level;
     }
 
     /** Lists and reads in one task, so that the node's map cannot change in between. */
     CompletionStage<ReadResult<String>> send(String key) {
-      for (ClusterPartition partition : at.node().cluster().partitions().list()) {
+      for (ClusterPartition partition : at.partitions()) {
         if (SecondLedger.holds(partition, key)) {
           keys =
               (SecondLedger.has(key) ? SecondLedger.KEYS : Clients.KEYS)

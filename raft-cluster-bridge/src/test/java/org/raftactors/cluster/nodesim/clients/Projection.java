@@ -14,8 +14,8 @@ import org.raftactors.RangeChange;
 import org.raftactors.ReadLevel;
 import org.raftactors.Token;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
 
 /**
  * Keeps a copy of the partition of one key up to date from a stream, as streams.md describes. It
@@ -29,10 +29,10 @@ final class Projection {
 
   /** One try to read and stream through a node. What an abandoned try delivers is ignored. */
   private final class Attempt {
-    private final NodeProcess at;
+    private final Caller at;
     private final SharedKillSwitch end = KillSwitches.shared("projection");
 
-    Attempt(NodeProcess at) {
+    Attempt(Caller at) {
       this.at = at;
     }
 
@@ -74,7 +74,7 @@ final class Projection {
     if (attempt != null && (moves || !attempt.at.process().isAlive())) {
       abandon();
     }
-    NodeProcess at = attempt == null ? calls.anyNode() : null;
+    Caller at = attempt == null ? calls.anyCaller() : null;
     if (at != null) {
       attempt = new Attempt(at);
       if (token == null) {
@@ -107,7 +107,7 @@ final class Projection {
   }
 
   private void follow(Attempt mine, Token after) {
-    NodeProcess at = mine.at;
+    Caller at = mine.at;
     at.process()
         .execute(
             () -> {
@@ -177,9 +177,8 @@ final class Projection {
     abandon();
   }
 
-  private boolean isListedAt(NodeProcess at) {
-    return at.node().cluster().partitions().list().stream()
-        .anyMatch(partition -> partition.id().equals(token.partition()));
+  private boolean isListedAt(Caller at) {
+    return at.partitions().stream().anyMatch(partition -> partition.id().equals(token.partition()));
   }
 
   @Override

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.Caller;
 
 /**
  * Prepares commands, and decides each ticket twice through any nodes. All decisions must report the
@@ -24,7 +24,7 @@ final class Tickets {
     this.calls = calls;
   }
 
-  void prepare(NodeProcess at, String key) {
+  void prepare(Caller at, String key) {
     String entry = calls.newEntry();
     Duration life =
         calls.random.nextBoolean() ? LONG_LIFE : Duration.ofMillis(calls.random.nextInt(1, 5_000));
@@ -61,7 +61,7 @@ final class Tickets {
       this.life = life;
     }
 
-    void decide(NodeProcess at) {
+    void decide(Caller at) {
       if (calls.random.nextInt(3) > 0) {
         commits.send(at, () -> at.client(key).commit(ticket), this::answered);
       } else {
@@ -69,7 +69,7 @@ final class Tickets {
       }
     }
 
-    private void rollBack(NodeProcess at) {
+    private void rollBack(Caller at) {
       rollBacks++;
       calls.judge(
           calls.call(at, "roll back " + entry, () -> at.client(key).rollBack(ticket)),

@@ -10,7 +10,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.judges.Progress;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.Caller;
 
 /**
  * Sets timers, and cancels some of them through any node. A timer that was set fires once and not
@@ -30,7 +30,7 @@ final class Timers {
     this.calls = calls;
   }
 
-  void set(NodeProcess at, String key) {
+  void set(Caller at, String key) {
     String entry = calls.newEntry() + ClusterHistory.TIMER;
     // The time of the log is the base, because the clock of a machine may be a day ahead.
     Instant due =
@@ -52,7 +52,7 @@ final class Timers {
         });
   }
 
-  private void cancel(NodeProcess at, String key, String entry) {
+  private void cancel(Caller at, String key, String entry) {
     owed.remove(entry);
     calls.judge(
         calls.call(at, "cancel " + entry, () -> at.client(key).cancelTimer(key, entry)),

@@ -30,7 +30,7 @@ public final class Machine {
 
   public static final int PORT = 2551;
   public static final int RESTART_CODE = 75;
-  private static final String SYSTEM_NAME = "simulated";
+  static final String SYSTEM_NAME = "simulated";
 
   /** A node has ended by itself or on request, rather than being killed. */
   public record Exit(Machine machine, int code, String reason, boolean requested) {}

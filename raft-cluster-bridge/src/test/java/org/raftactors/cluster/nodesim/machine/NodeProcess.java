@@ -18,11 +18,13 @@ import org.raftactors.RaftStreams;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.ReplicaEnvironment;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ExitCodes;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.Started;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;
@@ -32,7 +34,7 @@ import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
-public final class NodeProcess {
+public final class NodeProcess implements Caller {
 
   private final class Ledgers implements StateMachineFactory<String, String, String> {
     private final Ledger.Observer observer;
@@ -71,7 +73,7 @@ public final class NodeProcess {
   private @Nullable RaftNode node;
   private @Nullable RaftClient<String, String, String> client;
   private @Nullable RaftClient<String, String, String> secondClient;
-  private boolean started;
+  private @Nullable Started started;
   private boolean stopRequested;
 
   NodeProcess(Machine machine, Network network, String name, FileSystem files, Address address) {
@@ -110,7 +112,7 @@ public final class NodeProcess {
     node = RaftNode.get(system);
     var unusedStart =
         node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())
-            .thenRun(() -> started = true);
+            .thenAccept(done -> started = done);
     client = node.client(application);
   }
 
@@ -126,6 +128,7 @@ public final class NodeProcess {
         standard.lookup());
   }
 
+  @Override
   public SimulatedProcess process() {
     return process;
   }
@@ -137,9 +140,15 @@ public final class NodeProcess {
 
   /** Tells whether the start of the node has succeeded. */
   public boolean isStarted() {
-    return started;
+    return started != null;
   }
 
+  /** Returns the id of the cluster of a node that has started. */
+  public String clusterId() {
+    return Objects.requireNonNull(started).clusterId();
+  }
+
+  @Override
   public boolean isStopping() {
     return stopRequested
         || (system != null && CoordinatedShutdown.get(system).getShutdownReason().isPresent());
@@ -160,6 +169,7 @@ public final class NodeProcess {
   }
 
   /** Returns the client of the application that a key belongs to. */
+  @Override
   public RaftClient<String, String, String> client(String key) {
     if (SecondLedger.has(key) && secondClient == null) {
       secondClient = node().client(second);
@@ -168,6 +178,7 @@ public final class NodeProcess {
   }
 
   /** Returns the streams of the application that a key belongs to. */
+  @Override
   public RaftStreams<String> streams(String key) {
     return SecondLedger.has(key) ? node().streams(second) : node().streams(application);
   }
@@ -176,8 +187,14 @@ public final class NodeProcess {
     return application;
   }
 
+  @Override
   public ActorSystem<Void> system() {
     return Objects.requireNonNull(system);
+  }
+
+  @Override
+  public List<ClusterPartition> partitions() {
+    return node().cluster().partitions().list();
   }
 
   void shutDown() {

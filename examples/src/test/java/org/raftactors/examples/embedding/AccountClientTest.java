@@ -1,0 +1,53 @@
+package org.raftactors.examples.embedding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftRemote;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.testkit.TestCluster;
+
+/** The client without a replica that the manual shows. */
+@Tag("long")
+class AccountClientTest {
+
+  @Test
+  void deposit_isCommitted_fromAProcessWithoutADisk() {
+    var application = RaftApplication.of(Accounts.CODECS, partition -> new Accounts());
+    try (TestCluster cluster = TestCluster.builder(application).nodes(1).start()) {
+      ActorSystem<Void> node = cluster.system(cluster.nodes().get(0));
+      String name = node.name();
+      List<String> nodes = node.settings().config().getStringList("raft-actors.node.initial-nodes");
+      Config config =
+          ConfigFactory.parseMap(
+                  Map.of(
+                      "raft-actors.remote.nodes", nodes, "pekko.remote.artery.canonical.port", 0))
+              .withFallback(ConfigFactory.parseResources("accounts-client.conf"))
+              .withFallback(ConfigFactory.defaultReference());
+
+      // #client
+      ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, config);
+      var client = RaftRemote.get(system).client(Accounts.CODECS);
+      var outcome = client.propose("alice", new Accounts.Deposit("alice", 100), RequestId.of("7"));
+      // #client
+
+      try {
+        assertThat(cluster.await(outcome))
+            .isInstanceOf(ProposalResult.Committed.class)
+            .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 100));
+      } finally {
+        system.terminate();
+        cluster.await(system.getWhenTerminated());
+      }
+    }
+  }
+}

@@ -1,0 +1,12 @@
+package org.raftactors.cluster;
+
+import org.junit.jupiter.api.Tag;
+
+/** The requests mean the same for a client without a replica that uses TLS. */
+@Tag("long")
+class HostedRemoteTlsRequestsTest extends HostedRequestsTest {
+  @Override
+  Via via() {
+    return Via.REMOTE_TLS;
+  }
+}

@@ -1,0 +1,196 @@
+package org.raftactors.cluster.nodesim.clients;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.raftactors.cluster.RaftRemote;
+import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/**
+ * The clients without a replica of one cluster; half of the clusters have any. During the storms
+ * they come and go, crash, pause and are cut off. These faults are not steps of the schedule, since
+ * they cannot harm the nodes, and would make the faults of the nodes rarer.
+ */
+final class Remotes {
+
+  private static final int MOST = 3;
+
+  /** A process, and the entries of its {@code raft-actors.remote.nodes}. */
+  private record Client(RemoteProcess at, List<String> contacts) {}
+
+  private final Site site;
+  private final String cluster;
+  private final Supplier<List<Machine>> nodes;
+  private final World world;
+  private final RandomGenerator random;
+  private final List<Client> clients = new ArrayList<>();
+  private final boolean used;
+  private boolean storm;
+  private int starts;
+
+  Remotes(Site site, String cluster, Supplier<List<Machine>> nodes) {
+    this.cluster = cluster;
+    this.nodes = nodes;
+    this.site = site;
+    this.world = site.world();
+    this.random = world.random("remote clients of " + cluster);
+    this.used = random.nextBoolean();
+    if (used) {
+      next();
+    }
+  }
+
+  /** Starts or stops the faults. The first storm brings the first client. */
+  void storm(boolean on) {
+    storm = on;
+    if (on && used && clients.isEmpty()) {
+      start(newHost());
+    }
+  }
+
+  /** Returns the processes in which an application can make a request now. */
+  List<RemoteProcess> up() {
+    return clients.stream().map(Client::at).filter(RemoteProcess::isUp).toList();
+  }
+
+  private void next() {
+    world.after(Duration.ofMillis(random.nextInt(12_000)), this::next);
+    clients.removeIf(client -> !client.at().process().isAlive());
+    List<RemoteProcess> up = up();
+    if (!storm) {
+      return;
+    } else if (up.isEmpty() || random.nextInt(5) == 0) {
+      if (clients.size() < MOST) {
+        start(newHost());
+      }
+      return;
+    }
+    RemoteProcess target = up.get(random.nextInt(up.size()));
+    Duration lasts = Duration.ofMillis(random.nextInt(50, 15_000));
+    switch (random.nextInt(6)) {
+      case 0 -> {
+        say("crashes", target);
+        target.process().kill();
+        start(target.host()); // Late answers to the old process must not mislead the new process.
+      }
+      case 1 -> {
+        say("stops", target);
+        target.shutDown();
+      }
+      case 2, 3 -> {
+        say("pauses", target);
+        target.process().pause();
+        world.after(lasts, target.process()::resume);
+      }
+      default -> cut(target, lasts);
+    }
+  }
+
+  private void cut(RemoteProcess target, Duration lasts) {
+    say("is cut off", target);
+    boolean fromAll = random.nextBoolean();
+    Set<String> lost =
+        nodes.get().stream()
+            .filter(each -> fromAll || random.nextBoolean())
+            .map(Machine::name)
+            .collect(Collectors.toSet());
+    Set<String> own = Set.of(target.host());
+    var both = List.of(Network.Fault.cut(own, lost), Network.Fault.cut(lost, own));
+    for (Network.Fault fault : random.nextBoolean() ? both : List.of(both.get(random.nextInt(2)))) {
+      site.network().add(fault);
+      world.after(lasts, () -> site.network().remove(fault));
+    }
+  }
+
+  private void say(String what, RemoteProcess target) {
+    world.count("remote client " + what);
+    world.trace().add(target.process().name(), what);
+  }
+
+  private String newHost() {
+    return "10.1.%d.%d".formatted((int) cluster.charAt(0), starts + 1);
+  }
+
+  /**
+   * Starts a client that is told of some of the serving nodes. It is also told the cluster's id,
+   * since another cluster may take these addresses before the client has reached any of them.
+   */
+  private void start(String host) {
+    List<Machine> machines = nodes.get();
+    if (machines.isEmpty()) {
+      return;
+    }
+    List<String> contacts = new ArrayList<>();
+    contacts.add(entryOf(machines.get(random.nextInt(machines.size()))));
+    machines.stream()
+        .map(Remotes::entryOf)
+        .filter(entry -> random.nextBoolean() && !contacts.contains(entry))
+        .forEach(contacts::add);
+    Map<String, Object> settings = new HashMap<>(site.shape().settings());
+    settings.put("raft-actors.remote.nodes", contacts);
+    settings.put("raft-actors.remote.cluster-id", machines.get(0).process().clusterId());
+    String name = "client " + cluster + "#" + ++starts;
+    RemoteProcess at = new RemoteProcess(site.network(), name, host, settings);
+    at.process().onEnd(() -> countEnd(at));
+    clients.add(new Client(at, contacts));
+    world.count("remote client starts");
+  }
+
+  private void countEnd(RemoteProcess at) {
+    if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster) {
+      say("meets another cluster", at);
+    }
+  }
+
+  /** The settings of a machine may already have the address of its next start. */
+  private static String entryOf(Machine machine) {
+    return "%s@%s:%d"
+        .formatted(
+            machine.nodeId(),
+            machine.process().system().address().getHost().orElseThrow(),
+            Machine.PORT);
+  }
+
+  /**
+   * Demands that each client that still runs can use every key. The cluster must have healed. As
+   * clients.md says, a client needs a running node at one of the addresses that it knows.
+   */
+  void finish(BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
+    List<String> running = nodes.get().stream().map(Remotes::entryOf).toList();
+    for (Client client : List.copyOf(clients)) {
+      RemoteProcess at = client.at();
+      at.process().resume();
+      if (at.isUp() && client.contacts().stream().anyMatch(running::contains)) {
+        Clients.keys(site).forEach(key -> demand(at, key, writeAndRead));
+        world.count("remote client serves at the end");
+      }
+    }
+  }
+
+  private void demand(
+      Caller at, String key, BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
+    long end = world.now() + Progress.PATIENCE.toNanos();
+    while (world.now() < end) {
+      CompletableFuture<Boolean> done = writeAndRead.apply(at, key);
+      if (world.runUntil(done::isDone, Progress.PATIENCE) && done.join()) {
+        return;
+      }
+      world.runFor(Duration.ofMillis(500));
+    }
+    world.fail("progress", "no write and read of " + key + " through " + at.process());
+  }
+}

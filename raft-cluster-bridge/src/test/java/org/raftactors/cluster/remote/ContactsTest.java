@@ -1,0 +1,121 @@
+package org.raftactors.cluster.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.remote.Contacts.Heard;
+import org.raftactors.cluster.remote.Contacts.Place;
+import org.raftactors.cluster.remote.Contacts.Way;
+import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.state.MapMessage.Detour;
+import org.raftactors.cluster.system.ClusterMap;
+
+class ContactsTest {
+  private static final Roster NODES = Roster.parse("nodes", List.of("n1@a:1", "n2@b:1", "n3@c:1"));
+  private static final ClusterMap MAP =
+      ClusterMap.initial(new NodeRecord("own", 1, Map.of("n1", "", "n2", "", "n3", ""), ""), NODES);
+
+  /** The settings name n1, n2 and a node that has left. */
+  private final Contacts contacts =
+      new Contacts(Roster.parse("nodes", List.of("n1@a:1", "n2@b:1", "n0@old:1")).nodes(), "", 7);
+
+  @BeforeEach
+  void firstRound() {
+    contacts.nextRound(MAP);
+  }
+
+  private boolean hear(String host, String node, String... lineage) {
+    return contacts.heard(
+        new Place(host, 1), new Heard(new NodeId(node), List.of(lineage), List.of(), List.of()));
+  }
+
+  private void rounds(int count, Runnable answers) {
+    for (int i = 0; i < count; i++) {
+      contacts.nextRound(MAP);
+      answers.run();
+    }
+  }
+
+  private Way way(String node) {
+    return Objects.requireNonNull(contacts.ways(MAP).get(new NodeId(node)));
+  }
+
+  @Test
+  void firstClusterThatAnswers_isKept() {
+    assertThat(hear("a", "n1")).as("a node that has not started").isFalse();
+    assertThat(hear("b", "n2", "own")).isTrue();
+    assertThat(hear("a", "n1", "other")).isFalse();
+    assertThat(contacts.cluster()).isEqualTo("own");
+  }
+
+  @Test
+  void stranger_stopsTheClientOnly_afterItsOwnClusterHasFallenSilent() {
+    hear("b", "n2", "own");
+    Runnable stranger = () -> hear("a", "x", "other");
+    rounds(
+        20,
+        () -> {
+          stranger.run();
+          hear("b", "n2", "own");
+        });
+    assertThat(contacts.problems()).anyMatch(line -> line.contains("another cluster, other"));
+    rounds(Contacts.PATIENCE, stranger);
+    assertThat(contacts.replacement()).isEmpty();
+    rounds(1, stranger);
+    assertThat(contacts.replacement().orElseThrow()).contains("cluster own", "cluster other");
+  }
+
+  @Test
+  void stranger_neverStopsTheClient_atAnAddressThatARestartWouldNotAsk() {
+    hear("b", "n2", "own");
+    rounds(20, () -> hear("c", "x", "other"));
+    assertThat(contacts.replacement()).isEmpty();
+  }
+
+  @Test
+  void recovery_stopsTheClientAtOnce_whileAnOldNodeAnswers() {
+    hear("b", "n2", "own");
+    hear("c", "n3", "own", "recovered");
+    assertThat(contacts.replacement().orElseThrow()).contains("recovery");
+  }
+
+  @Test
+  void silentNode_isAskedLastAndGetsNewReferencesWhenItReturns() {
+    hear("a", "n1", "own");
+    Way before = way("n1");
+    rounds(1, () -> hear("b", "n2", "own"));
+    assertThat(way("n1")).as("its probe is still under way").isEqualTo(before);
+    rounds(1, () -> hear("b", "n2", "own"));
+    assertThat(way("n1").rank()).isGreaterThan(way("n2").rank()).isGreaterThan(before.rank());
+    hear("a", "n1", "own");
+    assertThat(way("n1").rank()).isEqualTo(before.rank());
+    assertThat(way("n1").session()).isNotEqualTo(before.session());
+  }
+
+  @Test
+  void addressOutsideTheMap_isProbedOnlyWhileNoNodeAnswers() {
+    Place old = new Place("old", 1);
+    hear("a", "n1", "own");
+    assertThat(contacts.nextRound(MAP)).hasSize(3).doesNotContain(old);
+    rounds(1, () -> {});
+    assertThat(contacts.nextRound(MAP)).contains(old);
+  }
+
+  @Test
+  void plainPathOfAnOlderNode_isUsedOnlyWhileAnotherNodeVouchesForIt() {
+    List<Detour> detours = List.of(new Detour("n3", "moved", 1, true));
+    contacts.heard(
+        new Place("a", 1), new Heard(new NodeId("n1"), List.of("own"), detours, List.of()));
+    assertThat(way("n3").plain()).isTrue();
+    assertThat(contacts.nextRound(MAP)).contains(new Place("moved", 1));
+    rounds(1, () -> {});
+    assertThat(way("n3").plain()).isFalse();
+    assertThat(way("n3").place()).isEqualTo(new Place("c", 1));
+  }
+}
