@@ -16,6 +16,7 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
@@ -47,10 +48,14 @@ public final class Explanations {
 
   /** Asks a node a question, and waits for the answer. The result is empty if the node ends. */
   static <T> Optional<T> ask(Machine at, Function<RaftCluster, CompletionStage<T>> question) {
+    return askNode(at, node -> question.apply(node.cluster()));
+  }
+
+  static <T> Optional<T> askNode(Machine at, Function<RaftNode, CompletionStage<T>> question) {
     NodeProcess node = at.process();
     World world = node.process().world();
     CompletableFuture<T> answer =
-        CompletableFuture.supplyAsync(() -> question.apply(node.node().cluster()), node.process())
+        CompletableFuture.supplyAsync(() -> question.apply(node.node()), node.process())
             .thenCompose(stage -> stage);
     world.runUntil(answer::isDone, ANSWER);
     if (!answer.isDone() && at.isUp() && at.process() == node) {

@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -17,6 +18,7 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.core.Role;
 
 /**
  * Judges progress without healing. If a majority of a partition's voters is up, connected and has
@@ -79,7 +81,8 @@ public final class Progress {
     if (!world.runUntil(open::isEmpty, PATIENCE)) {
       view = View.newest(site).orElse(view);
       Majorities majorities = new Majorities(site, view);
-      open.removeIf(each -> isExcused(each, majorities));
+      open.removeAll(
+          List.copyOf(open).stream().filter(each -> isExcused(each, majorities)).toList());
       if (!open.isEmpty()) {
         world.fail("progress", "no write and read of " + open + " within " + PATIENCE);
         world.runFor(Duration.ZERO);
@@ -174,6 +177,8 @@ public final class Progress {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
     } else if (majorities.isCutFromAPossibleLeader(machine, owner.id())) {
       excuse = "cut from the leader"; // requests.md, "When the network is cut"
+    } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
+      excuse = "slow network to the leader"; // overload.md, "A slow network"
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {
@@ -183,6 +188,16 @@ public final class Progress {
       world.count("excused: " + excuse);
     }
     return excuse != null;
+  }
+
+  /** Tells whether the leader's messages to a machine are delayed or partly lost, but not cut. */
+  private boolean isLedOverASlowNetwork(Machine machine, PartitionId id, Majorities majorities) {
+    return majorities.voters(id).stream()
+        .filter(voter -> !site.network().isSound(voter.name(), machine.name()))
+        .filter(voter -> site.serving().contains(voter) && !majorities.isCut(voter, machine))
+        .flatMap(voter -> Explanations.askNode(voter, RaftNode::partitions).stream())
+        .flatMap(List::stream)
+        .anyMatch(status -> status.partition().equals(id) && status.role() == Role.LEADER);
   }
 
   /**
