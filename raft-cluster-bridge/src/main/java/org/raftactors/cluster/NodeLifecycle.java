@@ -124,6 +124,15 @@ final class NodeLifecycle {
     RemotingGate.install(system);
   }
 
+  TransferRequest.Means transfers() {
+    return new TransferRequest.Means(
+        system,
+        state,
+        routes,
+        this::changes,
+        node -> balancing.inquire(system, state, addresses, node));
+  }
+
   CompletionStage<Started> start(Applications applications) {
     if (!startCalled.compareAndSet(false, true)) {
       return CompletableFuture.failedStage(

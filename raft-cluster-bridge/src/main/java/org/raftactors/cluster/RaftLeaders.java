@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,8 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 
 /**
- * The leaders of the partitions: waits for them, and runs work beside those on this node. Obtained
- * from {@link RaftNode#leaders}, also before the node has started. Thread-safe.
+ * The leaders of the partitions: waits for them, moves them, and runs work beside those on this
+ * node. Obtained from {@link RaftNode#leaders}, also before the node has started. Thread-safe.
  */
 public final class RaftLeaders {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
@@ -50,6 +51,7 @@ public final class RaftLeaders {
   private final PartitionSettings settings;
   private final Duration longestDrain;
   private final ReplicaFinder replicas;
+  private final TransferRequest.Means transfers;
   private final NodeState state;
   private final MapListeners maps;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -61,13 +63,15 @@ public final class RaftLeaders {
       PartitionSettings settings,
       Duration longestDrain,
       NodeState state,
-      ReplicaFinder replicas) {
+      ReplicaFinder replicas,
+      TransferRequest.Means transfers) {
     ProcessEnvironment process = ProcessEnvironment.of(system);
     this.system = system;
     this.waits = process.newConcurrentSet();
     this.settings = settings;
     this.longestDrain = longestDrain;
     this.replicas = replicas;
+    this.transfers = transfers;
     this.state = state;
     this.maps = MapListeners.of(state);
     // The scheduler drops their next rounds then.
@@ -111,6 +115,23 @@ public final class RaftLeaders {
     CompletableFuture<Leadership> result = wait.begin();
     var unused = result.whenComplete((leader, failure) -> waits.remove(wait));
     return result;
+  }
+
+  /**
+   * Moves the leadership of a partition to a node. Any node takes the request. The leader is asked
+   * to hand over only if the node is fit to lead and its replica has caught up. A partition that
+   * sleeps, or that starts when it is needed, is woken. Balancing then leaves the leadership alone
+   * for the time that {@link LeaderTransfer.Done#heldFor} gives.
+   *
+   * @param partition one of {@link RaftNode#partitionIds}
+   * @param to a node with a voter of the partition
+   * @return the outcome, normally within a second and at the latest within half a minute; the stage
+   *     does not fail
+   */
+  public CompletionStage<LeaderTransfer> transfer(PartitionId partition, NodeId to) {
+    return new TransferRequest(
+            transfers, this, Objects.requireNonNull(partition), Objects.requireNonNull(to))
+        .run();
   }
 
   /**

@@ -178,7 +178,9 @@ public final class RaftNode implements Extension {
     NodeHost host = new NodeHost(state, replicas, settings, config);
     this.clients = new NodeClients(system, settings, host, routes, lifecycle);
     Duration longestDrain = settings.reshape().waitForReaders();
-    this.leaders = new RaftLeaders(system, partitionSettings, longestDrain, state, replicas);
+    this.leaders =
+        new RaftLeaders(
+            system, partitionSettings, longestDrain, state, replicas, lifecycle.transfers());
     this.cluster =
         new RaftCluster(
             ProcessEnvironment.of(system),

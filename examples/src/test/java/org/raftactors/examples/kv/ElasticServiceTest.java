@@ -105,6 +105,7 @@ class ElasticServiceTest {
     awaitAnswer("GET /kv-digest?partition=2", "\"keys\":1");
     awaitAnswer("GET /kv-digest?partition=1", "\"keys\":0");
 
+    transferTheLeadershipOfP2();
     moveTheOnlyReplicaOfP2();
     assertThat(admin(0, "merge p2 1 --watch --json"))
         .endsWith("{\"outcome\":\"done\",\"partition\":1}");
@@ -125,6 +126,16 @@ class ElasticServiceTest {
             "replicate?factor=1&partition=1")) {
       assertThat(send("POST /cluster/" + bad, 400).body()).contains("parameter");
     }
+  }
+
+  private void transferTheLeadershipOfP2() {
+    admin(0, "transfer p2 --to n1");
+    assertThat(admin(0, "transfer p2 --to n2")).startsWith("n2 leads p2");
+    assertThat(send("POST /cluster/transfer?partition=2&to=n1", 200).body())
+        .contains("\"partition\":2", "\"leader\":\"n1\"");
+    assertThat(send("POST /cluster/transfer?partition=9&to=n1", 409).body())
+        .contains("\"reason\":\"no-such-partition\"");
+    send("POST /cluster/transfer?partition=2", 400);
   }
 
   private void moveTheOnlyReplicaOfP2() throws Exception {

@@ -102,6 +102,14 @@ class RoutesPageTest {
       POST /cluster/replicate | `factor` | Sets the cluster's replication factor, which is the number of voters of a partition. | 200, 409, 503, 504
       POST /cluster/balance | [`enabled`] | Lets balancing move all partitions again. `enabled=false` stops balancing. | 200, 409, 503, 504
 
+      ## Transferring a leadership
+
+      The route answers when the transfer has ended. [Balancing the leaders](leaders.md#transferring-a-leadership) lists the
+      reasons of a refusal. After a 503, ask another node. After a 504, send the request again.
+
+      HEADER
+      POST /cluster/transfer | `partition`, `to` | Moves the leadership of the partition to a node. The answer has `outcome` (`done` or `already-leader`), `partition`, `leader` and `term`. After `done`, balancing leaves the leadership alone for `heldMillis`, which is absent if balancing is off. | 200; 409 with `reason` and `message`; 503; 504
+
       ## Changing partitions
 
       The cluster carries out such a change as a *plan*, which [Splitting, merging and moving partitions](elastic.md) explains.

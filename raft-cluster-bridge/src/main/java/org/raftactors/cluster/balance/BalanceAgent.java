@@ -17,14 +17,21 @@ import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.balance.BalanceMessage.Briefing;
 import org.raftactors.cluster.balance.BalanceMessage.Give;
+import org.raftactors.cluster.balance.BalanceMessage.Inquire;
 import org.raftactors.cluster.balance.BalanceMessage.Offer;
 import org.raftactors.cluster.balance.BalanceMessage.Poll;
 import org.raftactors.cluster.balance.BalanceMessage.Polled;
 import org.raftactors.cluster.balance.BalanceMessage.Reply;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
+import org.raftactors.cluster.balance.BalanceMessage.Willingness;
+import org.raftactors.cluster.balance.LeaderReport.DiskSample;
+import org.raftactors.cluster.balance.LeaderReport.Traits;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.explain.SteeringFacts;
 import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.state.LeaderPreference;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.Role;
@@ -33,9 +40,11 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.event.Level;
 
 /**
  * Reports the leaders of this node, and has the last word on each transfer from or to it. It reads
@@ -58,6 +67,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
 
   private static final Duration START_PAUSE = Duration.ofMillis(10);
   private static final int START_LOOKS = 50;
+  private static final String STOPPING = "is stopping";
 
   /** Polls between two looks at the replicas of a node where nothing happens. */
   private static final int POLLS_AT_REST = 60;
@@ -68,6 +78,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   private final RocksDbStore store;
   private final Monitor monitor;
   private final Leaderships leaderships;
+  private final DiskWatch disk;
   private final ProcessEnvironment process;
   private final long epoch;
   private long activity = -1;
@@ -89,6 +100,8 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     this.monitor = Monitor.get(context.getSystem());
     this.leaderships =
         new Leaderships(state.presence().self(), settings, new Random(process.random().nextLong()));
+    this.disk = new DiskWatch(settings);
+    showOwnPart();
   }
 
   static Behavior<Command> create(
@@ -103,24 +116,84 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
         .onMessage(Offer.class, this::onOffer)
         .onMessage(Waiting.class, waiting -> answer(waiting.offer(), waiting.looksLeft()))
         .onMessage(Give.class, this::onGive)
+        .onMessage(Inquire.class, this::onInquire)
         .build();
   }
 
   private boolean takesPart() {
     return settings.enabled()
-        && !balancing.isStopping()
-        && state.started().isDone()
-        && !state.stopped().isDone()
-        && state.standstill().isRuledOut()
-        && Fitness.mayLead(state.map().node(state.presence().self()))
-        && store.pressure() == StorePressure.NONE
-        && store.whyUnavailable().isEmpty();
+        && obstacle().isEmpty()
+        && Fitness.mayLead(state.map().node(state.presence().self()));
+  }
+
+  /** Names the trouble because of which this node neither gives nor takes leaderships. */
+  private Optional<String> obstacle() {
+    if (balancing.isStopping() || state.stopped().isDone()) {
+      return Optional.of(STOPPING);
+    } else if (!state.started().isDone()) {
+      return Optional.of("has not started its replicas");
+    } else if (!state.standstill().isRuledOut()) {
+      return Optional.of("was suspended, and waits to hear from a majority of the nodes");
+    } else if (store.pressure() != StorePressure.NONE) {
+      return Optional.of("is short of disk space");
+    }
+    return store.whyUnavailable().map(why -> "cannot use its store");
+  }
+
+  private Behavior<Command> onInquire(Inquire inquiry) {
+    Optional<String> obstacle =
+        obstacle()
+            .or(() -> disk.verdict().map(slow -> "has a much slower disk than the other nodes"))
+            .or(() -> balancing.admit() ? Optional.empty() : Optional.of(STOPPING));
+    inquiry.replyTo().tell(new Willingness(obstacle, balancing.holdMillis()));
+    return this;
   }
 
   private Behavior<Command> onPoll(Poll poll) {
+    Optional<Briefing> briefing = poll.briefing();
+    if (settings.enabled()) {
+      state.steering().follow(briefing.map(Briefing::preference).orElse(LeaderPreference.NONE));
+      watchDisk(briefing.map(Briefing::otherDisks).orElse(List.of()));
+    }
+    // A planner of release 0.2.0 would spread the leaders evenly again.
+    boolean abstains = briefing.isEmpty() && (isSlow() || !settings.preferredZone().isEmpty());
+    Traits traits = new Traits(settings.preferredZone(), isSlow(), disk.sample(now()));
     poll.replyTo()
-        .tell(new Polled(takesPart() ? Optional.of(report(poll.detailed())) : Optional.empty()));
+        .tell(
+            new Polled(
+                takesPart() && !abstains
+                    ? Optional.of(report(poll.detailed()).with(traits))
+                    : Optional.empty()));
     return this;
+  }
+
+  private void watchDisk(List<DiskSample> others) {
+    boolean wasSlow = isSlow();
+    RocksDbCounters totals = store.counters();
+    disk.observe(
+        new DiskWatch.Reading(totals.batches(), totals.writeNanos(), totals.bytes(), now()),
+        others);
+    showOwnPart();
+    SteeringFacts.SlowDisk slow = disk.verdict().orElse(null);
+    if (slow != null && !wasSlow) {
+      monitor.report(
+          Level.WARN,
+          "leader balancing: syncs take %d ms on this node and %d ms on the other nodes, so this node gives its leaderships away"
+              .formatted(slow.syncMicros() / 1_000, slow.peerSyncMicros() / 1_000));
+    } else if (slow == null && wasSlow) {
+      monitor.report(
+          Level.INFO, "leader balancing: the disk has recovered, so this node may lead again");
+    }
+  }
+
+  private void showOwnPart() {
+    if (settings.enabled()) {
+      state.steering().show(new SteeringFacts(settings.preferredZone(), disk.verdict()));
+    }
+  }
+
+  private boolean isSlow() {
+    return disk.verdict().isPresent();
   }
 
   /** Samples follow the counters with a delay, so the first quiet poll still looks at them. */
@@ -162,10 +235,12 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   }
 
   private List<NodeId> targets(ReplicaSample leader) {
-    return Fitness.targets(leader, leaderships.load(leader.status().partition()), state.map())
-        .stream()
-        .filter(state.presence()::isPresent)
-        .toList();
+    long load = leaderships.load(leader.status().partition());
+    List<NodeId> fit =
+        isSlow()
+            ? Fitness.targetsDespiteItsDisk(leader, load, state.map())
+            : Fitness.targets(leader, load, state.map());
+    return fit.stream().filter(state.presence()::isPresent).toList();
   }
 
   /** A node that has returned need not have started the replicas of partitions that sleep. */
@@ -191,7 +266,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     if (!fit && looksLeft > 0) {
       getContext()
           .scheduleOnce(START_PAUSE, getContext().getSelf(), new Waiting(offer, looksLeft - 1));
-    } else if (fit && obeys(offer.report()) && balancing.admit()) {
+    } else if (fit && !isSlow() && obeys(offer.report()) && balancing.admit()) {
       leaderships.expect(offer.partition(), offer.load(), now());
       offer.replyTo().tell(new Reply(Verdict.DONE));
     } else {

@@ -85,6 +85,8 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   private final Map<NodeId, Long> reportNumbers = new HashMap<>();
   private final Deque<BalanceStep> waiting = new ArrayDeque<>();
   private final Map<Cause, List<PartitionId>> moved = new LinkedHashMap<>();
+  private final NodeTraits traits = new NodeTraits();
+  private Optional<String> loggedMistake = Optional.empty();
   private int underWay;
 
   private BalanceController(
@@ -164,9 +166,10 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
 
   /** A node that is silent takes no part; it does not count as one that leads nothing. */
   private CompletableFuture<Optional<LeaderReport>> reportOf(NodeId node, boolean detailed) {
+    Optional<BalanceMessage.Briefing> briefing = Optional.of(traits.briefing(node));
     return DirectAsk.<BalanceAgent.Command, Polled>stage(
             Objects.requireNonNull(agents.get(node)),
-            replyTo -> new Poll(detailed, replyTo),
+            replyTo -> new Poll(detailed, replyTo, briefing),
             POLL_PATIENCE,
             getContext().getSystem())
         .thenApply(polled -> polled.report().filter(report -> report.node().equals(node)))
@@ -176,19 +179,34 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
 
   private Behavior<Command> onReports(Reports polled) {
     int partitions = state.keyedPartitions().size();
-    if (pacing.observe(polled.reports(), partitions, now())) {
+    Ranking ranking = rank(polled.reports());
+    if (pacing.observe(ranking, partitions, now())) {
       if (!polled.detailed()) {
         return poll(true);
       }
       reportNumbers.clear();
       polled.reports().forEach(report -> reportNumbers.put(report.node(), report.number()));
-      waiting.addAll(pacing.plan(polled.reports(), partitions, now()));
+      waiting.addAll(pacing.plan(ranking, partitions, now()));
     }
     if (waiting.isEmpty()) {
       beginAfter(settings.stability(), false);
       return this;
     }
     return goOn();
+  }
+
+  private Ranking rank(List<LeaderReport> reports) {
+    if (agents.isEmpty()) {
+      traits.forget();
+    } else {
+      traits.update(reports, state.map());
+      Optional<String> mistake = traits.mistake(state.map());
+      if (!mistake.equals(loggedMistake)) {
+        mistake.ifPresent(text -> monitor.report(Level.WARN, "leader balancing: " + text));
+        loggedMistake = mistake;
+      }
+    }
+    return Ranking.of(reports, traits.preference(), state.map());
   }
 
   private Behavior<Command> goOn() {

@@ -1,9 +1,11 @@
 package org.raftactors.cluster.balance;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.state.LeaderPreference;
 
 /** Messages between the node that plans and all nodes. Nodes of the first release are sent none. */
 public sealed interface BalanceMessage {
@@ -12,9 +14,32 @@ public sealed interface BalanceMessage {
    * Asks for a report.
    *
    * @param detailed true if it is to list leaderships that may move
+   * @param briefing empty from release 0.2.0, which knows neither zones of leaders nor slow disks
    */
-  record Poll(boolean detailed, ActorRef<Polled> replyTo)
+  record Poll(boolean detailed, ActorRef<Polled> replyTo, Optional<Briefing> briefing)
       implements BalanceMessage, BalanceAgent.Command {}
+
+  /**
+   * What the planning node has learned from its previous poll.
+   *
+   * @param otherDisks the measurements of all nodes but the receiver
+   */
+  record Briefing(LeaderPreference preference, List<LeaderReport.DiskSample> otherDisks) {}
+
+  /**
+   * Asks a node whether an operator may give it a leadership. Nodes of release 0.2.0 are not asked.
+   */
+  record Inquire(ActorRef<Willingness> replyTo) implements BalanceMessage, BalanceAgent.Command {}
+
+  /**
+   * The answer to an inquiry.
+   *
+   * @param obstacle what keeps the node from leading, as a predicate such as "is stopping"
+   * @param holdMillis the time for which balancing leaves a new leadership on the node; empty if
+   *     balancing is off there
+   */
+  record Willingness(Optional<String> obstacle, Optional<Long> holdMillis)
+      implements BalanceMessage {}
 
   /**
    * The answer to a poll.

@@ -8,7 +8,7 @@ import org.raftactors.cluster.NodeId;
  * A step of a plan.
  *
  * @param transfers one, or the two of an exchange; the second is made only after the first
- * @param forLoad false if it evens out counts
+ * @param forLoad false if it evens out counts, or moves a leader to a node of a better rank
  * @param reason in words, with the figures of the reports
  */
 record BalanceStep(List<Transfer> transfers, boolean forLoad, String reason) {

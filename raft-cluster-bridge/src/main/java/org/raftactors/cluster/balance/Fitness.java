@@ -44,6 +44,7 @@ final class Fitness {
         && status.leader().isPresent()
         && status.caughtUp()
         && !follower.vitals().cautious()
+        && !waitsForItsDisk(follower)
         && serves(follower, load);
   }
 
@@ -52,13 +53,19 @@ final class Fitness {
    * give up on their answers once the next one serves.
    */
   static List<NodeId> targets(ReplicaSample leader, long load, ClusterMap map) {
+    return leader.vitals().commitWaitNanos() > LAG.toNanos() || waitsForItsDisk(leader)
+        ? List.of()
+        : targetsDespiteItsDisk(leader, load, map);
+  }
+
+  /** The same for a leader on a slow disk, whose waiting writes are the reason to hand over. */
+  static List<NodeId> targetsDespiteItsDisk(ReplicaSample leader, long load, ClusterMap map) {
     PartitionStatus status = leader.status();
     MappedPartition partition = map.partition(status.partition());
     if (partition == null
         || partition.move().isPresent()
         || status.role() != Role.LEADER
         || !status.leaderPublished()
-        || leader.vitals().commitWaitNanos() > LAG.toNanos()
         || !serves(leader, load)) {
       return List.of();
     }
@@ -83,8 +90,11 @@ final class Fitness {
     return status.state() == PartitionStatus.State.RUNNING
         && sample.vitals().machine() == MachineCondition.SERVING
         && sample.ageNanos() < SAMPLE_LIFE.toNanos()
-        && sample.vitals().writeAgeNanos() <= LAG.toNanos()
         && isNear(status.appliedIndex(), status.commitIndex(), load);
+  }
+
+  private static boolean waitsForItsDisk(ReplicaSample sample) {
+    return sample.vitals().writeAgeNanos() > LAG.toNanos();
   }
 
   private static boolean isNear(long index, long commitIndex, long load) {

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.balance;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -9,9 +10,13 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.cluster.balance.BalanceMessage.Willingness;
+import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -22,6 +27,8 @@ public final class LeaderBalancing {
 
   /** Time within which a leadership that was accepted arrives, as a rule. */
   private static final Duration ARRIVAL = Duration.ofMillis(500);
+
+  private static final Duration INQUIRY_PATIENCE = Duration.ofSeconds(2);
 
   private final ProcessEnvironment process;
   private final BalanceSettings settings;
@@ -64,6 +71,28 @@ public final class LeaderBalancing {
         ? CompletableFuture.completedFuture(Done.getInstance())
         : process.completeOnTimeout(
             new CompletableFuture<>(), Done.getInstance(), Duration.ofNanos(left));
+  }
+
+  /**
+   * Asks a node whether an operator may give it a leadership. A node of an earlier release cannot
+   * say, so it counts as willing, and as having the settings of this node.
+   *
+   * @return fails if the node does not answer in time
+   */
+  public CompletionStage<Willingness> inquire(
+      ActorSystem<?> system, NodeState state, Addresses addresses, MappedNode node) {
+    return state.releases().level(node) < ClusterMap.THIRD_RELEASE_LEVEL
+        ? CompletableFuture.completedStage(new Willingness(Optional.empty(), holdMillis()))
+        : DirectAsk.<BalanceAgent.Command, Willingness>stage(
+            addresses.service(addresses.locate(node), BalanceAgent.NAME),
+            BalanceMessage.Inquire::new,
+            INQUIRY_PATIENCE,
+            system);
+  }
+
+  /** Returns the time for which a new leadership stays here, or nothing if balancing is off. */
+  Optional<Long> holdMillis() {
+    return settings.enabled() ? Optional.of(settings.coolDown().toMillis()) : Optional.empty();
   }
 
   synchronized boolean isStopping() {

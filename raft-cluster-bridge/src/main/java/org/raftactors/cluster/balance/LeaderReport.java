@@ -1,6 +1,7 @@
 package org.raftactors.cluster.balance;
 
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 
@@ -13,9 +14,36 @@ import org.raftactors.cluster.NodeId;
  * @param load of all of them
  * @param measured false while the load of a partition that it has taken over is unknown
  * @param movable a selection of those that may move now; empty unless it was asked for
+ * @param traits empty from release 0.2.0
  */
 public record LeaderReport(
-    NodeId node, long number, int count, long load, boolean measured, List<Movable> movable) {
+    NodeId node,
+    long number,
+    int count,
+    long load,
+    boolean measured,
+    List<Movable> movable,
+    Optional<Traits> traits) {
+
+  /**
+   * What decides whether the node should lead at all.
+   *
+   * @param preferredZone the zone that the node's settings name, which may be empty
+   * @param slow true while the node counts its disk as slow
+   * @param disk its latest measurement; empty if it has hardly written of late
+   */
+  public record Traits(String preferredZone, boolean slow, Optional<DiskSample> disk) {}
+
+  /**
+   * The writes of a node's store during some seconds.
+   *
+   * @param syncMicros the mean duration of a write with its sync
+   */
+  public record DiskSample(long syncMicros, long bytesPerSecond) {}
+
+  LeaderReport with(Traits own) {
+    return new LeaderReport(node, number, count, load, measured, movable, Optional.of(own));
+  }
 
   /**
    * A leadership that may move.

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -139,7 +140,7 @@ final class Leaderships {
 
   /** A report without details, in constant time. */
   LeaderReport summary() {
-    return new LeaderReport(self, report, led.size(), load, measured, List.of());
+    return new LeaderReport(self, report, led.size(), load, measured, List.of(), Optional.empty());
   }
 
   /**
@@ -162,7 +163,7 @@ final class Leaderships {
             .limit(BUSIEST + OTHERS)
             .toList();
     reportEndsAt = now + REPORT_LIFE;
-    return new LeaderReport(self, ++report, led.size(), load, measured, movable);
+    return new LeaderReport(self, ++report, led.size(), load, measured, movable, Optional.empty());
   }
 
   /** Tells whether a plan that rests on this report may still be carried out. */

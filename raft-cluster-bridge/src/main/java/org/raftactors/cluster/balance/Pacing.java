@@ -3,13 +3,13 @@ package org.raftactors.cluster.balance;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.BiPredicate;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceStep.Transfer;
 import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.state.LeaderPreference.Rank;
 import org.raftactors.util.BackOff;
 
 /**
@@ -34,7 +34,7 @@ final class Pacing {
   private final int limit;
   private final Map<Destination, Long> declinedUntil = new HashMap<>();
   private final Map<NodeId, Long> failedUntil = new HashMap<>();
-  private Set<NodeId> nodes = Set.of();
+  private Map<NodeId, Rank> nodes = Map.of();
   private long stableAt;
   private long loadCountsAt = NEVER;
   private long loadDueAt;
@@ -48,15 +48,14 @@ final class Pacing {
   }
 
   /** Notes the reports of a round. Returns true if they call for a plan now. */
-  boolean observe(List<LeaderReport> reports, int partitions, long now) {
+  boolean observe(Ranking ranking, int partitions, long now) {
     declinedUntil.values().removeIf(until -> until <= now);
     failedUntil.values().removeIf(until -> until <= now);
-    Set<NodeId> reporting = reports.stream().map(LeaderReport::node).collect(Collectors.toSet());
-    if (!reporting.equals(nodes)) {
-      nodes = reporting;
+    if (!ranking.ranks().equals(nodes)) {
+      nodes = ranking.ranks();
       stableAt = now + stability;
     }
-    if (!BalancePlanner.loadsDiffer(reports)) {
+    if (ranking.groups().noneMatch(BalancePlanner::loadsDiffer)) {
       loadCountsAt = NEVER;
     } else if (loadCountsAt == NEVER) {
       loadCountsAt = now + BURST * stability;
@@ -64,7 +63,10 @@ final class Pacing {
     if (now >= loadDueAt + coolDown) {
       loadPause = loadPause.reset();
     }
-    return now >= stableAt && (goesByLoad(now) || BalancePlanner.countsDiffer(reports, partitions));
+    return now >= stableAt
+        && (goesByLoad(now)
+            || ranking.hasMisplacedLeaders()
+            || ranking.groups().anyMatch(group -> BalancePlanner.countsDiffer(group, partitions)));
   }
 
   private boolean goesByLoad(long now) {
@@ -72,15 +74,20 @@ final class Pacing {
   }
 
   /** Plans from detailed reports that call for it. */
-  List<BalanceStep> plan(List<LeaderReport> reports, int partitions, long now) {
-    return BalancePlanner.plan(
-        reports,
-        partitions,
-        limit,
-        goesByLoad(now),
+  List<BalanceStep> plan(Ranking ranking, int partitions, long now) {
+    BiPredicate<PartitionId, NodeId> allowed =
         (partition, node) ->
             !failedUntil.containsKey(node)
-                && !declinedUntil.containsKey(new Destination(partition, node)));
+                && !declinedUntil.containsKey(new Destination(partition, node));
+    List<BalanceStep> promotions = ranking.promotions(limit, allowed);
+    return !promotions.isEmpty()
+        ? promotions
+        : ranking
+            .groups()
+            .map(group -> BalancePlanner.plan(group, partitions, limit, goesByLoad(now), allowed))
+            .filter(steps -> !steps.isEmpty())
+            .findFirst()
+            .orElse(List.of());
   }
 
   /**

@@ -52,6 +52,11 @@ enum Code {
   DISK_FAILING,
   /** Recent disk syncs took 100 ms or more on average, or a sync has not returned for 1 s. */
   DISK_SLOW,
+  /**
+   * The node's disk is much slower than the disks of the other nodes. The node gives its
+   * leaderships away, and is given none until its disk has recovered.
+   */
+  DISK_SLOWER_THAN_PEERS,
   /** The node's store has found damaged records. */
   DATA_DAMAGED,
   /** Replicas have applied different log entries up to the same index. */
@@ -174,6 +179,15 @@ enum Code {
    * forms a Pekko cluster, too.
    */
   OWN_PEKKO_CLUSTER,
+  /** The nodes have different values of {@code preferred-zone}. */
+  PREFERRED_ZONE_DIFFERS,
+  /** No node is in the zone that {@code preferred-zone} names. */
+  PREFERRED_ZONE_UNKNOWN,
+  /**
+   * The partition's replication factor is even, so the partition survives no more failures than
+   * with one voter less.
+   */
+  EVEN_VOTERS,
   /** The node's clock differs from the clocks of the other nodes by 5 s or more. */
   CLOCK_OFFSET,
   /**

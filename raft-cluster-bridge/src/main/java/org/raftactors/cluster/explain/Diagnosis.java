@@ -62,6 +62,7 @@ public final class Diagnosis {
         new TableRules(node.id(), findings).apply(survey.facts(node.id()));
       }
     }
+    new SteeringRules(survey, counted, findings).apply();
     return new Explanation(
         survey.self(),
         survey.time(),

@@ -20,6 +20,7 @@ import org.raftactors.cluster.NodeId;
  * @param placement empty unless it leads the system partition
  * @param belonging empty from release 0.2.0
  * @param formation empty from release 0.2.0
+ * @param steering empty from release 0.2.0, and if the node does not balance leaders
  */
 public record NodeFacts(
     NodeId node,
@@ -32,7 +33,8 @@ public record NodeFacts(
     Optional<Tables> tables,
     Optional<PlacementFacts> placement,
     Optional<Belonging> belonging,
-    Optional<Formation> formation) {
+    Optional<Formation> formation,
+    Optional<SteeringFacts> steering) {
 
   /**
    * The node's place in its Pekko cluster.
@@ -183,6 +185,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -201,6 +204,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -3,7 +3,9 @@ package org.raftactors.cluster.hosting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,8 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.state.LeaderPreference;
+import org.raftactors.cluster.state.LeaderPreference.Rank;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -115,10 +119,12 @@ public final class HandOver {
         .toList();
   }
 
+  /** Only the first turn avoids slow disks and other zones, since the best node may be unable. */
   private static Optional<ReplicaId> successor(NodeState state, PartitionId id, long turn) {
     ClusterMap map = state.map();
     MappedPartition partition = map.partition(id);
-    List<ReplicaId> fit = new ArrayList<>();
+    LeaderPreference preference = turn == 0 ? state.steering().preference() : LeaderPreference.NONE;
+    Map<Rank, List<ReplicaId>> fit = new EnumMap<>(Rank.class);
     for (MappedReplica replica :
         partition == null ? List.<MappedReplica>of() : partition.replicas()) {
       MappedNode node = map.node(replica.node());
@@ -127,12 +133,12 @@ public final class HandOver {
           && node.mayLead()
           && !node.id().equals(state.presence().self())
           && state.presence().isPresent(node.id())) {
-        fit.add(replica.id());
+        fit.computeIfAbsent(preference.rank(node), rank -> new ArrayList<>()).add(replica.id());
       }
     }
-    return fit.isEmpty()
-        ? Optional.empty()
-        : Optional.of(fit.get(Math.floorMod(turn + id.value(), fit.size())));
+    return fit.values().stream()
+        .findFirst()
+        .map(best -> best.get(Math.floorMod(turn + id.value(), best.size())));
   }
 
   private void add(NodeState state, PartitionId id, Optional<ReplicaId> successor) {

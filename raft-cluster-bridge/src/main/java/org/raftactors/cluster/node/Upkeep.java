@@ -25,6 +25,7 @@ import org.raftactors.cluster.formation.NameWatch;
 import org.raftactors.cluster.hosting.HandOver;
 import org.raftactors.cluster.hosting.Sleepers;
 import org.raftactors.cluster.hosting.Waker;
+import org.raftactors.cluster.placement.EvenVoters;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.MapCourier;
 import org.raftactors.cluster.state.NodeCommand;
@@ -33,6 +34,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.monitoring.Monitor;
+import org.slf4j.event.Level;
 
 /**
  * Duties of a running node at each interval, as part of the node's actor: looks for damaged
@@ -59,6 +61,7 @@ final class Upkeep {
   private final Waker waker;
   private final ApplicationUpkeep applications;
   private final ActorRef<MapCourier.Command> courier;
+  private final EvenVoters evenVoters = new EvenVoters();
   private final Set<Long> damaged = new TreeSet<>();
   private CompletableFuture<?> reporting = CompletableFuture.completedFuture(Done.getInstance());
   private CompletableFuture<?> draining = CompletableFuture.completedFuture(Done.getInstance());
@@ -188,12 +191,24 @@ final class Upkeep {
     }
     introduce(own);
     introduceSilent();
-    if (!own.mayLead() && draining.isDone()) {
+    if (own.mayLead()) {
+      drains = 0;
+    } else if (draining.isDone()) {
       draining =
           HandOver.forDrain(context.getSystem(), setup.state(), drains++, PATIENCE)
               .toCompletableFuture();
     }
+    warnOfEvenVoters(map);
     keep(map);
+  }
+
+  /** Waits for a map that lasts, because a node that starts goes through its old maps again. */
+  private void warnOfEvenVoters(ClusterMap map) {
+    if (map.version() == steady) {
+      evenVoters
+          .news(map)
+          .forEach(text -> Monitor.get(context.getSystem()).report(Level.WARN, text));
+    }
   }
 
   private void describe() {

@@ -146,7 +146,7 @@ public record NodeSettings(
     return isLocal ? Duration.ZERO : FOUNDING_DELAY;
   }
 
-  private static boolean isLabel(String text) {
+  static boolean isLabel(String text) {
     return text.strip().length() <= 255 && text.strip().chars().noneMatch(Character::isISOControl);
   }
 

@@ -82,6 +82,7 @@ public final class NodeState {
   private final int eagerPartitions;
   private final DeferredReplicas deferred = new DeferredReplicas(this);
   private final Arrivals arrivals = new Arrivals();
+  private final Steering steering = new Steering();
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
@@ -361,6 +362,10 @@ public final class NodeState {
 
   public Arrivals arrivals() {
     return arrivals;
+  }
+
+  public Steering steering() {
+    return steering;
   }
 
   /** The nodes that are heard. */

@@ -95,7 +95,8 @@ record OwnFacts(
                     Optional.of(
                         new NodeFacts.Formation(
                             HostCluster.signsOfAnotherCluster(system.settings().config()),
-                            state.apart()))));
+                            state.apart())),
+                    state.steering().own()));
   }
 
   /**

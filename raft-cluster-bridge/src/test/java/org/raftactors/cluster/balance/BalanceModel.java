@@ -19,6 +19,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceStep.Transfer;
 import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.state.LeaderPreference.Rank;
 
 /** Nodes with the real planner, pacing and bookkeeping, on a clock of their own. */
 final class BalanceModel {
@@ -47,6 +48,7 @@ final class BalanceModel {
   final List<Group> groups = new ArrayList<>();
   final Set<NodeId> absent = new HashSet<>();
   final List<Transfer> made = new ArrayList<>();
+  final Map<NodeId, Rank> ranks = new HashMap<>();
   final Random random;
   Function<Transfer, Verdict> verdicts = transfer -> Verdict.DONE;
   Function<Group, Long> rates = group -> group.rate;
@@ -97,9 +99,13 @@ final class BalanceModel {
           .forEach(step -> carryOut(step, old, new Pacing(DEFAULTS)));
     }
     history.add(reports);
+    Map<NodeId, Rank> present = new HashMap<>();
+    reports.forEach(
+        each -> present.put(each.node(), ranks.getOrDefault(each.node(), Rank.PREFERRED)));
+    Ranking ranking = new Ranking(reports, present, "z");
     List<BalanceStep> steps =
-        pacing.observe(reports, groups.size(), now)
-            ? pacing.plan(reports, groups.size(), now)
+        pacing.observe(ranking, groups.size(), now)
+            ? pacing.plan(ranking, groups.size(), now)
             : List.of();
     assertThat(steps.stream().mapToInt(step -> step.transfers().size()).sum())
         .isLessThanOrEqualTo(DEFAULTS.transfersPerRound());

@@ -9,6 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
+import org.raftactors.cluster.state.LeaderPreference.Rank;
 
 class BalancePlannerTest {
   private static final int SEEDS = Integer.getInteger("balance.seeds", 20);
@@ -46,6 +47,31 @@ class BalancePlannerTest {
             .allMatch(voter -> cluster.ledBy(voter).count() >= led - 1);
       }
     }
+  }
+
+  @Test
+  void anyClusterWithRanks_comesToRestWithEachLeaderAtTheBestRankOfItsVoters() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      BalanceModel cluster = randomCluster(seed);
+      cluster.nodes.forEach(
+          node -> cluster.ranks.put(node, List.of(Rank.values()).get(cluster.random.nextInt(3))));
+      cluster.run(2_400);
+      assertThat(cluster.run(600)).as("seed %d", seed).isZero();
+      assertThat(cluster.made).noneMatch(each -> cluster.ranks.get(each.to()) == Rank.SLOW);
+      for (BalanceModel.Group group : cluster.groups) {
+        assertThat(cluster.ranks.get(group.leader))
+            .as("seed %d", seed)
+            .isEqualTo(Collections.min(group.voters.stream().map(cluster.ranks::get).toList()));
+      }
+    }
+  }
+
+  @Test
+  void preferredZone_getsAllLeadersEvenly_withOneTransferEach() {
+    model.leads(0, 4, 0).leads(1, 1, 0).leads(2, 7, 0);
+    model.ranks.put(model.nodes.get(2), Rank.OUTSIDE_THE_ZONE);
+    assertThat(model.run(600)).isEqualTo(7);
+    assertThat(model.counts()).containsExactly(6, 6, 0);
   }
 
   @Test

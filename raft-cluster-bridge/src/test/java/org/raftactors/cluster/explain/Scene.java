@@ -127,7 +127,8 @@ final class Scene {
             node.tables,
             node.placement,
             Optional.of(new NodeFacts.Belonging("c", node.ignored)),
-            node.formation),
+            node.formation,
+            Optional.empty()),
         node.clockAheadMillis);
   }
 

@@ -42,6 +42,7 @@ public final class AdminTool {
           PartitionsCommand.class,
           PlanCommand.class,
           ReadinessWait.class,
+          TransferCommand.class,
           VerifyCommand.class);
 
   private static final int DONE = 0;

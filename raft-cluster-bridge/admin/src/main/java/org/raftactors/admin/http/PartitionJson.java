@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.raftactors.Leadership;
 import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.LeaderTransfer;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionPlan;
@@ -120,18 +122,44 @@ final class PartitionJson {
           StatusCodes.OK,
           Reports.object().put("outcome", "done").put("partition", done.partition().value()));
     } else if (change instanceof PartitionChange.Refused refused) {
-      return AdminRoutes.json(
-          refused.reason() == PartitionChange.Reason.UNAVAILABLE
-              ? StatusCodes.SERVICE_UNAVAILABLE
-              : StatusCodes.CONFLICT,
-          Reports.object()
-              .put("error", "refused")
-              .put("reason", Reports.word(refused.reason()))
-              .put("message", refused.text()));
+      return refusal(
+          refused.reason(), refused.reason() == PartitionChange.Reason.UNAVAILABLE, refused.text());
     }
     return change instanceof PartitionChange.GivenUp givenUp
         ? AdminRoutes.error(StatusCodes.CONFLICT, "given-up", givenUp.text())
         : AdminRoutes.error(
             StatusCodes.GATEWAY_TIMEOUT, "unknown", ((PartitionChange.Unknown) change).text());
+  }
+
+  static HttpResponse answer(LeaderTransfer transfer, NodeId to) {
+    if (transfer instanceof LeaderTransfer.Done done) {
+      ObjectNode json = leadership("done", done.leader(), to);
+      done.heldFor().ifPresent(time -> json.put("heldMillis", time.toMillis()));
+      return AdminRoutes.json(StatusCodes.OK, json);
+    } else if (transfer instanceof LeaderTransfer.AlreadyLeader already) {
+      return AdminRoutes.json(StatusCodes.OK, leadership("already-leader", already.leader(), to));
+    } else if (transfer instanceof LeaderTransfer.Refused refused) {
+      return refusal(
+          refused.reason(), refused.reason() == LeaderTransfer.Reason.UNAVAILABLE, refused.text());
+    }
+    return AdminRoutes.error(
+        StatusCodes.GATEWAY_TIMEOUT, "unknown", ((LeaderTransfer.Unknown) transfer).text());
+  }
+
+  private static ObjectNode leadership(String outcome, Leadership leader, NodeId node) {
+    return Reports.object()
+        .put("outcome", outcome)
+        .put("partition", leader.partition().value())
+        .put("leader", node.value())
+        .put("term", leader.term());
+  }
+
+  private static HttpResponse refusal(Enum<?> reason, boolean onlyOfThisNode, String text) {
+    return AdminRoutes.json(
+        onlyOfThisNode ? StatusCodes.SERVICE_UNAVAILABLE : StatusCodes.CONFLICT,
+        Reports.object()
+            .put("error", "refused")
+            .put("reason", Reports.word(reason))
+            .put("message", text));
   }
 }

@@ -94,6 +94,9 @@ final class PartitionRoutes {
             given -> partitions.replicate(given.partition(PARTITION), given.factor()),
             PARTITION,
             "factor"),
+        path(
+            "transfer",
+            () -> post(() -> Parameters.answer(List.of(PARTITION, "to"), this::transfer))),
         path("balance", () -> post(() -> Parameters.answer(List.of("enabled"), this::balance))));
   }
 
@@ -139,6 +142,13 @@ final class PartitionRoutes {
     return partitions
         .balance(on)
         .thenApply(change -> NodeRoutes.answer(Reports.object().put("balancing", on), change));
+  }
+
+  private CompletionStage<HttpResponse> transfer(Parameters given) {
+    NodeId to = given.node("to");
+    return node.leaders()
+        .transfer(given.partition(PARTITION), to)
+        .thenApply(outcome -> PartitionJson.answer(outcome, to));
   }
 
   /** Needs no majority: a list that may be old says so. */

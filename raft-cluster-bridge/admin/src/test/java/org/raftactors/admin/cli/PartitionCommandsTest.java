@@ -89,6 +89,26 @@ class PartitionCommandsTest {
     assertThat(requests).hasSize(3).containsOnly("POST /cluster/split?partition=1");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "200 {'outcome':'done','leader':'n2','heldMillis':60000} | 0 | there for 60 s",
+        "200 {'outcome':'done','leader':'n2'} | 0 | n2 leads p1 now. Leader balancing is off",
+        "200 {'outcome':'already-leader','leader':'n2'} | 0 | n2 leads p1 already",
+        "409 {'error':'refused','message':'n2 is drained'} | 1 | n2 is drained",
+        "504 {'error':'unknown','message':'it may still do so'} | 1 | it may still do so"
+      })
+  void transfer_passesANodeThatIsCutOffAndTellsTheOutcome(String answer, int status, String text)
+      throws Exception {
+    node("503 {'error':'refused','message':'ask another node'}");
+    node(answer);
+    node(DONE);
+    assertThat(admin(status, "transfer p1 --to n2")).contains(text);
+    assertThat(requests).hasSize(2).containsOnly("POST /cluster/transfer?partition=1&to=n2");
+  }
+
   @Test
   void watch_goesOnAtAnotherNodeAndFails_whenThePlanIsGivenUp() throws Exception {
     node(BEGUN);

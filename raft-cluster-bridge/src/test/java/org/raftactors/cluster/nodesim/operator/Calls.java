@@ -11,6 +11,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
@@ -56,10 +57,15 @@ public final class Calls {
   /** Sends one request to a running node. The result never completes if the node is killed. */
   public static <T> CompletableFuture<T> send(
       Machine at, String what, Function<RaftCluster, CompletionStage<T>> request) {
+    return sendToNode(at, what, node -> request.apply(node.cluster()));
+  }
+
+  private static <T> CompletableFuture<T> sendToNode(
+      Machine at, String what, Function<RaftNode, CompletionStage<T>> request) {
     NodeProcess node = at.process();
     World world = node.process().world();
     world.trace().add("operator", what + " at " + at);
-    return CompletableFuture.supplyAsync(() -> request.apply(node.node().cluster()), node.process())
+    return CompletableFuture.supplyAsync(() -> request.apply(node.node()), node.process())
         .thenCompose(stage -> stage)
         .whenComplete(
             (answer, failure) -> {
@@ -82,10 +88,16 @@ public final class Calls {
   /** Sends a request that prepares another call, which follows if the answer comes soon. */
   <T> boolean send(
       String what, Function<RaftCluster, CompletionStage<T>> request, Predicate<Calls> next) {
+    return sendToNode(what, node -> request.apply(node.cluster()), next);
+  }
+
+  /** The same for a request to any part of the node's API. */
+  <T> boolean sendToNode(
+      String what, Function<RaftNode, CompletionStage<T>> request, Predicate<Calls> next) {
     World world = on.site().world();
     long latest = world.now() + LONGEST_REPEAT.toNanos();
     var unused =
-        send(asked, what, request)
+        sendToNode(asked, what, request)
             .thenRun(
                 () -> {
                   if (world.now() < latest) {
@@ -100,7 +112,7 @@ public final class Calls {
               () -> {
                 List<Machine> running = running(on.site());
                 if (!running.isEmpty()) {
-                  var unusedAgain = send(on.oneOf(running), what, request);
+                  var unusedAgain = sendToNode(on.oneOf(running), what, request);
                 }
               });
     }

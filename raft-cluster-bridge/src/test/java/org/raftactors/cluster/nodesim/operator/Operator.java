@@ -64,7 +64,8 @@ public final class Operator {
       operator.growAndWipe();
     }
     Shape shape = changes ? withEarlyRepairs(schedule.shape()) : schedule.shape();
-    return new Schedule(schedule.seed(), shape, schedule.rounds(), List.copyOf(operator.steps));
+    return LeaderCall.addTo(
+        new Schedule(schedule.seed(), shape, schedule.rounds(), List.copyOf(operator.steps)));
   }
 
   /** Often restarts a node for a step that waits for a node to stop or to start. */

@@ -1,0 +1,111 @@
+package org.raftactors.cluster.balance;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.balance.BalanceMessage.Briefing;
+import org.raftactors.cluster.balance.LeaderReport.Traits;
+import org.raftactors.cluster.state.LeaderPreference;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
+
+/**
+ * The zones and disks that the nodes have reported, and the preference that follows from them. The
+ * settings of the planning node count no more than those of any other node, so a change of the
+ * planning node moves no leader. The class is pure, and owned by the {@link BalanceController}.
+ */
+final class NodeTraits {
+
+  /** A node keeps its vote while it is silent or drained, so that a restart changes nothing. */
+  private final Map<NodeId, String> votes = new TreeMap<>();
+
+  private final Map<NodeId, Traits> latest = new TreeMap<>();
+  private LeaderPreference preference = LeaderPreference.NONE;
+
+  /** Takes the reports of a poll. */
+  void update(List<LeaderReport> reports, ClusterMap map) {
+    latest.clear();
+    for (LeaderReport report : reports) {
+      votes.remove(report.node()); // The node may have gone back to release 0.2.0.
+      report.traits().ifPresent(own -> latest.put(report.node(), own));
+    }
+    latest.forEach((node, own) -> votes.put(node, own.preferredZone()));
+    votes.keySet().removeIf(node -> isGone(map.node(node)));
+    String zone =
+        votes.values().stream()
+            .filter(vote -> !vote.isEmpty())
+            .collect(Collectors.groupingBy(vote -> vote, Collectors.counting()))
+            .entrySet()
+            .stream()
+            .min(
+                Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder())
+                    .thenComparing(Map.Entry.comparingByKey()))
+            .map(Map.Entry::getKey)
+            .orElse("");
+    preference =
+        new LeaderPreference(
+            zone,
+            latest.entrySet().stream()
+                .filter(each -> each.getValue().slow())
+                .map(Map.Entry::getKey)
+                .toList());
+  }
+
+  /** Forgets all, because this node does not plan, and would not learn of changed settings. */
+  void forget() {
+    votes.clear();
+    latest.clear();
+    preference = LeaderPreference.NONE;
+  }
+
+  private static boolean isGone(@Nullable MappedNode node) {
+    return node == null || node.standing() == NodeStanding.GONE;
+  }
+
+  LeaderPreference preference() {
+    return preference;
+  }
+
+  /** Returns what a node is told with the next poll. */
+  Briefing briefing(NodeId receiver) {
+    return new Briefing(
+        preference,
+        latest.entrySet().stream()
+            .filter(each -> !each.getKey().equals(receiver))
+            .flatMap(each -> each.getValue().disk().stream())
+            .toList());
+  }
+
+  /** Describes a mistake in the settings of the preferred zone, if there is one. */
+  Optional<String> mistake(ClusterMap map) {
+    String zone = preference.zone();
+    if (votes.values().stream().distinct().count() > 1) {
+      return Optional.of(
+          "the nodes disagree on raft-actors.leader-balancing.preferred-zone (%s), so \"%s\" is used"
+              .formatted(
+                  votes.entrySet().stream()
+                      .map(vote -> vote.getKey() + ": \"" + vote.getValue() + "\"")
+                      .collect(Collectors.joining(", ")),
+                  zone));
+    }
+    // The zone of a node enters the map together with its level.
+    boolean mayExist =
+        map.nodes().stream()
+            .filter(node -> !isGone(node))
+            .anyMatch(
+                node ->
+                    node.zone().equals(zone)
+                        || (node.level() == 0 && votes.containsKey(node.id())));
+    return zone.isEmpty() || mayExist
+        ? Optional.empty()
+        : Optional.of(
+            "raft-actors.leader-balancing.preferred-zone is \"%s\", but no node has that raft-actors.node.zone, so the setting has no effect"
+                .formatted(zone));
+  }
+}
