@@ -129,23 +129,18 @@ final class Addresses {
    */
   private void tellTheAddresses(List<Machine> listingAll) {
     for (Machine machine : site.machines()) {
-      List<?> listed = (List<?>) machine.settings().get(INITIAL_NODES);
-      machine
-          .settings()
-          .put(
-              INITIAL_NODES,
-              site.machines().stream()
-                  .filter(each -> listingAll.contains(machine) || isListed(each, listed))
-                  .map(Machine::rosterEntry)
-                  .toList());
+      List<Object> entries = new ArrayList<>((List<?>) machine.settings().get(INITIAL_NODES));
+      for (Machine other : site.machines()) {
+        boolean wasListed = entries.removeIf(each -> each.toString().startsWith(other.nodeId() + "@"));
+        if (wasListed || listingAll.contains(machine)) {
+          entries.add(other.rosterEntry());
+        }
+      }
+      machine.settings().put(INITIAL_NODES, entries);
       if (!site.logs().hasHadLogs(machine) && machine.isWanted()) {
         machine.kill(); // A node that is still joining knows only the addresses in its settings.
         machine.start();
       }
     }
-  }
-
-  private static boolean isListed(Machine machine, List<?> entries) {
-    return entries.stream().anyMatch(each -> each.toString().startsWith(machine.nodeId() + "@"));
   }
 }
