@@ -137,7 +137,7 @@ public final class Losses {
   private void strike(Occasion on) {
     struck = true;
     disasters++;
-    if (on.random().nextBoolean()) {
+    if (on.random().nextInt(disasters > 1 ? 4 : 2) > 0) {
       on.say("all other nodes are killed");
       held.addAll(site.machines());
       held.forEach(Machine::hold);

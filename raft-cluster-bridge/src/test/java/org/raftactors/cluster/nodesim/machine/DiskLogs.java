@@ -162,6 +162,17 @@ public final class DiskLogs {
     }
   }
 
+  /** Returns the highest last index among a machine's logs of a partition, in any cluster. */
+  public long longestLogOn(Machine machine, PartitionId partition) {
+    return clusters.values().stream()
+        .flatMap(each -> Stream.ofNullable(each.get(partition)))
+        .flatMap(each -> each.logs.values().stream())
+        .filter(log -> log.machine == machine && !log.deleted)
+        .mapToLong(Log::lastIndex)
+        .max()
+        .orElse(0);
+  }
+
   /** Tells whether a replica has ever written to the disk of a machine. */
   public boolean hasHadLogs(Machine machine) {
     return all.stream().anyMatch(log -> log.machine == machine);

@@ -38,14 +38,24 @@ final class Moments {
         .toList();
   }
 
-  /** Tells whether another machine has received only a part of such a partition's log. */
+  /**
+   * Tells whether another machine has received only a part of such a partition's log. If any other
+   * survivor has an old log of the partition, the part must be shorter than that old log.
+   */
   static boolean growsBackFrom(Site site, Machine machine) {
-    return recoveredAloneOn(site, machine).stream()
-        .anyMatch(
-            each ->
-                each.logs().values().stream()
-                    .filter(log -> log.machine() != machine && log.lastIndex() > 0)
-                    .anyMatch(log -> log.lastIndex() < each.commitIndexOn(machine)));
+    for (DiskLogs.Partition partition : recoveredAloneOn(site, machine)) {
+      long whole =
+          site.machines().stream()
+              .filter(each -> each != machine && !site.marks(each).contains(Site.Mark.JOINER))
+              .mapToLong(each -> site.logs().longestLogOn(each, partition.id()))
+              .max()
+              .orElse(partition.commitIndexOn(machine));
+      if (partition.logs().values().stream()
+          .anyMatch(log -> log.machine() != machine && log.lastIndex() > 0 && log.lastIndex() < whole)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean serves(Machine machine) {
