@@ -131,7 +131,8 @@ final class Addresses {
     for (Machine machine : site.machines()) {
       List<Object> entries = new ArrayList<>((List<?>) machine.settings().get(INITIAL_NODES));
       for (Machine other : site.machines()) {
-        boolean wasListed = entries.removeIf(each -> each.toString().startsWith(other.nodeId() + "@"));
+        boolean wasListed =
+            entries.removeIf(each -> each.toString().startsWith(other.nodeId() + "@"));
         if (wasListed || listingAll.contains(machine)) {
           entries.add(other.rosterEntry());
         }

@@ -51,7 +51,8 @@ final class Moments {
               .max()
               .orElse(partition.commitIndexOn(machine));
       if (partition.logs().values().stream()
-          .anyMatch(log -> log.machine() != machine && log.lastIndex() > 0 && log.lastIndex() < whole)) {
+          .anyMatch(
+              log -> log.machine() != machine && log.lastIndex() > 0 && log.lastIndex() < whole)) {
         return true;
       }
     }
