@@ -48,12 +48,18 @@ public final class Plans {
     for (PartitionPlan plan : View.newest(site).map(View::plans).orElse(List.of())) {
       if (asked(plan).isPresent()) {
         demandTheEnd(plan);
-      } else {
+      } else if (isOpen(plan)) {
         world.count("plan without a majority");
         demandTheRemoval(plan);
       }
     }
     new Members(site).demandTheEndOfChanges();
+  }
+
+  private boolean isOpen(PartitionPlan plan) {
+    return View.newest(site).stream()
+        .flatMap(view -> view.plans().stream())
+        .anyMatch(open -> open.id() == plan.id());
   }
 
   private void demandTheEnd(PartitionPlan plan) {
@@ -118,8 +124,12 @@ public final class Plans {
     return name.isPresent();
   }
 
+  /** The partitions of a named application can be removed only together, so they have no name. */
   private static Optional<String> nameOf(Machine at, PartitionPlan plan) {
-    return View.of(at).partition(plan.partition()).flatMap(ClusterPartition::name);
+    return View.of(at)
+        .partition(plan.partition())
+        .flatMap(ClusterPartition::name)
+        .filter(name -> !name.startsWith("raft-actors.app/"));
   }
 
   private boolean dismissADeadNode(Machine at, PartitionPlan plan) {
