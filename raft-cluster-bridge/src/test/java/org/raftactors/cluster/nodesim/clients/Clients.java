@@ -34,8 +34,6 @@ public final class Clients {
 
   public static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
 
-  private static final Duration DEADLINE = Calls.DEADLINE;
-
   /** The last acknowledged write of a key. */
   private record Written(Token token, String value) {}
 
@@ -50,6 +48,7 @@ public final class Clients {
   private final boolean hosted;
   private final Tickets tickets;
   private final Timers timers;
+  private final ByMessage messages;
   private final PartitionReads partitions;
   private final Backups backups;
   private final List<Projection> projections = new ArrayList<>();
@@ -70,6 +69,7 @@ public final class Clients {
     this.hosted = random.nextInt(3) > 0; // Other clusters stay at the first format level.
     this.tickets = new Tickets(calls);
     this.timers = new Timers(calls);
+    this.messages = new ByMessage(world);
     this.partitions = new PartitionReads(calls);
     this.backups = new Backups(calls);
     for (int left = random.nextInt(3); left > 0; left--) {
@@ -152,7 +152,7 @@ public final class Clients {
 
   /** Makes a plain write, and tells whether it was acknowledged. */
   public CompletableFuture<Boolean> write(Caller at, String key) {
-    return write(at, key, command -> at.client(key).propose(key, command, DEADLINE));
+    return write(at, key, command -> messages.write(at.system(), at.client(key), key, command));
   }
 
   private CompletableFuture<Boolean> write(
@@ -218,7 +218,7 @@ public final class Clients {
             ? linearizability.invoke(new Request(key, null))
             : null;
     return calls
-        .call(at, "read of " + key, () -> at.client(key).read(key, key, level, DEADLINE))
+        .call(at, "read of " + key, () -> messages.read(at.system(), at.client(key), key, level))
         .thenApply(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer) {
