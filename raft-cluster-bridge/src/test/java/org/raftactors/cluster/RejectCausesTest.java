@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.Tally.committed;
 import static org.raftactors.cluster.TestCluster.LONG;
@@ -118,9 +119,14 @@ class RejectCausesTest {
       ReadLevel future =
           ReadLevel.atLeast(new Token(token.partition(), 1, token.term(), token.index() + 1000));
       String large = SECRET.repeat(1000);
+      RaftClient<String, String, String> newer = node.node().client(newerVersion());
+      committed(newer.propose("a", "a", LONG));
 
-      assertThat(cause(other.propose("a", SECRET, LONG))).isEqualTo(RejectCause.COMMAND_UNREADABLE);
-      assertThat(cause(other.propose("a", SECRET, RequestId.of("id"), LONG)))
+      assertThatThrownBy(() -> other.propose("a", SECRET, LONG))
+          .hasMessageContaining("started with another application")
+          .hasMessageNotContaining(SECRET);
+      assertThat(cause(newer.propose("a", SECRET, LONG))).isEqualTo(RejectCause.COMMAND_UNREADABLE);
+      assertThat(cause(newer.propose("a", SECRET, RequestId.of("id"), LONG)))
           .isEqualTo(RejectCause.COMMAND_UNREADABLE);
       awaitCause(
           () -> other.read("a", SECRET, ReadLevel.LINEARIZABLE, SHORT),
@@ -227,6 +233,25 @@ class RejectCausesTest {
           }
         };
     return RaftApplication.of(new Codecs<>(codec, codec, codec), partition -> new Echo());
+  }
+
+  /** A version of the application "ours:" that writes one command in a new form. */
+  private static RaftApplication<String, String, String> newerVersion() {
+    Codec<String> ours = application("ours:").codecs().command();
+    Codec<String> theirs = application("theirs:").codecs().command();
+    Codec<String> codec =
+        new Codec<>() {
+          @Override
+          public byte[] encode(String value) {
+            return (value.equals(SECRET) ? theirs : ours).encode(value);
+          }
+
+          @Override
+          public String decode(byte[] bytes, int offset, int length) {
+            return (bytes[offset] == 't' ? theirs : ours).decode(bytes, offset, length);
+          }
+        };
+    return RaftApplication.of(new Codecs<>(codec, ours, ours), partition -> new Echo());
   }
 
   private static final class Echo implements StateMachine<String, String, String> {

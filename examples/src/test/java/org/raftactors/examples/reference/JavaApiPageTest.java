@@ -48,7 +48,7 @@ class JavaApiPageTest {
               "[Build your first service](first-service.md) shows how these types work together.",
               """
               cluster.RaftNode cluster.RaftApplication cluster.Started cluster.NodeId
-              cluster.NodeStartException cluster.JoinRefusal
+              cluster.NamedApplication cluster.NodeStartException cluster.JoinRefusal
               """),
           new Task(
               "Write a state machine",

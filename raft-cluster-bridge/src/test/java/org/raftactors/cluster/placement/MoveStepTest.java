@@ -122,6 +122,32 @@ class MoveStepTest {
   }
 
   @Test
+  void move_isGivenUp_whenTheNewNodeLacksTheApplication() {
+    map.assign(1, 4, 3);
+    take(next());
+    Planner.Sight lacking =
+        new Planner.Sight() {
+          @Override
+          public boolean isPresent(NodeId node) {
+            return true;
+          }
+
+          @Override
+          public boolean isLost(PartitionId partition, MappedReplica replica) {
+            return false;
+          }
+
+          @Override
+          public boolean lacks(PartitionId partition, NodeId node) {
+            return node.value().equals("n4");
+          }
+        };
+
+    assertThat(MoveStep.next(map.now(), map.partition(1), log(P1).status(0), lacking))
+        .isEqualTo(new MoveStep.Change(2, ids(1, 2, 3), ids()));
+  }
+
+  @Test
   void partition_isLeftAlone_whileItsVotersChange() {
     map.assign(1, 4, 3);
     take(next());
