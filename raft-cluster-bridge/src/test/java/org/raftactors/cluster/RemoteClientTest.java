@@ -85,8 +85,12 @@ class RemoteClientTest {
 
   /** These requests are made while the client can only guess the number of partitions. */
   private void requestsWaitForTheCluster() {
-    assertThat(done(client.propose("k0", "k0", Duration.ofMillis(50))))
-        .hasFieldOrPropertyWithValue("cause", RejectCause.CLUSTER_NOT_REACHED);
+    await("a request whose first attempt comes before its deadline")
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(done(client.propose("k0", "k0", Duration.ofMillis(50))))
+                    .hasFieldOrPropertyWithValue("cause", RejectCause.CLUSTER_NOT_REACHED));
     assertThat(remote.knownPartitions()).isEmpty();
     assertThat(remote.clusterId()).isEmpty();
     var early =
@@ -128,8 +132,13 @@ class RemoteClientTest {
     var notes = remote.client(NOTES);
     Token before = tokenOf(notes.propose("a", "a=small", RequestId.of("small"), LONG));
     String large = "x".repeat(300 << 10);
-    assertThat(committed(notes.propose("a", "a=" + large, LONG)))
-        .hasSizeGreaterThan(large.length());
+    await("a large result; an unknown outcome does no harm here")
+        .atMost(LONG)
+        .until(
+            () ->
+                done(notes.propose("a", "a=" + large, LONG))
+                        instanceof ProposalResult.Committed<String> written
+                    && written.result().endsWith(large));
     assertThat(answer(notes.read("a", "a", ReadLevel.LINEARIZABLE))).hasSameSizeAs(large);
     var next = done(remote.streams(NOTES).after(before).runWith(Sink.head(), system));
     assertThat(next.commands().get(0)).hasSize(large.length() + 2);

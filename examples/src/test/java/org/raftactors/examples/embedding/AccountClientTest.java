@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.RequestId;
@@ -44,6 +45,14 @@ class AccountClientTest {
         assertThat(cluster.await(outcome))
             .isInstanceOf(ProposalResult.Committed.class)
             .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 100));
+        cluster.restart(cluster.nodes().get(0));
+        var ofTheTestKit = cluster.remote().client(Accounts.CODECS);
+        assertThat(cluster.await(ofTheTestKit.read("alice", "alice", ReadLevel.LINEARIZABLE)))
+            .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 100));
+        assertThat(
+                cluster.await(
+                    client.propose("alice", new Accounts.Deposit("alice", 1), RequestId.of("8"))))
+            .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 101));
       } finally {
         system.terminate();
         cluster.await(system.getWhenTerminated());

@@ -100,6 +100,7 @@ public final class Benchmark {
       case LOAD -> new LoadScenario(options, cluster, results).run();
       case OVERLOAD -> new OverloadScenario(options, cluster, results).run();
       case REQUESTS -> new LoadScenario(options, cluster, results).runEachRequest();
+      case CLIENTS -> new LoadScenario(options, cluster, results).runEachClient();
       case FAILOVER -> new FailoverScenario(options, cluster, results).run();
       case RESTART -> new RestartScenario(options, cluster, results).run();
       case SLEEP -> new SleepScenario(options, cluster, results).run();

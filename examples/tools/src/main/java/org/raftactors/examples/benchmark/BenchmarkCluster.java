@@ -99,14 +99,7 @@ final class BenchmarkCluster implements AutoCloseable {
         jvm.add("-XX:ArchiveClassesAtExit=" + archive);
       }
     }
-    if (options.tls()) {
-      jvm.add("-Draft-actors.security.tls.ca=" + root.resolve("ca.crt"));
-      jvm.add("-Draft-actors.security.tls.certificate=" + root.resolve("n" + i + ".crt"));
-      jvm.add("-Draft-actors.security.tls.key=" + root.resolve("n" + i + ".key"));
-    }
-    if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
-      jvm.add("-Draft-actors.node.client.linger=0ms");
-    }
+    jvm.addAll(clientOptions(i));
     if (options.scenario() != Scenario.IDLE
         && options.scenario() != Scenario.SLEEP
         && !options.scenario().isElastic()) {
@@ -134,6 +127,20 @@ final class BenchmarkCluster implements AutoCloseable {
             Integer.toString(options.applyMicros())));
   }
 
+  /** Returns the options that a process needs for a client, with the certificate of node i. */
+  private List<String> clientOptions(int i) {
+    List<String> jvm = new ArrayList<>();
+    if (options.tls()) {
+      jvm.add("-Draft-actors.security.tls.ca=" + root.resolve("ca.crt"));
+      jvm.add("-Draft-actors.security.tls.certificate=" + root.resolve("n" + i + ".crt"));
+      jvm.add("-Draft-actors.security.tls.key=" + root.resolve("n" + i + ".key"));
+    }
+    if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
+      jvm.add("-Draft-actors.node.client.linger=0ms");
+    }
+    return jvm;
+  }
+
   /** Starts a fourth node. */
   ServerProcess join() throws IOException {
     nodes.add(start(NODES + 1));
@@ -156,14 +163,30 @@ final class BenchmarkCluster implements AutoCloseable {
     return started;
   }
 
-  /** The process that makes the load: one of its own over HTTP, else the first node. */
+  private ServerProcess startRemote() throws IOException, InterruptedException {
+    List<String> jvm = clientOptions(NODES + 1);
+    jvm.addAll(options.jvm());
+    ServerProcess started =
+        ServerProcess.java(
+            "remote", root.resolve("remote.log"), jvm, RemoteLoader.class, List.of(seeds));
+    loader = started; // It must be stopped even if it never becomes ready.
+    started.await("ready", SECONDS);
+    return started;
+  }
+
+  /** The process that makes the load of the command line's mode. */
   ServerProcess generator() throws IOException, InterruptedException {
-    if (options.mode() != Mode.HTTP) {
-      return nodes.get(0);
+    return generator(options.mode());
+  }
+
+  /** The process that makes the load of a mode. A run has at most one besides the nodes. */
+  ServerProcess generator(Mode mode) throws IOException, InterruptedException {
+    if (mode != Mode.HTTP && mode != Mode.REMOTE) {
+      return nodes.get(mode == Mode.FOLLOWER || mode == Mode.MESSAGES ? 1 : 0);
     }
     ServerProcess running = loader;
     if (running == null) {
-      running = startLoader();
+      running = mode == Mode.HTTP ? startLoader() : startRemote();
       loader = running;
     }
     return running;

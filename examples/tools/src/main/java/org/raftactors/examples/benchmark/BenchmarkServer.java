@@ -45,7 +45,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStores;
 final class BenchmarkServer {
 
   /** That of the partitions: a proposal and its answer need no switch of threads. */
-  private static final String DISPATCHER = "raft-actors.node.dispatcher";
+  static final String DISPATCHER = "raft-actors.node.dispatcher";
 
   private static final Duration ASK = Duration.ofSeconds(10);
 
@@ -236,6 +236,10 @@ final class BenchmarkServer {
     }
     if (load.mode() == Mode.EMBEDDED) {
       runner.run(load, (generator, reads) -> new EmbeddedTarget(led, reads.level(), generator));
+      return;
+    } else if (load.mode() == Mode.MESSAGES) {
+      runner.run(
+          load, (generator, reads) -> new MessageTarget(client.ref(), reads.level(), generator));
       return;
     }
     Function<String, ReadLevel> levels = levelOfKey(load.reads());

@@ -12,5 +12,14 @@ enum Mode {
   SESSION,
 
   /** HTTP requests from another JVM to the leader's, which has a {@code RaftClient}. */
-  HTTP
+  HTTP,
+
+  /** A {@code RaftClient} on the second node, which leads nothing. */
+  FOLLOWER,
+
+  /** Messages to the actor reference of that client. */
+  MESSAGES,
+
+  /** A client without a replica, in a JVM of its own. */
+  REMOTE
 }

@@ -51,6 +51,8 @@ final class OptionRules {
               "--chart"),
           Scenario.REQUESTS,
           Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
+          Scenario.CLIENTS,
+          Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
           Scenario.SPLIT,
           Set.of("--mebibytes", "--rate", "--prewarm", "--measure"),
           Scenario.JOIN,
@@ -87,6 +89,7 @@ final class OptionRules {
     refuse(
         options.scenario() != Scenario.LOAD
             && options.scenario() != Scenario.REQUESTS
+            && options.scenario() != Scenario.CLIENTS
             && options.cells().size() > 1,
         "--cells may name one cell only with --scenario " + wordOf(options.scenario()));
     refuse(

@@ -135,7 +135,7 @@ final class Results {
     return lines.stream().filter(line -> line.path("peer").asText().equals(peer)).toList();
   }
 
-  private static double median(List<JsonNode> lines, String name) {
+  static double median(List<JsonNode> lines, String name) {
     List<Double> values =
         lines.stream().map(line -> value(line, name)).filter(Double::isFinite).sorted().toList();
     int size = values.size();

@@ -20,6 +20,9 @@ enum Scenario {
   /** Plain writes, writes in a session, and reads of each level, side by side. */
   REQUESTS("256:1,256:256"),
 
+  /** Writes from a node that does not lead, by message, and from a client without a replica. */
+  CLIENTS("256:1,256:64,256:1024"),
+
   /** Many partitions that start, rest and wake. */
   SLEEP("256:1024"),
 

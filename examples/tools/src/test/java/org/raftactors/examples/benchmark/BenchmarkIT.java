@@ -135,6 +135,16 @@ class BenchmarkIT {
 
   @Test
   @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
+  void clients_areMeasuredInTurns() throws Exception {
+    List<JsonNode> lines = run("--scenario clients --cells 16:2 --prewarm 0 --warm 1 --measure 1");
+
+    assertThat(lines).hasSize(10);
+    assertThat(lines.get(9).path("messages").asDouble()).isPositive();
+    assertThat(lines.get(9).path("remote").asDouble()).isPositive();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
   void overload_isMeasuredAndDrawn() throws Exception {
     Path chart = directory.resolve("chart.svg");
     List<JsonNode> lines =

@@ -58,11 +58,12 @@ class OptionsTest {
         "--partitions | 0 | --partitions is '0', but must be a number from 1 to 100000",
         "--keys | -1 | --keys is '-1', but must be a number from 0 to 10000000",
         "--measure | x | --measure is 'x'",
-        "--mode | tcp | --mode is 'tcp', but must be embedded, client, session or http",
+        "--mode | tcp | --mode is 'tcp', but must be embedded, client, session, http,"
+            + " follower, messages or remote",
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload, requests, sleep, split or join",
+            + " overload, requests, clients, sleep, split or join",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"

@@ -29,6 +29,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftRemote;
 import org.raftactors.core.Role;
 
 /**
@@ -61,6 +62,7 @@ public final class TestCluster implements AutoCloseable {
   private final PortReservation ports = new PortReservation();
   private final Map<NodeId, TestNode> nodes = new LinkedHashMap<>();
   private final Set<Set<NodeId>> cuts = new HashSet<>();
+  private @Nullable ActorSystem<Void> remote;
   private boolean closed;
 
   TestCluster(
@@ -208,6 +210,24 @@ public final class TestCluster implements AutoCloseable {
    */
   public <C, Q, R> RaftClient<C, Q, R> client(NodeId node, NamedApplication<C, Q, R> application) {
     return node(node).client(application);
+  }
+
+  /**
+   * Gives clients without a replica, which outlive every node and which no cut affects.
+   *
+   * @return the extension of {@link #remoteSystem}
+   */
+  public RaftRemote remote() {
+    return RaftRemote.get(remoteSystem());
+  }
+
+  /** {@return an actor system without a node} It starts at the first call, with n1's settings. */
+  public ActorSystem<Void> remoteSystem() {
+    checkOpen();
+    if (remote == null) {
+      remote = find(nodes().get(0)).startRemote();
+    }
+    return remote;
   }
 
   /**
@@ -388,6 +408,10 @@ public final class TestCluster implements AutoCloseable {
     closed = true;
     try {
       List<CompletionStage<?>> ends = new ArrayList<>();
+      if (remote != null) {
+        remote.terminate();
+        ends.add(remote.getWhenTerminated());
+      }
       nodes.values().forEach(node -> ends.add(node.end(false)));
       ends.forEach(end -> waiting.result("the end of all nodes", end));
     } finally {

@@ -122,6 +122,21 @@ final class TestNode {
     started = node.start(application, named).toCompletableFuture();
   }
 
+  /** Starts the actor system of a client without a replica, with the settings of this node. */
+  ActorSystem<Void> startRemote() {
+    Map<String, Object> own = new HashMap<>();
+    own.put("pekko.actor.provider", "remote");
+    own.put("pekko.remote.warn-about-direct-use", false);
+    own.put("pekko.remote.artery.canonical.port", 0);
+    own.put("pekko.remote.artery.bind.port", "");
+    // A restarted node does not greet a client, so the client's own handshakes must come often.
+    own.put("pekko.remote.artery.advanced.inject-handshake-interval", "1s");
+    own.put("raft-actors.node.node-id", "");
+    own.put("raft-actors.remote.nodes", config.getStringList("raft-actors.node.initial-nodes"));
+    return ActorSystem.create(
+        Behaviors.empty(), SYSTEM, ConfigFactory.parseMap(own).withFallback(config));
+  }
+
   /** Ends the current run, if there is any. The result completes when the node is gone. */
   CompletionStage<?> end(boolean inOrder) {
     ActorSystem<Void> ending = system;

@@ -1,0 +1,67 @@
+package org.raftactors.examples.benchmark;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftRemote;
+import org.raftactors.security.Security;
+
+/** A process that makes its load through a client without a replica. */
+final class RemoteLoader {
+
+  private RemoteLoader() {}
+
+  /**
+   * Runs it.
+   *
+   * @param arguments the nodes, separated by commas
+   * @throws Exception if it cannot start
+   */
+  public static void main(String[] arguments) throws Exception {
+    Sayings sayings = new Sayings();
+    ActorSystem<Void> system =
+        ActorSystem.create(Behaviors.empty(), "benchmark", configuration(arguments[0]));
+    RaftRemote remote = RaftRemote.get(system);
+    RaftClient<Sample, Long, Long> client = remote.client(Tally.CODECS);
+    remote.partitions(Duration.ofMinutes(1)).toCompletableFuture().get();
+    LoadRunner runner =
+        new LoadRunner(system, DispatcherSelector.fromConfig(BenchmarkServer.DISPATCHER), sayings);
+    Target.Factory target =
+        (generator, reads) ->
+            new ClientTarget(client, client::propose, key -> reads.level(), generator);
+    sayings.say("ready");
+    sayings.obey(
+        words -> {
+          if (!words.get(0).equals("load")) {
+            throw Sayings.unknown(words);
+          }
+          sayings.inBackground(line -> runner.run(Load.parse(line), target), words);
+        });
+  }
+
+  /** Uses the nodes' settings for threads and remoting, so that only the client differs. */
+  private static Config configuration(String nodes) {
+    Map<String, Object> settings =
+        Map.of(
+            "pekko.actor.provider",
+            "remote",
+            "pekko.remote.artery.canonical.hostname",
+            "127.0.0.1",
+            "pekko.remote.artery.canonical.port",
+            0,
+            "raft-actors.remote.nodes",
+            List.of(nodes.split(",", -1)));
+    boolean tls = Security.hasTls(ConfigFactory.systemProperties());
+    return ConfigFactory.load(
+        ConfigFactory.parseMap(settings)
+            .withFallback(
+                ConfigFactory.parseResources(tls ? "raft-remote-tls.conf" : "raft-remote.conf"))
+            .withFallback(ConfigFactory.defaultApplication()));
+  }
+}
