@@ -174,7 +174,9 @@ final class Remotes {
     for (Client client : List.copyOf(clients)) {
       RemoteProcess at = client.at();
       at.process().resume();
-      if (at.isUp() && client.contacts().stream().anyMatch(running::contains)) {
+      if (client.contacts().stream().noneMatch(running::contains)) {
+        at.process().kill(); // A projection in this process goes on in another process.
+      } else if (at.isUp()) {
         Clients.keys(site).forEach(key -> demand(at, key, writeAndRead));
         world.count("remote client serves at the end");
       }
