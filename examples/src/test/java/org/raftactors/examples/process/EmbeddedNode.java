@@ -1,5 +1,9 @@
 package org.raftactors.examples.process;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -68,17 +72,23 @@ final class EmbeddedNode implements AutoCloseable {
             initial,
             cluster.dataDir(number),
             TestCluster.PARTITIONS);
-    system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            "kv",
-            config.load(
-                Map.of(
-                    "pekko.cluster.jmx.multi-mbeans-in-same-jvm", true,
-                    "pekko.coordinated-shutdown.run-by-actor-system-terminate", false,
-                    "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", false)));
+    system = ActorSystem.create(Behaviors.empty(), "kv", asGuestOfTheTest(config.load()));
     node = RaftNode.get(system);
     var unused = node.start(ECHO, List.of(NAMED));
+  }
+
+  /** A node that ends must not end the JVM. */
+  private static Config asGuestOfTheTest(Config config) {
+    String shutdown = "pekko.coordinated-shutdown.";
+    Map<String, Object> own = new HashMap<>();
+    own.put("pekko.cluster.jmx.multi-mbeans-in-same-jvm", true);
+    own.put("pekko.jvm-exit-on-fatal-error", false);
+    own.put(shutdown + "run-by-actor-system-terminate", false);
+    own.put(shutdown + "exit-jvm", false);
+    for (String reason : config.getObject(shutdown + "reason-overrides").keySet()) {
+      own.put(shutdown + ConfigUtil.joinPath("reason-overrides", reason, "exit-jvm"), false);
+    }
+    return ConfigFactory.parseMap(own).withFallback(config);
   }
 
   @Override

@@ -60,6 +60,7 @@ class UpgradeIT {
     NodeProcess old = cluster.node(1);
     old.install(EarlierRelease.SECOND.script());
     old.start();
+    awaiting("the start of " + old).until(() -> old.output().contains("listens for clients"));
     try (EmbeddedNode second = new EmbeddedNode(cluster, 2);
         EmbeddedNode third = new EmbeddedNode(cluster, 3)) {
       RaftCluster view = second.node.cluster();
