@@ -554,6 +554,7 @@
       <id>long</id>
       <!-- These examples have libraries that must stay off the class path of examples/bin. -->
       <modules>
+        <module>examples/sharding</module>
         <module>examples/spring</module>
       </modules>
       <properties>

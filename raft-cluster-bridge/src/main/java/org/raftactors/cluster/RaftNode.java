@@ -47,8 +47,8 @@ import org.raftactors.settings.SettingNames;
 /**
  * This process as a node of a cluster: it holds the replicas that the cluster's map gives to it. An
  * extension of the actor system, configured under {@code raft-actors.node}; {@code raft-node.conf}
- * holds the settings of Pekko that it needs. The node also holds a replica of the system partition,
- * p0, which keeps that map; {@link #partitions()} leaves it out.
+ * or {@code raft-guest.conf} holds the settings of Pekko that it needs. The node also holds a
+ * replica of the system partition, p0, which keeps that map; {@link #partitions()} leaves it out.
  *
  * <p><b>Life.</b> {@link #start} opens the store, and creates the cluster if all initial nodes are
  * there and none has data, or joins one that exists, if {@code raft-actors.node.join} says so. A
@@ -71,11 +71,11 @@ import org.raftactors.settings.SettingNames;
  *       catches up and takes part.
  * </ul>
  *
- * After a crash or a signal, too, a node can be started again as it is.
+ * After a crash, too, a node can start again. See also {@code terminate-when-refused}.
  *
  * <p>{@link #stop}, which Pekko's coordinated shutdown (SIGTERM) includes, hands over leadership in
- * its first phase, before-service-unbind, and stops the replicas in before-cluster-shutdown, so
- * that servers in between can finish their requests. A node that has been stopped does not start
+ * its first phase, and stops the replicas in before-cluster-shutdown (a guest:
+ * cluster-exiting-done), so that servers can finish their requests. A stopped node does not start
  * again in the same actor system. A program that runs the coordinated shutdown from a hook of its
  * own adds that hook with {@link CoordinatedShutdown#addJvmShutdownHook}: remoting has a hook too,
  * which waits for hooks added like this, and cuts all connections under any other.
