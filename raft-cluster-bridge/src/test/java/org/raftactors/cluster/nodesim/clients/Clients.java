@@ -46,6 +46,7 @@ public final class Clients {
   private final Map<String, Written> written = new HashMap<>();
   private final List<String> keys;
   private final boolean hosted;
+  private final ProjectedCopy copy;
   private final Tickets tickets;
   private final Timers timers;
   private final ByMessage messages;
@@ -67,6 +68,7 @@ public final class Clients {
     this.random = calls.random;
     this.keys = keys(site);
     this.hosted = random.nextInt(3) > 0; // Other clusters stay at the first format level.
+    this.copy = new ProjectedCopy(calls);
     this.tickets = new Tickets(calls);
     this.timers = new Timers(calls);
     this.messages = new ByMessage(world);
@@ -91,6 +93,7 @@ public final class Clients {
     timers.finish();
     projections.forEach(Projection::finish);
     backups.finish();
+    copy.finish();
   }
 
   Backups backups() {
