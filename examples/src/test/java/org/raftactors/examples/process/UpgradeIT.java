@@ -66,6 +66,7 @@ class UpgradeIT {
       RaftCluster view = second.node.cluster();
       cluster.awaitReady(old);
       awaiting("the levels of the new nodes in the map")
+          .ignoreExceptions()
           .until(
               () ->
                   view.nodes().toCompletableFuture().join().stream()
@@ -79,8 +80,7 @@ class UpgradeIT {
               no -> assertThat(no.cause()).isEqualTo(RejectCause.APPLICATION_MISSING));
       assertThat(view.explain().toCompletableFuture().join().findings())
           .anyMatch(each -> each.text().contains("nodes [n1] were started without it"));
-      assertThat(view.partitions().latest().toCompletableFuture().join())
-          .hasSize(TestCluster.PARTITIONS);
+      assertThat(view.partitions().list()).hasSize(TestCluster.PARTITIONS);
       assertThat(view.level()).isZero();
       assertThat(old.terminate()).isZero();
       assertThat(old.output()).doesNotContain(" ERROR ");
