@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Everything goes to stderr: stdout belongs to the programs' results. KV_LOG_LEVEL sets the level. -->
+<!-- Everything goes to stderr: stdout belongs to the programs' results. KV_LOG_LEVEL sets the level.
+     If you copy this file, leave out the appender "throttled" and its logger: its class belongs to the examples. -->
 <configuration>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -4,7 +4,13 @@
  *
  * <p>Begin with {@link org.raftactors.StateMachine}. To run it on a cluster, use {@code
  * org.raftactors.cluster.RaftNode} of the module {@code raft-cluster-bridge}. To run a partition
- * without a node, use {@link org.raftactors.RaftPartition}.
+ * without a node, use that module's {@code RaftGroup}, or {@link org.raftactors.RaftPartition}.
+ *
+ * <p>{@link org.raftactors.RaftStreams} delivers the applied commands, {@link
+ * org.raftactors.LeaderWork} runs an actor at a leader, and {@link org.raftactors.KeyRange} names
+ * the keys that a split moves. Some types of other packages belong to the API, too, such as {@link
+ * org.raftactors.core.Role}, {@link org.raftactors.core.membership.ReplicaId} and {@link
+ * org.raftactors.monitoring.Monitor}.
  *
  * <p>The page "Java API by task" of the manual ({@code src-docs/java-api.md}) lists every type of
  * the API. All other packages and types are marked {@code InternalApi}, and may change in any

@@ -1,11 +1,12 @@
 package org.raftactors.actor;
 
 import java.util.EnumSet;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.ReturnedNull;
 import org.raftactors.remoting.LargeMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +22,14 @@ final class ResultWriter<R> {
 
   /** The kinds of requests. */
   enum Kind {
-    COMMAND("the proposer gets RESULT_LOST"),
-    QUERY("the reader gets TOO_LARGE");
+    COMMAND("StateMachine.apply", "the proposer gets RESULT_LOST"),
+    QUERY("StateMachine.query", "the reader gets TOO_LARGE");
 
+    private final String method;
     private final String consequence;
 
-    Kind(String consequence) {
+    Kind(String method, String consequence) {
+      this.method = method;
       this.consequence = consequence;
     }
   }
@@ -73,10 +76,7 @@ final class ResultWriter<R> {
    * @throws RuntimeException if the codec refuses it, as most do with null
    */
   byte[] encode(R result, Kind kind, ActorRef<?> replyTo) {
-    byte[] bytes = codec.encode(result);
-    if (bytes == null) {
-      throw new IllegalArgumentException("the result codec gave null for " + result);
-    }
+    byte[] bytes = bytesOf(result, kind);
     if (bytes.length > most) {
       TooLarge tooLarge = new TooLarge(bytes.length, most);
       if (replyTo.path().address().hasGlobalScope()) {
@@ -101,10 +101,35 @@ final class ResultWriter<R> {
    * @throws RuntimeException if the codec refuses it
    */
   byte[] encodeToKeep(R result, long bytesBefore) {
-    byte[] bytes = Objects.requireNonNull(codec.encode(result), "the result codec gave null");
+    byte[] bytes = bytesOf(result, Kind.COMMAND);
     if (bytes.length > most - bytesBefore) {
       throw new TooLarge(bytes.length, most - bytesBefore);
     }
     return bytes;
+  }
+
+  private byte[] bytesOf(R result, Kind kind) {
+    byte[] bytes;
+    try {
+      bytes = codec.encode(result);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      if (result == null) {
+        throw nullResult(kind);
+      }
+      throw e;
+    }
+    if (bytes == null) {
+      throw result == null
+          ? nullResult(kind)
+          : new ReturnedNull("The result codec", "It must return bytes for every result.");
+    }
+    return bytes;
+  }
+
+  private static ReturnedNull nullResult(Kind kind) {
+    return new ReturnedNull(
+        kind.method,
+        "The result codec cannot encode null, so return a value that stands for no result.");
   }
 }

@@ -3,7 +3,6 @@ package org.raftactors.actor;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -11,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ReturnedNull;
 import org.raftactors.snapshot.SnapshotPostponed;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ final class TrackedView implements SnapshotView {
 
   TrackedView(String label, SnapshotView view, Runnable whenClosed) {
     this.label = label;
-    this.view = Objects.requireNonNull(view, "StateMachine.snapshot() returned null");
+    this.view = ReturnedNull.checkView(view);
     this.whenClosed = whenClosed;
   }
 

@@ -12,15 +12,22 @@ public final class LogText {
   /** At TRACE, messages of the application's exceptions are logged. */
   private static final Logger payloads = LoggerFactory.getLogger("org.raftactors.payloads");
 
+  private static final String HINT =
+      " (its message may quote your data, and is logged only if the logger %s is at TRACE)"
+          .formatted(payloads.getName());
+
   /** More than any chain of causes has, so that a cycle ends. */
   private static final int MAX_DEPTH = 20;
 
-  /** Stands for an exception: it has its stack trace, and its class as the message. */
+  /** Stands for an exception: it has its stack trace, and names its class in the message. */
   private static final class Redacted extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final String originalClass;
+
     Redacted(Throwable original, @Nullable Throwable cause) {
-      super(className(original), cause);
+      super(className(original) + HINT, cause);
+      this.originalClass = className(original);
       setStackTrace(original.getStackTrace());
     }
   }
@@ -54,13 +61,16 @@ public final class LogText {
    *
    * @param failure the exception
    * @return classes and stack traces of it and its causes; itself if the logger {@code
-   *     org.raftactors.payloads} is at TRACE
+   *     org.raftactors.payloads} is at TRACE, or if it is a {@link ReturnedNull}
    */
   public static Throwable redact(Throwable failure) {
     return payloads.isTraceEnabled() ? failure : redact(failure, MAX_DEPTH);
   }
 
   private static Throwable redact(Throwable failure, int depth) {
+    if (failure instanceof ReturnedNull && failure.getCause() == null) {
+      return failure;
+    }
     Throwable cause = failure.getCause();
     return new Redacted(failure, cause == null || depth == 0 ? null : redact(cause, depth - 1));
   }
@@ -80,8 +90,8 @@ public final class LogText {
   }
 
   private static String className(Throwable failure) {
-    return failure instanceof Redacted
-        ? String.valueOf(failure.getMessage())
+    return failure instanceof Redacted redacted
+        ? redacted.originalClass
         : failure.getClass().getName();
   }
 }

@@ -7,12 +7,33 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.status.Status;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.raftactors.examples.RepeatedLines;
 import org.slf4j.LoggerFactory;
 
 /** The service's {@code logback.xml}. */
 class LogSettingsTest {
+
+  @Test
+  void fileThatTheManualHasUsersCopy_needsNoClassOfTheExamples() throws Exception {
+    String page = Files.readString(Path.of("../src-docs/first-service.md"));
+    String end = "</configuration>";
+    String file = page.substring(page.indexOf("<configuration>"), page.indexOf(end)) + end;
+    LoggerContext service = new LoggerContext();
+    JoranConfigurator settings = new JoranConfigurator();
+    settings.setContext(service);
+    settings.doConfigure(new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8)));
+
+    assertThat(file).doesNotContain("org.raftactors.examples");
+    assertThat(service.getStatusManager().getCopyOfStatusList())
+        .allMatch(status -> status.getEffectiveLevel() == Status.INFO);
+    assertThat(service.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("console")).isNotNull();
+  }
 
   @Test
   void handshakesForAWrongHost_areLoggedOnce() throws Exception {

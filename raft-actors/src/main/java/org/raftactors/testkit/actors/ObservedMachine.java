@@ -9,6 +9,7 @@ import org.raftactors.Codec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.ReturnedNull;
 
 /**
  * The state machine of one incarnation of a replica, with everything that goes in and out noted and
@@ -186,7 +187,8 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
   public SnapshotView snapshot() {
     check("snapshot");
     try {
-      ObservedView taken = new ObservedView(who, machine.snapshot(), progress, findings);
+      SnapshotView made = ReturnedNull.checkView(machine.snapshot());
+      ObservedView taken = new ObservedView(who, made, progress, findings);
       view = taken;
       trace.add(who, "takes a view at index " + progress.index());
       return taken;

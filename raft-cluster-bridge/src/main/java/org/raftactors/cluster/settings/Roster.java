@@ -62,6 +62,13 @@ public final class Roster {
    * @param alone true if nobody has to reach the node
    */
   public static RosterNode parse(String key, String entry, boolean alone) {
+    if (entry.contains("://")) {
+      throw broken(
+          key,
+          entry,
+          "the form is node-id@host:port, as in n1@10.0.0.1:2551. Write the node's"
+              + " raft-actors.node.node-id instead of a scheme and the name of an actor system");
+    }
     int at = entry.indexOf('@');
     int colon = entry.lastIndexOf(':');
     if (at < 1 || colon < at + 2) {

@@ -72,6 +72,7 @@ class NodeSettingsTest {
             + " raft-actors.node.initial-nodes",
         "initial-nodes = []                    | initial-nodes = [] | all initial nodes",
         "initial-nodes = [\"n1\"]              | 'n1' | node-id@host:port",
+        "initial-nodes = [\"pekko://shop@h:1\"] | 'pekko://shop@h:1' | node-id@host:port, as in",
         "initial-nodes = [\"n1@h:x\"]          | 'n1@h:x' | port must be a number",
         "initial-nodes = [\"n1@h:0\"]          | 'n1@h:0' | from 1 to 65535",
         "initial-nodes = [\"n1@h:1\",\"n1@h:2\"] | 'n1@h:2' | must not occur twice",

@@ -163,7 +163,8 @@ final class ClusterCommands {
   /** The sentence in an answer that is no success. */
   static String text(int status, String message) {
     if (status == UNKNOWN_PATH) {
-      return "it does not know this command: it runs an older release, or is no node";
+      return "it does not know this command: it runs an older release, or is no node, or the"
+          + " address lacks the path of its routes";
     }
     try {
       String said = MAPPER.readTree(message).path("message").asText();

@@ -9,6 +9,8 @@ import org.raftactors.admin.commandline.BadArgumentException;
 /** Addresses of nodes as a user types them. */
 public final class NodeAddresses {
 
+  private static final String ORIGIN = "https?://[^/?#\\s]+";
+
   private NodeAddresses() {}
 
   /**
@@ -21,12 +23,21 @@ public final class NodeAddresses {
    * @throws IllegalArgumentException naming the address and the rule
    */
   public static List<String> parse(String name, String list) {
+    return parse(name, list, ORIGIN, "http://HOST:PORT");
+  }
+
+  /** Reads a list whose addresses may end with the path below which a service has its routes. */
+  static List<String> parseWithPaths(String name, String list) {
+    return parse(name, list, ORIGIN + "(/[^?#\\s]+)?", "http://HOST:PORT or http://HOST:PORT/PATH");
+  }
+
+  private static List<String> parse(String name, String list, String pattern, String form) {
     List<String> nodes = new ArrayList<>();
     for (String text : list.split(",", -1)) {
       String node = text.strip().replaceFirst("/+$", "");
-      if (!node.matches("https?://[^/?#\\s]+")) {
+      if (!node.matches(pattern)) {
         throw new BadArgumentException(
-            name + " has '" + text + "', but a node is written http://HOST:PORT");
+            name + " has '" + text + "', but a node is written " + form);
       }
       try {
         if (new URI(node).getHost() == null) {

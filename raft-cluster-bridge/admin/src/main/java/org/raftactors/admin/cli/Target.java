@@ -46,11 +46,11 @@ class Target {
 
   List<String> nodes() {
     if (given != null) {
-      return NodeAddresses.parse("--nodes", given);
+      return NodeAddresses.parseWithPaths("--nodes", given);
     } else if (defaults.nodes().isBlank()) {
       throw new BadArgumentException(
           "--nodes is missing, and " + defaults.variable() + " names none");
     }
-    return NodeAddresses.parse(defaults.variable(), defaults.nodes());
+    return NodeAddresses.parseWithPaths(defaults.variable(), defaults.nodes());
   }
 }

@@ -109,6 +109,20 @@ class AdminToolTest {
   }
 
   @Test
+  void routesBelowAPath_areReached_andAMissingPathIsSuggested() throws Exception {
+    String server = fake.serveBelow(system, "admin");
+    fake.nextBackup = new BackupStream(new Source(List.of()), 1);
+    String file = directory.resolve("b").toString();
+
+    assertThat(admin("backup", "--out", file, "--nodes", server + "/admin/")).as(err()).isZero();
+    assertThat(admin("nodes", "--nodes", server + "/admin")).as(err()).isZero();
+    assertThat(admin("nodes", "--nodes", server)).isNotZero();
+    assertThat(err()).contains("the path of its routes");
+    assertThat(admin("nodes", "--nodes", server + "/admin?x=1")).isEqualTo(2);
+    assertThat(err()).contains("http://HOST:PORT/PATH");
+  }
+
+  @Test
   void backup_isWrittenVerifiedAndRestoredOnce() throws Exception {
     fake.nextBackup = new BackupStream(new Source(List.of()), 1);
     String file = directory.resolve("b").toString();

@@ -15,6 +15,8 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -127,10 +129,19 @@ public final class FakeNode implements OperatedNode {
    * @return its address
    */
   public String serve(ActorSystem<?> system) throws Exception {
+    return serve(system, AdminRoutes.of(this));
+  }
+
+  /** Serves the routes below a path, and returns the address without that path. */
+  public String serveBelow(ActorSystem<?> system, String path) throws Exception {
+    return serve(system, Directives.pathPrefix(path, () -> AdminRoutes.of(this)));
+  }
+
+  private static String serve(ActorSystem<?> system, Route routes) throws Exception {
     int port =
         Http.get(system)
             .newServerAt("127.0.0.1", 0)
-            .bind(AdminRoutes.of(this))
+            .bind(routes)
             .toCompletableFuture()
             .get(60, TimeUnit.SECONDS)
             .localAddress()
