@@ -43,7 +43,8 @@ final class MachineInstances {
       return;
     } else if (former != null && !former.equals(NOBODY)) {
       // The replicas of different groups of plain actors have the same labels.
-      String other = former.equals(owner) ? "it, or a replica of another group or cluster," : former;
+      String other =
+          former.equals(owner) ? "it, or a replica of another group or cluster," : former;
       throw new StateMachineFailure(
           ("%s was given the instance of %s that %s already uses: the factory must make a new state"
                   + " machine for each call")

@@ -53,6 +53,23 @@ class PlantedSnapshotsTest {
         .isEqualTo("snapshotRoundTrip");
   }
 
+  private static final class WithoutAView extends KeyValues {
+    @Override
+    @SuppressWarnings("NullAway")
+    public SnapshotView snapshot() {
+      return null;
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void simulation_namesASnapshotThatIsNull() {
+    assertThat(
+            failureOf(
+                StateMachineSimulation.of(KeyValues.CODECS, WithoutAView::new, KeyValues::load)))
+        .hasMessageContaining("StateMachine.snapshot() returned null");
+  }
+
   /** Counts commands, which its snapshot forgets. */
   private static final class ForgetfulCounter extends KeyValues {
     private int count;

@@ -17,9 +17,10 @@ import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
 
 /**
- * Proposes commands to the partitions of their keys, and reads: it finds the leader,
- * follows it, and tries again what is safe to try again until the request's deadline. Obtained from
- * {@link RaftNode#client}, or from {@link RaftRemote#client} in a process that is not a node; made once and used by many threads.
+ * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,
+ * and tries again what is safe to try again until the request's deadline. Obtained from {@link
+ * RaftNode#client}, or from {@link RaftRemote#client} in a process that is not a node; made once
+ * and used by many threads.
  *
  * <p><b>Outcomes.</b> Each stage completes by its deadline, with a value. {@code Committed} means
  * that the command is durable on a majority and was applied; {@code Rejected} that it never will

@@ -218,11 +218,7 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * Starts the node. To be called once.
-   *
-   * <p>The start does not wait for the state machines, so it also succeeds if the application's
-   * factory throws. That failure stops only the affected replicas. {@link #health} and the log name
-   * the exception, and {@link #ready} stays false.
+   * Starts the node. Call it once. It succeeds even if the factory throws: see {@link #health}.
    *
    * @param application state machine and codecs, the same on every node
    * @param <C> commands

@@ -4,8 +4,8 @@ import java.util.List;
 import org.raftactors.PartitionId;
 
 /**
- * The result of a start: the node now takes part in its cluster. Its replicas may still be starting,
- * or may have failed. {@link RaftNode#health} tells whether they serve.
+ * The result of a start: the node now takes part in its cluster. Its replicas may still be
+ * starting, or may have failed. {@link RaftNode#health} tells whether they serve.
  *
  * @param node the node
  * @param clusterId the cluster, minted when it was created

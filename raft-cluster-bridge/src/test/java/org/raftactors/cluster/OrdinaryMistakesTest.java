@@ -129,7 +129,7 @@ class OrdinaryMistakesTest {
   }
 
   @Test
-  void factoryThatThrows_leavesTheNodeUnready_andItsHealthSaysWhy() {
+  void health_namesTheException_whenTheFactoryThrows() {
     RaftApplication<String, String, String> application =
         RaftApplication.of(
             CODECS,
@@ -169,8 +169,7 @@ class OrdinaryMistakesTest {
     ActorTestKit kit =
         ActorTestKit.create(
             ConfigFactory.parseMap(
-                Map.of(
-                    "raft-actors.persistence.rocksdb.store.directory", directory.toString())));
+                Map.of("raft-actors.persistence.rocksdb.store.directory", directory.toString())));
     try {
       kit.spawn(RaftGroup.of(kit.system(), "ledger", 1, shared).replica(1));
       kit.spawn(RaftGroup.of(kit.system(), "jobs", 1, shared).replica(1));

@@ -12,6 +12,7 @@ import org.raftactors.KeySpace;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.ReturnedNull;
 import org.raftactors.testkit.actors.Shares.Origin;
 
 /**
@@ -155,7 +156,7 @@ final class Reshapes<C, Q, R> {
   /** Closes an instance, and returns a fresh one that has restored its snapshot. */
   private StateMachine<C, Q, R> restored(StateMachine<C, Q, R> machine) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (SnapshotView view = machine.snapshot()) {
+    try (SnapshotView view = ReturnedNull.checkView(machine.snapshot())) {
       view.writeTo(bytes);
     }
     close(machine);

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.ReturnedNull;
 
 /**
  * Takes a state by a snapshot from one fresh instance into another, in the middle of the log. The
@@ -41,7 +42,7 @@ final class RoundTrip<M extends StateMachine<?, ?, ?>> {
     M first = machines.get();
     log.subList(0, cut).forEach(entry -> apply.accept(first, entry));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (SnapshotView view = first.snapshot()) {
+    try (SnapshotView view = ReturnedNull.checkView(first.snapshot())) {
       log.subList(cut, log.size()).forEach(entry -> apply.accept(first, entry));
       view.writeTo(bytes);
     }

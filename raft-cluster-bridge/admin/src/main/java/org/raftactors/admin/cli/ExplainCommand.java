@@ -184,8 +184,8 @@ final class ExplainCommand {
                   .asText(
                       "status "
                           + answer.status()
-                          + " without an explanation: it runs an older release, or is no node, or the address"
-                + " lacks the path of its routes"));
+                          + " without an explanation: it runs an older release, or is no node, or"
+                          + " the address lacks the path of its routes"));
     } catch (IOException e) {
       return failed(address, TextOutput.reason(e));
     }

@@ -36,8 +36,7 @@ public final class NodeAddresses {
     for (String text : list.split(",", -1)) {
       String node = text.strip().replaceFirst("/+$", "");
       if (!node.matches(pattern)) {
-        throw new BadArgumentException(
-            name + " has '" + text + "', but a node is written " + form);
+        throw new BadArgumentException(name + " has '" + text + "', but a node is written " + form);
       }
       try {
         if (new URI(node).getHost() == null) {

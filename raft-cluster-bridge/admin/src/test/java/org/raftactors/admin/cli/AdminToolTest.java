@@ -109,7 +109,7 @@ class AdminToolTest {
   }
 
   @Test
-  void routesBelowAPath_areReached_andAMissingPathIsSuggested() throws Exception {
+  void routesBelowAPath_areReached_whenTheAddressHasThatPath() throws Exception {
     String server = fake.serveBelow(system, "admin");
     fake.nextBackup = new BackupStream(new Source(List.of()), 1);
     String file = directory.resolve("b").toString();
