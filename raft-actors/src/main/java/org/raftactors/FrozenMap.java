@@ -1,5 +1,11 @@
 package org.raftactors;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -28,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class FrozenMap<K, V> {
 
   private static final int MOVED_AT_ONCE = 8;
+  private static final int SNAPSHOT_VERSION = 1;
 
   /** The new value of a key, or null if the key was removed. */
   private record Change<V>(@Nullable V value) {}
@@ -207,6 +214,81 @@ public final class FrozenMap<K, V> {
   }
 
   /**
+   * Freezes the present entries, and returns a view that writes them in the format that {@link
+   * #restore} reads. Closing the view closes the frozen entries. Join the views of several maps
+   * with {@link SnapshotView#andThen}.
+   *
+   * @param keys encodes the keys, on the thread that writes the view
+   * @param values encodes the values, on the same thread
+   * @return a view for {@link StateMachine#snapshot}
+   * @throws IllegalStateException if this map is frozen
+   */
+  public SnapshotView snapshot(Codec<K> keys, Codec<V> values) {
+    Frozen<K, V> entries = freeze();
+    return new SnapshotView() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        DataOutputStream data = new DataOutputStream(out);
+        data.writeByte(SNAPSHOT_VERSION);
+        data.writeInt(entries.asMap().size());
+        for (Map.Entry<K, V> entry : entries.asMap().entrySet()) {
+          write(data, keys.encode(entry.getKey()));
+          write(data, values.encode(entry.getValue()));
+        }
+      }
+
+      @Override
+      public void close() {
+        entries.close();
+      }
+    };
+  }
+
+  /**
+   * Adds the entries that a view from {@link #snapshot} has written. It reads no byte beyond them,
+   * so the same stream can continue with other state.
+   *
+   * @param in usually {@link SnapshotReader#state}; it is not closed
+   * @param keys decodes the keys
+   * @param values decodes the values
+   * @throws IOException if the stream fails, ends early or has another format
+   */
+  public void restore(InputStream in, Codec<K> keys, Codec<V> values) throws IOException {
+    DataInputStream data = new DataInputStream(in);
+    int version = data.readUnsignedByte();
+    if (version != SNAPSHOT_VERSION) {
+      throw new IOException(
+          "the snapshot of a FrozenMap begins with version %d, but this release reads only %d"
+              .formatted(version, SNAPSHOT_VERSION));
+    }
+    for (int left = readSize(data); left > 0; left--) {
+      put(read(data, keys), read(data, values));
+    }
+  }
+
+  private static void write(DataOutputStream data, byte[] bytes) throws IOException {
+    data.writeInt(bytes.length);
+    data.write(bytes);
+  }
+
+  private static <T> T read(DataInputStream data, Codec<T> codec) throws IOException {
+    int length = readSize(data);
+    byte[] bytes = data.readNBytes(length); // A wrong length must not allocate gigabytes.
+    if (bytes.length < length) {
+      throw new EOFException("the snapshot of a FrozenMap ends within an entry");
+    }
+    return codec.decode(bytes, 0, length);
+  }
+
+  private static int readSize(DataInputStream data) throws IOException {
+    int size = data.readInt();
+    if (size < 0) {
+      throw new IOException("the snapshot of a FrozenMap has the negative size " + size);
+    }
+    return size;
+  }
+
+  /**
    * Moves some entries to another map, as a split requires. No view is open during a split.
    *
    * @param other gets the entries, which replace those with equal keys
@@ -244,7 +326,7 @@ public final class FrozenMap<K, V> {
    * @param action must not change this map
    */
   public void forEach(BiConsumer<? super K, ? super V> action) {
-    visit(base, changes, action);
+    visit(base, changes, Integer.MAX_VALUE, action);
   }
 
   /**
@@ -256,30 +338,56 @@ public final class FrozenMap<K, V> {
    * @throws IllegalArgumentException if {@code from} comes after {@code to}
    */
   public void forEach(K from, K to, BiConsumer<? super K, ? super V> action) {
-    visit(base.subMap(from, to), changes.subMap(from, to), action);
+    visit(base.subMap(from, to), changes.subMap(from, to), Integer.MAX_VALUE, action);
+  }
+
+  /**
+   * Copies the first entries of a range of keys, without visiting the rest of the range.
+   *
+   * @param from the first key of the range
+   * @param to the first key after the range
+   * @param most the greatest number of entries
+   * @return a new map in the order of this map
+   * @throws IllegalArgumentException if {@code from} comes after {@code to}, or {@code most} is
+   *     negative
+   */
+  public SortedMap<K, V> page(K from, K to, int most) {
+    if (most < 0) {
+      throw new IllegalArgumentException("most = " + most + ": must not be negative");
+    }
+    TreeMap<K, V> page = new TreeMap<>(order);
+    visit(base.subMap(from, to), changes.subMap(from, to), most, page::put);
+    return page;
   }
 
   private void visit(
       SortedMap<K, V> old,
       SortedMap<K, Change<V>> recent,
+      int most,
       BiConsumer<? super K, ? super V> action) {
     Iterator<Map.Entry<K, V>> olds = old.entrySet().iterator();
+    Iterator<Map.Entry<K, Change<V>>> recents = recent.entrySet().iterator();
     Map.Entry<K, V> next = nextOf(olds);
-    for (Map.Entry<K, Change<V>> change : recent.entrySet()) {
-      for (;
-          next != null && order.compare(next.getKey(), change.getKey()) <= 0;
-          next = nextOf(olds)) {
-        if (order.compare(next.getKey(), change.getKey()) < 0) {
-          action.accept(next.getKey(), next.getValue());
+    Map.Entry<K, Change<V>> change = nextOf(recents);
+    int left = most;
+    while (left > 0) {
+      if (next != null && (change == null || order.compare(next.getKey(), change.getKey()) < 0)) {
+        action.accept(next.getKey(), next.getValue());
+        left--;
+        next = nextOf(olds);
+      } else if (change == null) {
+        return;
+      } else {
+        if (next != null && order.compare(next.getKey(), change.getKey()) == 0) {
+          next = nextOf(olds);
         }
+        V value = change.getValue().value();
+        if (value != null) {
+          action.accept(change.getKey(), value);
+          left--;
+        }
+        change = nextOf(recents);
       }
-      V value = change.getValue().value();
-      if (value != null) {
-        action.accept(change.getKey(), value);
-      }
-    }
-    for (; next != null; next = nextOf(olds)) {
-      action.accept(next.getKey(), next.getValue());
     }
   }
 

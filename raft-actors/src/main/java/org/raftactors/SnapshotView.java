@@ -38,6 +38,32 @@ public interface SnapshotView extends AutoCloseable {
   default void close() {}
 
   /**
+   * Joins the views of two parts of a state.
+   *
+   * @param next is written after this view
+   * @return a view that writes both views, and closes both
+   */
+  default SnapshotView andThen(SnapshotView next) {
+    SnapshotView first = this;
+    return new SnapshotView() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        first.writeTo(out);
+        next.writeTo(out);
+      }
+
+      @Override
+      public void close() {
+        try {
+          first.close();
+        } finally {
+          next.close();
+        }
+      }
+    };
+  }
+
+  /**
    * A view of a state that is small enough to be turned into bytes at once.
    *
    * @param state the whole state, not to be changed afterwards

@@ -2,9 +2,16 @@ package org.raftactors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.PlainCodecs.TEXT;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -57,6 +64,8 @@ class FrozenMapTest {
       List<Map.Entry<Integer, Integer>> seen = new ArrayList<>();
       map.forEach(from, to, (key, value) -> seen.add(Map.entry(key, value)));
       assertThat(seen).isEqualTo(entries(model.subMap(from, to)));
+      int most = another % 8;
+      assertThat(entries(map.page(from, to, most))).isEqualTo(seen.stream().limit(most).toList());
     }
 
     private void moveTo(Modelled other, Predicate<Integer> moves) {
@@ -110,6 +119,52 @@ class FrozenMapTest {
         maps.forEach(Modelled::check);
       }
     }
+  }
+
+  @Test
+  void snapshot_holdsTheFrozenEntries_inItsStoredFormat() throws IOException {
+    FrozenMap<String, String> first = FrozenMap.create();
+    FrozenMap<String, String> second = FrozenMap.create();
+    first.put("a", "1");
+    second.put("b", "");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (SnapshotView view = first.snapshot(TEXT, TEXT).andThen(second.snapshot(TEXT, TEXT))) {
+      first.put("a", "later");
+      second.remove("b");
+      view.writeTo(out);
+    }
+    first.freeze().close(); // The joined view has closed both maps.
+    second.freeze().close();
+    assertThat(HexFormat.of().formatHex(out.toByteArray()))
+        .isEqualTo(
+            "0100000001" + "0000000161" + "0000000131" + "0100000001" + "0000000162" + "00000000");
+
+    InputStream in = new ByteArrayInputStream(out.toByteArray());
+    assertThat(restored(in)).isEqualTo(Map.of("a", "1"));
+    assertThat(restored(in)).isEqualTo(Map.of("b", ""));
+  }
+
+  @Test
+  void restore_refusesShortAndForeignBytes() {
+    byte[] whole = HexFormat.of().parseHex("0100000001" + "0000000161" + "0000000131");
+    List<byte[]> wrong = new ArrayList<>();
+    for (int length = 0; length < whole.length; length++) {
+      wrong.add(Arrays.copyOf(whole, length));
+    }
+    for (String hex :
+        List.of("0200000000", "01ffffffff", "0100000001ffffffff", "01000000017fffffff")) {
+      wrong.add(HexFormat.of().parseHex(hex));
+    }
+    for (byte[] bytes : wrong) {
+      assertThatThrownBy(() -> restored(new ByteArrayInputStream(bytes)))
+          .isInstanceOf(IOException.class);
+    }
+  }
+
+  private static Map<String, String> restored(InputStream in) throws IOException {
+    FrozenMap<String, String> map = FrozenMap.create();
+    map.restore(in, TEXT, TEXT);
+    return map.freeze().asMap();
   }
 
   @Test
