@@ -1,0 +1,138 @@
+package org.raftactors.examples.recipes;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static org.raftactors.examples.recipes.Outcomes.answered;
+import static org.raftactors.examples.recipes.Outcomes.committed;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.stream.javadsl.Source;
+import org.raftactors.ApplyContext;
+import org.raftactors.CborCodec;
+import org.raftactors.Codec;
+import org.raftactors.Codecs;
+import org.raftactors.FrozenMap;
+import org.raftactors.PlainCodecs;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
+
+/** Replicated configuration: named documents with versions. A query is the name of a document. */
+public final class Configuration
+    implements StateMachine<Configuration.Replace, String, Configuration.Result> {
+
+  /** A text in any format, such as HOCON. A missing document is empty and has version 0. */
+  public record Document(long version, String text) {}
+
+  /** Replaces a document if it still has the expected version. */
+  public record Replace(String name, long expectedVersion, String text) {
+    public Replace {
+      requireNonNull(name);
+      requireNonNull(text);
+    }
+  }
+
+  /** The document after a request, and whether that request has replaced it. */
+  public record Result(boolean replaced, Document document) {}
+
+  /** The application. One partition is enough, since configuration changes rarely. */
+  public static final NamedApplication<Replace, String, Result> APPLICATION =
+      NamedApplication.of(
+          "configuration",
+          1,
+          RaftApplication.of(
+              new Codecs<>(
+                      CborCodec.evolving(Replace.class).strict(),
+                      PlainCodecs.TEXT,
+                      CborCodec.evolving(Result.class))
+                  .withKeys(Replace::name, name -> name),
+              partition -> new Configuration()));
+
+  private static final Codec<Document> DOCUMENT = CborCodec.evolving(Document.class);
+
+  private final FrozenMap<String, Document> documents = FrozenMap.create();
+
+  /**
+   * Changes a document without overwriting the change of another caller.
+   *
+   * @param change computes the new text; it is called again after each conflict
+   * @return the new document; if the stage fails, the change may or may not have been made
+   */
+  public static CompletionStage<Document> update(
+      RaftClient<Replace, String, Result> client, String name, UnaryOperator<String> change) {
+    return client
+        .read(name, ReadLevel.LINEARIZABLE)
+        .thenCompose(read -> replace(client, name, answered(read).document(), change));
+  }
+
+  // #replace
+  private static CompletionStage<Document> replace(
+      RaftClient<Replace, String, Result> client,
+      String name,
+      Document seen,
+      UnaryOperator<String> change) {
+    Replace command = new Replace(name, seen.version(), change.apply(seen.text()));
+    return client
+        .proposeOnce(command, RequestId.of(UUID.randomUUID().toString()))
+        .thenCompose(
+            outcome -> {
+              Result result = committed(outcome);
+              return result.replaced()
+                  ? completedStage(result.document())
+                  : replace(client, name, result.document(), change);
+            });
+  }
+
+  // #replace
+
+  /**
+   * Emits the present document, and then the newest version whenever the document has changed. The
+   * source is silent while the partition is unavailable, so its consumer keeps the last version.
+   */
+  public static Source<Document, Cancellable> watch(
+      RaftClient<Replace, String, Result> client, String name, Duration interval) {
+    return Source.tick(Duration.ZERO, interval, name)
+        .mapAsync(1, query -> client.read(query, ReadLevel.LINEARIZABLE))
+        .filter(read -> read instanceof ReadResult.Answered)
+        .map(read -> answered(read).document())
+        .dropRepeated();
+  }
+
+  @Override
+  public Result apply(ApplyContext context, Replace command) {
+    Result present = query(command.name());
+    if (present.document().version() != command.expectedVersion()) {
+      return present;
+    }
+    Document next = new Document(command.expectedVersion() + 1, command.text());
+    documents.put(command.name(), next);
+    return new Result(true, next);
+  }
+
+  @Override
+  public Result query(String name) {
+    return new Result(false, requireNonNullElse(documents.get(name), new Document(0, "")));
+  }
+
+  @Override
+  public SnapshotView snapshot() {
+    return documents.snapshot(PlainCodecs.TEXT, DOCUMENT);
+  }
+
+  @Override
+  public void restore(SnapshotReader in) throws IOException {
+    documents.restore(in.state(), PlainCodecs.TEXT, DOCUMENT);
+  }
+}

@@ -1,0 +1,292 @@
+package org.raftactors.examples.recipes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedStage;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.ReadLevel.LINEARIZABLE;
+import static org.raftactors.examples.recipes.Faults.eventually;
+import static org.raftactors.examples.recipes.KeyWorker.keyOf;
+import static org.raftactors.examples.recipes.Outcomes.answered;
+import static org.raftactors.examples.recipes.Outcomes.committed;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.examples.embedding.DeskReport;
+import org.raftactors.examples.embedding.Tickets;
+import org.raftactors.examples.recipes.Catalog.Change;
+import org.raftactors.examples.recipes.Catalog.Edit;
+import org.raftactors.examples.recipes.Catalog.Item;
+import org.raftactors.examples.recipes.Catalog.Listing;
+import org.raftactors.examples.recipes.Configuration.Document;
+import org.sqlite.SQLiteDataSource;
+
+/** The recipes that need no splits, side by side on one cluster. Each test kills a leader. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RecipesTest {
+  private static final NodeId CALLER = new NodeId("n1");
+  private static final RaftApplication<Tickets.Take, Tickets.Last, Long> TICKETS =
+      RaftApplication.of(Tickets.CODECS, partition -> new Tickets());
+  private static final NamedApplication<Change, Listing, Catalog.Result> CATALOG =
+      NamedApplication.of("catalog", 2, Catalog.APPLICATION);
+
+  private record Effect(String what, NodeId node) {}
+
+  private final SQLiteDataSource database = new SQLiteDataSource();
+  private final List<Effect> effects = new CopyOnWriteArrayList<>();
+  private volatile CompletableFuture<?> answers = new CompletableFuture<>();
+  private TestCluster cluster;
+  private Faults faults;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws SQLException {
+    database.setUrl("jdbc:sqlite:" + directory.resolve("report.db") + "?busy_timeout=60000");
+    try (Connection connection = database.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE report AS SELECT 'meat' AS desk, 0 AS taken");
+      statement.execute(
+          "CREATE TABLE offsets (projection VARCHAR(100) PRIMARY KEY, progress TEXT NOT NULL)");
+    }
+    cluster =
+        TestCluster.builder(TICKETS)
+            .named(Configuration.APPLICATION, Jobs.APPLICATION, Orders.APPLICATION, CATALOG)
+            .settings(Faults.PATIENT_CLIENTS)
+            .settings("raft-actors.node.partitions = 1")
+            .timeout(Faults.LONG)
+            .start();
+    faults = new Faults(cluster, this::runWorkers);
+  }
+
+  private void runWorkers(RaftNode node) {
+    new DeskReport(node, TICKETS, database, "meat").runAtLeader("report");
+    Jobs.worker(node.client(Jobs.APPLICATION), job -> effect(job.id(), node))
+        .run(node, "jobs", Jobs.APPLICATION);
+    Orders.Warehouse warehouse =
+        new Orders.Warehouse() {
+          @Override
+          public CompletionStage<?> ship(String order) {
+            return effect("ship " + order, node);
+          }
+
+          @Override
+          public CompletionStage<?> cancel(String order) {
+            return effect("cancel " + order, node);
+          }
+        };
+    Orders.worker(node.client(Orders.APPLICATION), warehouse)
+        .run(node, "orders", Orders.APPLICATION);
+  }
+
+  /** An effect happens at once, but its worker learns of that only through {@code answers}. */
+  private CompletionStage<String> effect(String what, RaftNode node) {
+    effects.add(new Effect(what, node.id()));
+    if (what.equals("poison")) {
+      return failedStage(new IllegalStateException("this job always fails"));
+    }
+    return answers.thenApply(answer -> "done at " + node.id());
+  }
+
+  /** Loses the answers to all effects so far, and answers later effects at once. */
+  private void loseAnswers() {
+    CompletableFuture<?> lost = answers;
+    answers = completedFuture("done");
+    lost.completeExceptionally(new IllegalStateException("the answer was lost"));
+  }
+
+  @BeforeEach
+  void restartKilled() {
+    answers = new CompletableFuture<>();
+    effects.clear();
+    faults.restartKilled();
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void projection_countsEachTicketOnce_despiteAKilledLeader() {
+    var session = cluster.client(CALLER, TICKETS).renewingSession();
+    Tickets.Take take = new Tickets.Take("meat");
+    NodeId leader = faults.leaderAwayFrom(cluster.node(CALLER).partitionFor("meat"), CALLER);
+    cluster.await(session.propose("meat", take));
+    eventually().until(() -> counted() == 1);
+
+    var inFlight = IntStream.range(0, 48).mapToObj(i -> session.propose("meat", take)).toList();
+    cluster.kill(leader);
+    inFlight.forEach(cluster::await);
+
+    assertThat(committed(cluster.await(session.propose("meat", take)))).isEqualTo(50);
+    assertThat(eventually().until(this::counted, taken -> taken >= 50)).isEqualTo(50);
+  }
+
+  private long counted() throws SQLException {
+    try (Connection connection = database.getConnection();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("SELECT taken FROM report")) {
+      assertThat(rows.next()).isTrue();
+      return rows.getLong(1);
+    }
+  }
+
+  @Test
+  void configuration_losesNoUpdate_despiteRivalsAndAKilledLeader() {
+    var client = cluster.client(CALLER, Configuration.APPLICATION);
+    NodeId leader = leaderOf(Configuration.APPLICATION, "flags");
+    CompletionStage<List<Document>> seen =
+        Configuration.watch(client, "flags", Duration.ofMillis(100))
+            .takeWhile(document -> document.version() < 11, true)
+            .runWith(Sink.seq(), cluster.system(CALLER));
+    var updates =
+        IntStream.range(0, 10)
+            .mapToObj(i -> Configuration.update(client, "flags", text -> text + i))
+            .toList();
+    cluster.await(updates.get(0).applyToEither(updates.get(9), first -> first));
+
+    cluster.kill(leader);
+    updates.forEach(cluster::await);
+    Document last = cluster.await(Configuration.update(client, "flags", text -> text + "!"));
+
+    assertThat(last.text().split("")).containsExactlyInAnyOrder("0123456789!".split(""));
+    assertThat(cluster.await(seen))
+        .endsWith(last)
+        .extracting(Document::version)
+        .isSorted()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void job_getsOneResult_afterItsWorkerWasKilled() {
+    var session = cluster.client(CALLER, Jobs.APPLICATION).renewingSession();
+    NodeId leader = leaderOf(Jobs.APPLICATION, keyOf("mail"));
+    Jobs.Submit mail = new Jobs.Submit("mail", "hello", 5000);
+    assertThat(committed(cluster.await(session.propose(mail))).accepted()).isTrue();
+    eventually().until(() -> !effects.isEmpty());
+
+    cluster.kill(leader);
+    loseAnswers();
+    assertThat(committed(cluster.await(session.propose(mail))).accepted()).isFalse();
+    committed(cluster.await(session.propose(new Jobs.Submit("poison", "", 1))));
+
+    Jobs.Job done = awaitJob("mail", Jobs.Stage.DONE);
+    assertThat(done.attempts()).isGreaterThan(1);
+    assertThat(done.result()).startsWith("done at").doesNotEndWith(leader.toString());
+    assertThat(awaitJob("poison", Jobs.Stage.FAILED).attempts()).isEqualTo(Jobs.MOST_ATTEMPTS);
+  }
+
+  private Jobs.Job awaitJob(String id, Jobs.Stage stage) {
+    var client = cluster.client(CALLER, Jobs.APPLICATION);
+    return eventually()
+        .until(
+            () ->
+                answered(cluster.await(client.read(new Jobs.Get(id), LINEARIZABLE))).jobs().get(0),
+            job -> job.stage() == stage);
+  }
+
+  @Test
+  void orders_areShippedOrCancelled_afterTheirLeaderWasKilled() {
+    String unpaid =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "unpaid-" + i)
+            .filter(id -> keyOf(id).equals(keyOf("paid")))
+            .findFirst()
+            .orElseThrow();
+    var session = cluster.client(CALLER, Orders.APPLICATION).renewingSession();
+    NodeId leader = leaderOf(Orders.APPLICATION, keyOf("paid"));
+    committed(cluster.await(session.propose(new Orders.Place("paid", 3600))));
+    awaitOrder("paid", Orders.Stage.WAITING);
+    // Both steps come in one round, so the timer is set although the shipment hangs.
+    committed(
+        cluster.await(
+            session.proposeAll(
+                keyOf("paid"), List.of(new Orders.Pay("paid"), new Orders.Place(unpaid, 2)))));
+    eventually().until(() -> !effects.isEmpty());
+    awaitOrder(unpaid, Orders.Stage.WAITING, Orders.Stage.EXPIRED);
+
+    cluster.kill(leader);
+    loseAnswers();
+
+    awaitOrder("paid", Orders.Stage.SHIPPED);
+    awaitOrder(unpaid, Orders.Stage.CANCELLED);
+    assertThat(effects).extracting(Effect::what).containsOnly("ship paid", "cancel " + unpaid);
+    assertThat(effects).filteredOn(each -> each.what().equals("ship paid")).hasSizeGreaterThan(1);
+  }
+
+  private void awaitOrder(String id, Orders.Stage... stages) {
+    var client = cluster.client(CALLER, Orders.APPLICATION);
+    eventually()
+        .until(
+            () -> answered(cluster.await(client.read(new Orders.Get(id), LINEARIZABLE))).orders(),
+            found -> List.of(stages).contains(found.get(0).stage()));
+  }
+
+  @Test
+  void catalog_renamesOnce_despiteAKilledLeader() {
+    var client = cluster.client(CALLER, CATALOG);
+    NodeId leader = leaderOf(CATALOG, "acme");
+    for (String tenant : List.of("acme", "globex")) {
+      Change create = new Change(tenant, List.of(new Edit("/draft", 0, Optional.of("blob-1"))));
+      committed(cluster.await(client.proposeOnce(create, RequestId.of("create"))));
+    }
+
+    // #rename
+    Change rename =
+        new Change(
+            "acme",
+            List.of(
+                new Edit("/draft", 1, Optional.empty()), // if it still has version 1
+                new Edit("/final", 0, Optional.of("blob-1")))); // if it does not exist
+    var renamed = client.proposeOnce(rename, RequestId.of("rename-17"));
+    // #rename
+    cluster.kill(leader);
+
+    assertThat(committed(cluster.await(renamed)).changed()).isTrue();
+    var retried = client.proposeOnce(rename, RequestId.of("rename-17"));
+    assertThat(committed(cluster.await(retried))).isEqualTo(new Catalog.Result(true, 2, List.of()));
+    assertThat(
+            answered(cluster.await(client.read(new Listing("acme", "", 9), LINEARIZABLE))).items())
+        .containsExactly(new Item("/final", 2, "blob-1"));
+    assertThat(
+            answered(cluster.await(client.read(new Listing("globex", "", 9), LINEARIZABLE)))
+                .items())
+        .containsExactly(new Item("/draft", 1, "blob-1"));
+  }
+
+  /** Returns the leader of a key, which is not the node of the test's clients. */
+  private NodeId leaderOf(NamedApplication<?, ?, ?> application, String key) {
+    PartitionId partition =
+        eventually()
+            .until(
+                () -> cluster.node(CALLER).cluster().partitions().ownerOf(application, key),
+                Optional::isPresent)
+            .get()
+            .id();
+    return faults.leaderAwayFrom(partition, CALLER);
+  }
+}
