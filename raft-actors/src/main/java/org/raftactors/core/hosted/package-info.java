@@ -1,6 +1,6 @@
 /**
  * Sessions, request ids, tickets and timers: the replicated state with which a command is applied
- * exactly once, in two phases, or at a given time. The code uses four terms of its own.
+ * exactly once, after a later decision, or at a given time. The code uses four terms of its own.
  *
  * <ul>
  *   <li>A request, a log entry or a piece of state is <b>hosted</b> if the library handles it on
