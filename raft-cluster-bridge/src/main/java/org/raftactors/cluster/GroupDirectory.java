@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -57,6 +58,7 @@ final class GroupDirectory implements Routes, ClientHost {
 
   private final String name;
   private final List<ReplicaId> voters;
+  private final GroupNumbers numbers;
   private final ClusterMap map;
   private final Duration deadline;
   private final Map<ReplicaId, Listed> listed = new ConcurrentHashMap<>();
@@ -64,12 +66,17 @@ final class GroupDirectory implements Routes, ClientHost {
   GroupDirectory(String name, int replicas, Duration deadline) {
     this.name = name;
     this.voters = LongStream.rangeClosed(1, replicas).mapToObj(ReplicaId::new).toList();
+    this.numbers = new GroupNumbers(name);
     this.map = SinglePartitionMap.of(replicas);
     this.deadline = deadline;
   }
 
   List<ReplicaId> voters() {
     return voters;
+  }
+
+  GroupNumbers numbers() {
+    return numbers;
   }
 
   ServiceKey<RaftPartition.Command> key(ReplicaId replica) {
@@ -88,7 +95,7 @@ final class GroupDirectory implements Routes, ClientHost {
               listing -> {
                 voters.stream()
                     .filter(id -> listing.isForKey(key(id)))
-                    .forEach(id -> note(id, listing));
+                    .forEach(id -> note(id, listing, context.getSystem().address()));
                 return Behaviors.same();
               });
         });
@@ -98,8 +105,9 @@ final class GroupDirectory implements Routes, ClientHost {
    * Keeps an unreachable replica, since Raft has a failure detector of its own. A replica that was
    * spawned again can be listed beside its predecessor for a moment.
    */
-  private void note(ReplicaId id, Receptionist.Listing listing) {
+  private void note(ReplicaId id, Receptionist.Listing listing, Address own) {
     Set<ActorRef<RaftPartition.Command>> reachable = listing.getServiceInstances(key(id));
+    numbers.check(id, reachable, own);
     (reachable.isEmpty() ? listing.getAllServiceInstances(key(id)) : reachable)
         .stream()
             .sorted()

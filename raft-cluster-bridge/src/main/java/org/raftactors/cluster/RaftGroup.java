@@ -92,7 +92,8 @@ public final class RaftGroup<C, Q, R> {
 
   /**
    * Returns the behavior of a replica whose log is in the library's RocksDB plugin. Never run two
-   * actors with the same number at a time, and always start a number with its own directory.
+   * actors with the same number at a time, and always start a number with its own directory. Within
+   * one actor system, a second actor with a number waits until the first has stopped.
    *
    * @param number from 1 to the number of replicas
    * @return the behavior, to be spawned under any name
@@ -123,17 +124,21 @@ public final class RaftGroup<C, Q, R> {
     ReplicaId self = new ReplicaId(number);
     ReplicaSpec spec = new ReplicaSpec(name, GroupDirectory.PARTITION, self, directory.voters());
     Groups.get(system).refuseUndelivered(settings);
-    return Behaviors.setup(
-        context -> {
-          system.receptionist().tell(Receptionist.register(directory.key(self), context.getSelf()));
-          return RaftPartition.create(
-              settings,
-              spec,
-              application.codecs(),
-              application.factory(),
-              logStore,
-              directory.lookup());
-        });
+    Behavior<RaftPartition.Command> replica =
+        Behaviors.setup(
+            context -> {
+              system
+                  .receptionist()
+                  .tell(Receptionist.register(directory.key(self), context.getSelf()));
+              return RaftPartition.create(
+                  settings,
+                  spec,
+                  application.codecs(),
+                  application.factory(),
+                  logStore,
+                  directory.lookup());
+            });
+    return directory.numbers().alone(self, replica);
   }
 
   /** {@return a reference that takes {@link RaftRequest}s, and follows the leader} */

@@ -207,7 +207,12 @@ public final class Runner {
             done.run();
             moved(next, text);
           } else {
-            throttled.info("another runner has advanced projection {}", setup.name());
+            throttled.warn(
+                "another runner has advanced projection {}, so this runner skips those commands."
+                    + " That is harmless while a runner moves to another process. But two different"
+                    + " projections need different names, or each misses the commands that the"
+                    + " other has handled",
+                setup.name());
             pause();
           }
         });
