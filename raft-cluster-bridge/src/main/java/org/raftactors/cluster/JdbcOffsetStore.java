@@ -34,27 +34,50 @@ final class JdbcOffsetStore implements OffsetStore<Connection> {
   @Override
   public String load(String projection) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return find(connection, projection).orElse("");
+      String offset = find(connection, projection).orElse("");
+      if (!connection.getAutoCommit()) {
+        connection.rollback(); // An open transaction would keep its locks and its snapshot.
+      }
+      return offset;
     }
   }
 
+  /** Restores the auto-commit mode, since some pools pass a connection on as it was returned. */
   @Override
   public boolean commit(String projection, String expected, String next, Work<Connection> work)
       throws Exception {
     try (Connection connection = database.getConnection()) {
+      boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);
       try {
-        if (!replace(connection, projection, expected, next)) {
+        boolean replaced = replace(connection, projection, expected, next);
+        if (replaced) {
+          work.run(connection);
+          requireOffset(connection, projection, next);
+          connection.commit();
+        } else {
           connection.rollback();
-          return false;
         }
-        work.run(connection);
-        connection.commit();
-        return true;
+        connection.setAutoCommit(autoCommit);
+        return replaced;
       } catch (Throwable failure) {
-        rollBack(connection, failure); // Some drivers commit when a connection is closed.
+        rollBack(connection, autoCommit, failure); // Some drivers commit at a close.
         throw failure;
       }
+    }
+  }
+
+  /**
+   * Detects that the handler has caught an error which ended the transaction. PostgreSQL's driver
+   * would report the commit of that transaction as a success. MySQL would commit the handler's
+   * later statements without the offset.
+   */
+  private void requireOffset(Connection connection, String projection, String next)
+      throws SQLException {
+    if (!find(connection, projection).equals(Optional.of(next))) {
+      throw new SQLException(
+          "the transaction of projection %s lacks its new offset: it was rolled back while the handler ran, or the column is too short for %d characters"
+              .formatted(projection, next.length()));
     }
   }
 
@@ -85,9 +108,10 @@ final class JdbcOffsetStore implements OffsetStore<Connection> {
     }
   }
 
-  private static void rollBack(Connection connection, Throwable failure) {
+  private static void rollBack(Connection connection, boolean autoCommit, Throwable failure) {
     try {
       connection.rollback();
+      connection.setAutoCommit(autoCommit); // Without the rollback, this would commit.
     } catch (SQLException e) {
       failure.addSuppressed(e);
     }
