@@ -111,7 +111,7 @@ class ConfigurationPageTest {
           "Internal settings",
           "These settings define how the library encodes its messages and records. Do not change"
               + " them.",
-          "pekko\\.(actor\\.serializ|serialization)|cbor-names");
+          "pekko\\.(actor\\.serializ|serialization)|cbor-names|lazy-jackson");
 
   /** Names of settings, files and Java elements. */
   private static final Pattern CODE =

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,29 @@ class HostClusterTest {
             "pekko.cluster.split-brain-resolver.keep-majority.role",
             "pekko.coordinated-shutdown.phases.actor-system-terminate.timeout",
             "pekko.coordinated-shutdown.reason-overrides");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft-guest.conf", "raft-guest-tls.conf", "raft-remote.conf"})
+  void include_leavesTheJacksonSerializers_inAnyOrderOfTheClassPath(String file)
+      throws IOException {
+    String json = "pekko.actor.serializers.jackson-json";
+    List<Config> references =
+        Collections.list(getClass().getClassLoader().getResources("reference.conf")).stream()
+            .map(ConfigFactory::parseURL)
+            .toList();
+    Config forward = references.stream().reduce(Config::withFallback).orElseThrow();
+    Config backward = references.stream().reduce((a, b) -> b.withFallback(a)).orElseThrow();
+
+    for (Config defaults : List.of(forward, backward)) {
+      Config host = ConfigFactory.parseString(include(file)).withFallback(defaults).resolve();
+      for (String name : List.of("jackson-json", "jackson-cbor", "jackson-cbor-264")) {
+        assertThat(host.getString("pekko.actor.serializers." + name))
+            .startsWith("org.apache.pekko.");
+      }
+      Config own = ConfigFactory.parseString(json + " = Own\n" + include(file));
+      assertThat(own.withFallback(defaults).resolve().getString(json)).isEqualTo("Own");
+    }
   }
 
   @Test
