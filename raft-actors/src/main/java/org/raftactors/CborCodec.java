@@ -1,9 +1,11 @@
 package org.raftactors;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -16,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Derived values, such as that of a method {@code isEmpty()}, are left out where reading would
  * refuse them. A class whose constructor takes a value that nothing gives back, such as a field
- * without a getter or a Scala case class, would lose it: {@link #evolving(Class)} refuses the first
- * value of such a class, {@link #of} warns.
+ * without a getter, would lose it: {@link #evolving(Class)} refuses the first value of such a
+ * class, {@link #of} warns.
+ *
+ * <p>Scala and Kotlin classes need {@link #forScala(Class)} and {@link #forKotlin(Class)}. No codec
+ * uses a Jackson module merely because it is on the class path.
  *
  * <p>Fields that the class does not know are refused: a replica of an older release must not apply
  * a part of a command that a newer one applies as a whole. So is text that is not UTF-8: half a
@@ -34,23 +39,30 @@ public final class CborCodec<T> implements Codec<T> {
   private final Class<T> type;
   private final ObjectWriter writer;
   private final ObjectReader reader;
-  private final CBORMapper mapper;
+  private final ObjectReader readerOfBytes;
   private final @Nullable JacksonMigration migration;
+  private final @Nullable CborLanguage language;
 
-  private CborCodec(Class<T> type, CBORMapper mapper, @Nullable JacksonMigration migration) {
+  private CborCodec(
+      Class<T> type,
+      CBORMapper mapper,
+      @Nullable JacksonMigration migration,
+      @Nullable CborLanguage language) {
     this.type = type;
-    this.mapper = mapper;
     this.writer = mapper.writerFor(type);
     this.reader = mapper.readerFor(type);
+    this.readerOfBytes = reader.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     this.migration = migration;
+    this.language = language;
   }
 
   private CborCodec(CborCodec<T> other, ObjectReader reader) {
     this.type = other.type;
-    this.mapper = other.mapper;
     this.writer = other.writer;
     this.reader = reader;
+    this.readerOfBytes = reader.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     this.migration = other.migration;
+    this.language = other.language;
   }
 
   /**
@@ -61,7 +73,7 @@ public final class CborCodec<T> implements Codec<T> {
    * @return the codec, to be made once and kept
    */
   public static <T> CborCodec<T> of(Class<T> type) {
-    return new CborCodec<>(type, CborMappers.inUtc(), null);
+    return new CborCodec<>(type, CborMappers.inUtc(), null, null);
   }
 
   /**
@@ -77,7 +89,7 @@ public final class CborCodec<T> implements Codec<T> {
    * @return the codec, to be made once and kept
    */
   public static <T> CborCodec<T> evolving(Class<T> type) {
-    return new CborCodec<>(type, CborMappers.withOffsets(), null);
+    return new CborCodec<>(type, CborMappers.withOffsets(), null, null);
   }
 
   /**
@@ -94,7 +106,85 @@ public final class CborCodec<T> implements Codec<T> {
    */
   public static <T> CborCodec<T> evolving(Class<T> type, JacksonMigration migration) {
     CborVersion.check(migration.currentVersion());
-    return new CborCodec<>(type, CborMappers.withOffsets(), migration);
+    return new CborCodec<>(type, CborMappers.withOffsets(), migration, null);
+  }
+
+  /**
+   * A codec for Scala case classes, case objects, options and collections. Sealed traits need
+   * {@code @JsonTypeInfo} and {@code @JsonSubTypes}.
+   *
+   * <p>Every field is written, including {@code None}. A field that an older value lacks gets the
+   * default value of its parameter, which must therefore be a constant that never changes. Without
+   * a default, a missing {@code Option} is {@code None}, and any other missing field is refused.
+   *
+   * <p>{@link #encode} reads each value back, and refuses a value that cannot be read or comes back
+   * unequal. It also refuses a field such as {@code Option[Long]}, whose element type the compiler
+   * erases, unless {@code @JsonDeserialize(contentAs = ...)} names that type.
+   *
+   * @param type the class, or the trait that several classes extend
+   * @param <T> the values
+   * @return the codec, to be made once and kept
+   * @throws IllegalArgumentException if the type is itself a collection, an option or {@code Any}
+   */
+  public static <T> CborCodec<T> forScala(Class<T> type) {
+    return forLanguage(CborLanguage.SCALA, type, null);
+  }
+
+  /**
+   * The same as {@link #forScala(Class)} for a class that has changed.
+   *
+   * @param type the class, or the trait that several classes extend
+   * @param migration as for {@link #evolving(Class, JacksonMigration)}
+   * @param <T> the values
+   * @return the codec, to be made once and kept
+   * @throws IllegalArgumentException if the type is refused, or the version is out of range
+   */
+  public static <T> CborCodec<T> forScala(Class<T> type, JacksonMigration migration) {
+    CborVersion.check(migration.currentVersion());
+    return forLanguage(CborLanguage.SCALA, type, migration);
+  }
+
+  /**
+   * A codec for Kotlin data classes and objects. Sealed classes need {@code @JsonTypeInfo}. The
+   * application must depend on {@code com.fasterxml.jackson.module:jackson-module-kotlin}.
+   *
+   * <p>Every field is written, including null. A field that an older value lacks gets the default
+   * value of its parameter, which must therefore be a constant that never changes. Without a
+   * default, a missing nullable field is null, and any other missing field is refused.
+   *
+   * <p>{@link #encode} reads each value back, and refuses a value that cannot be read or comes back
+   * unequal.
+   *
+   * @param type the class, or the sealed class or interface that several classes extend
+   * @param <T> the values
+   * @return the codec, to be made once and kept
+   * @throws IllegalArgumentException if the type is itself a collection or {@code Any}
+   * @throws IllegalStateException if Jackson's Kotlin module is not on the class path
+   */
+  public static <T> CborCodec<T> forKotlin(Class<T> type) {
+    return forLanguage(CborLanguage.KOTLIN, type, null);
+  }
+
+  /**
+   * The same as {@link #forKotlin(Class)} for a class that has changed.
+   *
+   * @param type the class, or the sealed class or interface that several classes extend
+   * @param migration as for {@link #evolving(Class, JacksonMigration)}
+   * @param <T> the values
+   * @return the codec, to be made once and kept
+   * @throws IllegalArgumentException if the type is refused, or the version is out of range
+   * @throws IllegalStateException if Jackson's Kotlin module is not on the class path
+   */
+  public static <T> CborCodec<T> forKotlin(Class<T> type, JacksonMigration migration) {
+    CborVersion.check(migration.currentVersion());
+    return forLanguage(CborLanguage.KOTLIN, type, migration);
+  }
+
+  private static <T> CborCodec<T> forLanguage(
+      CborLanguage language, Class<T> type, @Nullable JacksonMigration migration) {
+    CBORMapper mapper = CborMappers.of(language);
+    CborErasedTypes.checkRoot(mapper.constructType(type));
+    return new CborCodec<>(type, mapper, migration, language).strict();
   }
 
   /**
@@ -103,7 +193,8 @@ public final class CborCodec<T> implements Codec<T> {
    * object as null, so a field that is added later changes the meaning of old commands.
    *
    * <p>{@link #evolving(Class)} does not write null fields, so its strict form refuses them, too.
-   * Use it for a log that has such commands only together with a migration.
+   * Use it for a log that has such commands only together with a migration. The codecs for Scala
+   * and Kotlin are always strict.
    *
    * @return a codec that writes the same bytes
    */
@@ -116,12 +207,50 @@ public final class CborCodec<T> implements Codec<T> {
     if (value == null) {
       throw new IllegalArgumentException("null is no " + type.getName());
     }
+    byte[] bytes = write(value);
+    if (readsBack()) {
+      checkReadBack(value, bytes);
+    }
+    return bytes;
+  }
+
+  /** Tells whether {@link #encode} has already checked that its bytes are read as the value. */
+  boolean readsBack() {
+    return language != null;
+  }
+
+  private void checkReadBack(T value, byte[] bytes) {
+    T read;
+    try {
+      read = decode(bytes, 0, bytes.length);
+    } catch (IllegalArgumentException e) {
+      String remedy =
+          e.getCause() instanceof InvalidTypeIdException
+              ? "list each class in @JsonSubTypes, because "
+              : "";
+      throw new IllegalArgumentException(
+          cannotWrite(value) + remedy + "it could not be read again: " + e.getMessage(), e);
+    }
+    // Two copies of the same bytes differ where equals() says nothing, as with arrays.
+    if (!value.equals(read) && read.equals(decode(bytes, 0, bytes.length))) {
+      throw new IllegalArgumentException(
+          cannotWrite(value)
+              + "it would be read as another value. Everything that equals() compares must be"
+              + " written, and an option or a Scala collection must not be null");
+    }
+  }
+
+  private static String cannotWrite(Object value) {
+    return "cannot write " + value.getClass().getName() + " as CBOR: ";
+  }
+
+  private byte[] write(T value) {
     try {
       byte[] bytes = writer.writeValueAsBytes(value);
       return migration == null ? bytes : CborVersion.mark(bytes, migration.currentVersion());
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
-          "cannot write " + value.getClass().getName() + " as CBOR: " + e.getOriginalMessage(), e);
+          cannotWrite(value) + CborRemedies.of(e, language).orElseGet(e::getOriginalMessage), e);
     }
   }
 
@@ -140,8 +269,9 @@ public final class CborCodec<T> implements Codec<T> {
       throw new IllegalArgumentException(
           length + " bytes are not CBOR of " + type.getName() + ": a text in them is not UTF-8", e);
     } catch (IOException e) {
+      String remedy = CborRemedies.of(e, language).map(text -> text + ". ").orElse("");
       throw new IllegalArgumentException(
-          length + " bytes are not CBOR of " + type.getName() + ": " + e.getMessage(), e);
+          length + " bytes are not CBOR of " + type.getName() + ": " + remedy + e.getMessage(), e);
     }
   }
 
@@ -149,7 +279,7 @@ public final class CborCodec<T> implements Codec<T> {
     JacksonMigration known = migration;
     int current = known == null ? CborVersion.FIRST : known.currentVersion();
     if (version == current) {
-      return reader.readValue(bytes, offset, length);
+      return readerOfBytes.readValue(bytes, offset, length);
     }
     int newest = known == null ? current : Math.max(current, known.supportedForwardVersion());
     if (known == null || version > newest) {
@@ -157,7 +287,7 @@ public final class CborCodec<T> implements Codec<T> {
           "%s was written in version %d, this release reads up to %d: upgrade it first"
               .formatted(type.getName(), version, newest));
     }
-    JsonNode tree = mapper.readTree(bytes, offset, length);
+    JsonNode tree = readerOfBytes.readTree(bytes, offset, length);
     return reader.readValue(known.transform(version, tree));
   }
 

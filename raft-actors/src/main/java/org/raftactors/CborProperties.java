@@ -5,14 +5,17 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +51,16 @@ final class CborProperties extends BeanSerializerModifier {
   @Override
   public JsonSerializer<?> modifySerializer(
       SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
+    if (serializer instanceof ToEmptyObjectSerializer
+        && !config.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS)) {
+      refuseParameters(bean);
+    }
+    // The type of an option carries the serializer of its content, so no reader can be made for it.
+    if (!(serializer instanceof BeanSerializerBase whole) || whole.usesObjectId()) {
+      return serializer;
+    }
     CborReading reading = reading(bean);
-    if (reading == null
-        || !(serializer instanceof BeanSerializerBase whole)
-        || whole.usesObjectId()) {
+    if (reading == null) {
       return serializer;
     }
     Map<String, BeanPropertyWriter> written = new LinkedHashMap<>();
@@ -63,11 +72,21 @@ final class CborProperties extends BeanSerializerModifier {
     Map<String, BeanPropertyWriter> derived = new HashMap<>(written);
     derived.keySet().removeIf(name -> reading.reads(name, written.keySet()));
     written.keySet().removeAll(derived.keySet());
+    // A case class of which nothing is written would come back as Deposit(null, 0).
+    boolean lostWhole = written.isEmpty() && CborLanguage.SCALA.compiled(bean.getBeanClass());
     for (String name : reading.losses(written.keySet())) {
       // Without the derived values it could be read, though as another one.
-      (derived.isEmpty() ? lossy : REFUSED).accept(text(bean, name));
+      (derived.isEmpty() && !lostWhole ? lossy : REFUSED).accept(text(bean, name));
     }
     return derived.isEmpty() ? serializer : new CborBean(whole, written.values(), derived);
+  }
+
+  /** A class of which nothing is written would be read with the defaults of its parameters. */
+  private void refuseParameters(BeanDescription bean) {
+    CborReading reading = reading(bean);
+    if (reading != null) {
+      reading.losses(Set.of()).forEach(name -> REFUSED.accept(text(bean, name)));
+    }
   }
 
   /** Null if the class is read in a way of its own, which knows more than names of properties. */
@@ -93,10 +112,13 @@ final class CborProperties extends BeanSerializerModifier {
   }
 
   private static String text(BeanDescription bean, String lost) {
-    return "the constructor of %s takes \"%s\", which would be lost: make it a record, or give it a method get%s() or an annotation @JsonProperty"
+    return "the constructor of %s takes \"%s\", which would be lost: %s, or give it a method get%s() or an annotation @JsonProperty"
         .formatted(
             bean.getBeanClass().getName(),
             lost,
+            CborLanguage.of(bean.getBeanClass())
+                .map(language -> "make it a public val and use " + language.factory())
+                .orElse("make it a record"),
             Character.toUpperCase(lost.charAt(0)) + lost.substring(1));
   }
 }

@@ -48,6 +48,9 @@ public final class ReadBack {
       throw new IllegalArgumentException("null is no command");
     }
     byte[] bytes = codec.encode(command);
+    if (KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor && cbor.readsBack()) {
+      return bytes;
+    }
     C read = decode(codec, command, bytes);
     Comparability comparable = COMPARABLE.get(command.getClass());
     if (comparable.yes) {
