@@ -58,6 +58,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <kotlin.version>2.2.21</kotlin.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -92,6 +93,7 @@
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <maven-checkstyle-plugin.version>3.6.0</maven-checkstyle-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
+    <scala-maven-plugin.version>4.9.10</scala-maven-plugin.version>
     <spotless-maven-plugin.version>3.0.0</spotless-maven-plugin.version>
   </properties>
 
@@ -554,6 +556,7 @@
       <id>long</id>
       <!-- These examples have libraries that must stay off the class path of examples/bin. -->
       <modules>
+        <module>examples/languages</module>
         <module>examples/sharding</module>
         <module>examples/spring</module>
       </modules>

@@ -19,11 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The documentation is true where a machine can tell. Code in it compiles: each block of Java or
- * HOCON follows a comment {@code <!-- snippet: FILE#NAME -->} and is what stands between the two
- * lines {@code // #NAME} of that file. The name {@code file} stands for the whole file after its
- * package. Links lead to files and headings that exist, the classes that the architecture names are
- * there, and versions are those of the build.
+ * The documentation is true where a machine can tell. Code in it compiles: each block of Java,
+ * Scala, Kotlin or HOCON follows a comment {@code <!-- snippet: FILE#NAME -->} and is what stands
+ * between the two lines {@code // #NAME} of that file. The name {@code file} stands for the whole
+ * file after its package. Links lead to files and headings that exist, the classes that the
+ * architecture names are there, and versions are those of the build.
  */
 class ReadmeTest {
 
@@ -34,7 +34,8 @@ class ReadmeTest {
 
   private static final Pattern BLOCK =
       Pattern.compile(
-          "(?:<!-- snippet: (\\S+)#(\\S+) -->\n)?```(java|hocon)\n(.*?)```", Pattern.DOTALL);
+          "(?:<!-- snippet: (\\S+)#(\\S+) -->\n)?```(java|scala|kotlin|hocon)\n(.*?)```",
+          Pattern.DOTALL);
   private static final Pattern FENCED =
       Pattern.compile("^```.*?^```$", Pattern.DOTALL | Pattern.MULTILINE);
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
@@ -130,6 +131,8 @@ class ReadmeTest {
         .contains(
             "<artifactId>logback-classic</artifactId>\n      <version>%s</version>"
                 .formatted(versionOf("logback")));
+    assertThat(Files.readString(MANUAL.resolve("scala-and-kotlin.md")))
+        .contains("<version>" + versionOf("jackson") + "</version>");
   }
 
   private static String versionOf(String dependency) throws IOException {

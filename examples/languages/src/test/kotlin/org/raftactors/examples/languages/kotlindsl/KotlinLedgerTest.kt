@@ -1,0 +1,32 @@
+package org.raftactors.examples.languages.kotlindsl
+
+import java.time.Duration
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe
+import org.assertj.core.api.Assertions.assertThat
+import org.junit.jupiter.api.Test
+import org.raftactors.ProposalResult
+import org.raftactors.cluster.RaftRequest
+import org.raftactors.cluster.testkit.TestCluster
+
+class KotlinLedgerTest {
+  private val patience = Duration.ofMinutes(2)
+
+  @Test
+  fun commands_areSentAsMessages() {
+    TestCluster.builder(application).nodes(1).start().use { cluster ->
+      val node = cluster.leaderOf("alice")
+      val client = cluster.client(node, application)
+      val replies = TestProbe.create<ProposalResult<Reply>>(cluster.system(node))
+      val replyTo = replies.ref
+
+      // #tell
+      val ledger = client.ref()
+      ledger.tell(RaftRequest.writeInOrder(Deposit("alice", 10), replyTo))
+      // #tell
+      assertThat(describe(replies.receiveMessage(patience))).isEqualTo("done, 10 left")
+
+      ledger.tell(RaftRequest.writeInOrder(Withdraw("alice", 11), replyTo))
+      assertThat(describe(replies.receiveMessage(patience))).isEqualTo("not enough money")
+    }
+  }
+}
