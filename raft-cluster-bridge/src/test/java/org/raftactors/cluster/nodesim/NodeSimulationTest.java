@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 
 /**
@@ -23,7 +25,7 @@ class NodeSimulationTest {
 
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
   private static final int SCHEDULES =
-      Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 7 : 1);
+      Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 2 : 1);
   private static final String STEPS = System.getProperty("nodes.steps");
   private static final String WITH = System.getProperty("nodes.with", ".*");
   private static final boolean SHRINKS =
@@ -31,10 +33,21 @@ class NodeSimulationTest {
 
   @Test
   void randomSchedules_breakNoPromise() throws IOException {
+    run(FIRST_SEED, SCHEDULES);
+  }
+
+  @Test
+  @Tag("long")
+  @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
+  void furtherSchedules_breakNoPromise() throws IOException {
+    run(FIRST_SEED + SCHEDULES, 8);
+  }
+
+  private static void run(long firstSeed, int schedules) throws IOException {
     Map<String, Long> reached = new TreeMap<>();
     List<String> failures = new ArrayList<>();
-    Path journal = Files.writeString(output("schedules-from-" + FIRST_SEED + ".txt"), "");
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
+    Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
+    for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
       Schedule schedule = chosenSteps(Run.draw(seed));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
@@ -46,17 +59,18 @@ class NodeSimulationTest {
       if (outcome.violation() != null) {
         verdict = report(schedule, outcome);
         failures.add(verdict);
-      } else if (SCHEDULES == 1) {
+      } else if (schedules == 1) {
         writeTrace(schedule, outcome);
       }
-      // A long run can be watched in this file, and stopped at any time.
+      // A long run can be watched in these files, and stopped at any time.
       String line = "seed %d, %d tasks: %s%n";
       Files.writeString(
           journal,
           line.formatted(seed, outcome.counters().get("tasks"), verdict),
           StandardOpenOption.APPEND);
+      Files.write(
+          output("counters.txt"), reached.entrySet().stream().map(Object::toString).toList());
     }
-    Files.write(output("counters.txt"), reached.entrySet().stream().map(Object::toString).toList());
     assertThat(failures).isEmpty();
     assertThat(reached).containsKey("request Committed");
   }

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
@@ -153,6 +154,9 @@ final class Remotes {
   private void countEnd(RemoteProcess at) {
     if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster) {
       say("meets another cluster", at);
+      if (site.part(Clusters.class).count() == 1) {
+        world.fail("exits", at.process() + " has met another cluster, although there is none");
+      }
     }
   }
 
@@ -174,13 +178,23 @@ final class Remotes {
     for (Client client : List.copyOf(clients)) {
       RemoteProcess at = client.at();
       at.process().resume();
-      if (client.contacts().stream().noneMatch(running::contains)) {
+      if (client.contacts().stream().noneMatch(running::contains) && !mapNamesARunningNode(at)) {
         at.process().kill(); // A projection in this process goes on in another process.
       } else if (at.isUp()) {
         Clients.keys(site).forEach(key -> demand(at, key, writeAndRead));
         world.count("remote client serves at the end");
       }
     }
+  }
+
+  /** The map's address of a node is certainly right only if that node has never moved. */
+  private boolean mapNamesARunningNode(RemoteProcess at) {
+    List<String> unmoved =
+        nodes.get().stream().filter(each -> !each.hasMoved()).map(Machine::nodeId).toList();
+    return at.isUp()
+        && at.partitions().stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .anyMatch(replica -> unmoved.contains(replica.node().value()));
   }
 
   private void demand(

@@ -100,6 +100,9 @@ public enum SpaceFault implements Action {
     if (free == 0) {
       site.marks(machine).add(Mark.RAN_OUT_OF_SPACE);
     }
+    if (machine.room().ofTheStore().getUsableSpace() < Room.RESERVE / 2) {
+      machine.room().beginsToRefuseCommands();
+    }
     Runnable notePlans = () -> machine.room().mayHaveBeenCheckedBy(lastOpenPlan(site));
     notePlans.run();
     site.world().after(UNTIL_MEASURED, notePlans);

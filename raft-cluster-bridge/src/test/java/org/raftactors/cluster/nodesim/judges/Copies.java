@@ -23,6 +23,9 @@ public final class Copies {
   /** The last partition that each key was seen in, by cluster and key. */
   private final Map<String, PartitionId> owners = new TreeMap<>();
 
+  /** The most voters that each partition was seen with, by cluster and partition. */
+  private final Map<String, Integer> mostVoters = new TreeMap<>();
+
   /** Watches a site from now on. */
   public Copies(Site site, List<String> keys) {
     this.site = site;
@@ -46,7 +49,7 @@ public final class Copies {
   private void look(View view, List<String> keys) {
     for (DiskLogs.Partition logs : site.logs().of(view.cluster())) {
       if (!logs.id().equals(Majorities.SYSTEM)) {
-        checkShrinking(logs);
+        checkShrinking(logs, view.cluster());
       }
     }
     for (ClusterPartition partition : view.partitions()) {
@@ -61,10 +64,16 @@ public final class Copies {
     }
   }
 
-  private void checkShrinking(DiskLogs.Partition logs) {
-    int had = logs.votersByGeneration().values().stream().max(Integer::compare).orElse(0);
+  private void checkShrinking(DiskLogs.Partition logs, String cluster) {
+    int has = logs.configurations().stream().mapToInt(each -> each.voters().size()).min().orElse(0);
+    int grown = mostVoters.merge(cluster + " " + logs.id(), has, Math::max);
+    // A recovered log also contains the configurations of the old cluster.
+    int had =
+        site.hasBeenRecovered()
+            ? grown
+            : logs.votersByGeneration().values().stream().max(Integer::compare).orElse(0);
     for (Configuration each : logs.configurations()) {
-      if (each.voters().size() < Math.min(had, site.fewestVoters())) {
+      if (each.voters().size() < Math.min(had, site.allowedVoters())) {
         site.world().fail("copies", logs.id() + " had " + had + " voters, and now has " + each);
       }
     }

@@ -1,13 +1,14 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 
 /** Judges that a node ends, and a replica crashes, only for a cause in the schedule. */
 public final class Exits {
@@ -48,7 +49,8 @@ public final class Exits {
       site.world().count("exit of a dismissed node that was downed");
     } else if (site.marks(exit.machine()).contains(Mark.LOST_DISK) && exit.code() == REFUSED_CODE) {
       site.world().count("refusal of a lost disk"); // disks.md, "Lost and restored disks"
-    } else if (exit.reason().contains("within raft-actors.node.join-timeout")) {
+    } else if (site.marks(exit.machine()).contains(Mark.JOINER)
+        && exit.reason().contains("within raft-actors.node.join-timeout")) {
       exit.machine().restartAfterExit(); // Members judges whether the join had to succeed.
     } else if (isGone(exit)) {
       site.marks(exit.machine()).add(Mark.GONE);
@@ -87,12 +89,24 @@ public final class Exits {
       return; // This is the orderly end of a replica that has left its partition.
     }
     site.world().count("crash of a replica");
-    boolean isBug =
-        Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
-            .anyMatch(each -> each.getClass().getName().contains(".invariant."));
-    Set<Mark> marks = site.marks(machine);
-    if (isBug || !(marks.contains(Mark.STALLED) || marks.contains(Mark.RAN_OUT_OF_SPACE))) {
+    List<Throwable> causes = Stream.iterate(cause, Objects::nonNull, Throwable::getCause).toList();
+    if (causes.stream().anyMatch(each -> each.getClass().getName().contains(".invariant."))
+        || !(site.marks(machine).contains(Mark.STALLED) || isForLackOfSpace(machine, causes))) {
       site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);
     }
+  }
+
+  /** disks.md, "What a node does as its disk fills". */
+  private boolean isForLackOfSpace(Machine machine, List<Throwable> causes) {
+    if (site.marks(machine).contains(Mark.RAN_OUT_OF_SPACE)) {
+      return causes.stream()
+          .anyMatch(each -> each instanceof RocksDbStoreException || each instanceof IOException);
+    }
+    return machine.room().mayRefuseAcceptedCommands()
+        && causes.stream()
+            .anyMatch(
+                each ->
+                    each instanceof RocksDbStoreException refusal
+                        && refusal.reason() == RocksDbStoreException.Reason.NO_SPACE);
   }
 }

@@ -113,17 +113,20 @@ public final class Explanations {
   private void tryReadiness() {
     boolean isFaulty =
         site.machines().stream()
-            .anyMatch(each -> !each.isUp() || !each.room().isEnoughForTheStore());
+            .anyMatch(each -> !each.isUp() || !Majorities.hasWorkingDisk(site, each));
     if (random.nextInt(isFaulty ? 1 : 6) > 0 || site.serving().size() < 2) {
       return;
     }
+    List<Machine> failed =
+        site.machines().stream().filter(each -> each.device().hasFailedForGood()).toList();
     world.runFor(Duration.ofSeconds(2)); // A store measures its free space once a second.
     List<Machine> staying = new ArrayList<>(site.serving());
     List<Machine> stopping = new ArrayList<>();
     for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0 && staying.size() > 1; left--) {
       stopping.add(staying.remove(random.nextInt(staying.size())));
     }
-    if (stopping.isEmpty() || !staying.stream().allMatch(each -> hidesNoFault(each, staying))) {
+    if (stopping.isEmpty()
+        || !staying.stream().allMatch(each -> hidesNoFault(each, staying, failed))) {
       return;
     }
     Set<NodeId> without =
@@ -145,9 +148,9 @@ public final class Explanations {
     }
   }
 
-  /** operating.md, "Stopping a node": the check sees neither of these faults. */
-  private boolean hidesNoFault(Machine machine, List<Machine> staying) {
-    return !site.marks(machine).contains(Mark.BAD_DISK)
+  /** operating.md, "Stopping a node": the check misses cuts, and disks with no failed write. */
+  private boolean hidesNoFault(Machine machine, List<Machine> staying, List<Machine> failed) {
+    return (!site.marks(machine).contains(Mark.BAD_DISK) || failed.contains(machine))
         && staying.stream().allMatch(each -> site.network().isSound(machine.name(), each.name()));
   }
 }

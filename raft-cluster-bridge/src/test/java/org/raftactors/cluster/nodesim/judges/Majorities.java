@@ -118,12 +118,13 @@ final class Majorities {
 
   /**
    * requests.md, "When the network is cut": no node forwards requests, and a leader stays as long
-   * as it reaches a majority. A machine that is cut from such a voter is not connected.
+   * as it reaches a majority. Returns such voters that a machine is cut from.
    */
-  boolean isCutFromAPossibleLeader(Machine machine, PartitionId partition) {
+  List<Machine> possibleLeadersCutFrom(Machine machine, PartitionId partition) {
     return voters(partition).stream()
         .filter(voter -> runs(voter) && isCut(machine, voter))
-        .anyMatch(voter -> reachesAMajority(voter, partition));
+        .filter(voter -> reachesAMajority(voter, partition))
+        .toList();
   }
 
   private static boolean runs(Machine machine) {
@@ -170,7 +171,7 @@ final class Majorities {
   }
 
   private boolean reachesLeaders(Machine machine, List<PartitionId> partitions) {
-    return partitions.stream().noneMatch(each -> isCutFromAPossibleLeader(machine, each));
+    return partitions.stream().allMatch(each -> possibleLeadersCutFrom(machine, each).isEmpty());
   }
 
   /** Returns all machines that belong to some working majority that a partition needs to serve. */
@@ -187,7 +188,6 @@ final class Majorities {
     return groupsFor(own, each -> plan == null || !hindrances.holdsUp(each, plan))
         .flatMap(List::stream)
         .distinct()
-        .filter(each -> reachesLeaders(each, own))
         .toList();
   }
 

@@ -30,6 +30,7 @@ public final class Progress {
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final Duration RETRY = Duration.ofMillis(500);
+  private static final Duration LOOK_FOR_LEADERS = Duration.ofSeconds(5);
 
   private record Demand(String key, Machine machine, ClusterPartition partition) {
     @Override
@@ -78,7 +79,7 @@ public final class Progress {
     demands.forEach(each -> tryUntilDone(each, open));
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
-    if (!world.runUntil(open::isEmpty, PATIENCE)) {
+    if (!await(open)) {
       view = View.newest(site).orElse(view);
       Majorities majorities = new Majorities(site, view);
       open.removeAll(
@@ -89,6 +90,20 @@ public final class Progress {
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
+  }
+
+  /** Waits for the open demands. requests.md, "When the network is cut", excuses some early. */
+  private boolean await(List<Demand> open) {
+    long end = world.now() + PATIENCE.toNanos();
+    while (world.now() < end && !world.runUntil(open::isEmpty, LOOK_FOR_LEADERS)) {
+      view = View.newest(site).orElse(view);
+      for (Demand demand : List.copyOf(open)) {
+        if (isCutFromTheLeader(demand) && open.remove(demand)) {
+          world.count("excused: cut from the leader");
+        }
+      }
+    }
+    return open.isEmpty();
   }
 
   /** Demands that each partition serves, through whichever node. */
@@ -175,8 +190,6 @@ public final class Progress {
       excuse = "the node has left"; // nodes.md, "Removing a node"
     } else if (!majorities.canStart(machine)) {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
-    } else if (majorities.isCutFromAPossibleLeader(machine, owner.id())) {
-      excuse = "cut from the leader"; // requests.md, "When the network is cut"
     } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
       excuse = "slow network to the leader"; // overload.md, "A slow network"
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
@@ -190,14 +203,24 @@ public final class Progress {
     return excuse != null;
   }
 
-  /** Tells whether the leader's messages to a machine are delayed or partly lost, but not cut. */
+  /** Tells whether a voter that a machine is cut from leads now, and can go on leading. */
+  private boolean isCutFromTheLeader(Demand demand) {
+    PartitionId id = view.ownerOf(demand.key()).orElse(demand.partition()).id();
+    return new Majorities(site, view)
+        .possibleLeadersCutFrom(demand.machine(), id).stream().anyMatch(each -> leads(each, id));
+  }
+
   private boolean isLedOverASlowNetwork(Machine machine, PartitionId id, Majorities majorities) {
     return majorities.voters(id).stream()
-        .filter(voter -> !site.network().isSound(voter.name(), machine.name()))
-        .filter(voter -> site.serving().contains(voter) && !majorities.isCut(voter, machine))
-        .flatMap(voter -> Explanations.askNode(voter, RaftNode::partitions).stream())
-        .flatMap(List::stream)
-        .anyMatch(status -> status.partition().equals(id) && status.role() == Role.LEADER);
+        .filter(voter -> site.network().isSlow(voter.name(), machine.name()))
+        .anyMatch(voter -> !majorities.isCut(voter, machine) && leads(voter, id));
+  }
+
+  private boolean leads(Machine voter, PartitionId id) {
+    return site.serving().contains(voter)
+        && Explanations.askNode(voter, RaftNode::partitions).stream()
+            .flatMap(List::stream)
+            .anyMatch(status -> status.partition().equals(id) && status.role() == Role.LEADER);
   }
 
   /**

@@ -63,6 +63,11 @@ public final class Clusters {
     all.forEach(each -> each.clients.load(on));
   }
 
+  /** Returns the number of clusters that the run has had so far. */
+  public int count() {
+    return all.size();
+  }
+
   public void checkLinearizability() {
     all.forEach(each -> each.history.linearizability().check());
   }

@@ -81,7 +81,7 @@ final class Rebuilding {
     ClusterHistory after = clusters.add(before);
     judge.judge(plan, survivors, Clients.keys(site), after);
     leaveBehind(before);
-    site.allowVoters(1);
+    site.noteRecovery();
     // The recovered cluster has one copy of each partition, so no machine may lose a write again.
     survivors.forEach(each -> site.marks(each).remove(Mark.LOST_WRITE));
     clusters.goOnWith(after);

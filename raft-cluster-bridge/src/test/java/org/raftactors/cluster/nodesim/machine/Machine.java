@@ -52,6 +52,7 @@ public final class Machine {
   private String host;
   private @Nullable NodeProcess process;
   private int starts;
+  private boolean moved;
   private boolean wanted;
   private boolean lostDisk;
   private boolean retired;
@@ -97,6 +98,12 @@ public final class Machine {
   /** Gives the machine another address, which the next start uses. */
   public void moveTo(String newHost) {
     host = newHost;
+    moved = true;
+  }
+
+  /** Tells whether the machine has ever been given another address. */
+  public boolean hasMoved() {
+    return moved;
   }
 
   public MachineClock clock() {

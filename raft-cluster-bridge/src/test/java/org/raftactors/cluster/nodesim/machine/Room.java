@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.machine;
 
+import java.time.Duration;
 import org.raftactors.cluster.nodesim.files.Volume;
 
 /** The free space on the disks of a machine, compared with the default reserves of a node. */
@@ -13,8 +14,12 @@ public final class Room {
   /** More than all the data that a node stores in a run. */
   private static final long MARGIN = 16L << 20;
 
+  /** The time in which a store measures its disk, and a leader writes or drops what it holds. */
+  private static final Duration UNTIL_ALL_IS_WRITTEN = Duration.ofSeconds(10);
+
   private final Machine machine;
   private long lastCheckedPlan;
+  private long lastCommandsUntil = -1;
 
   Room(Machine machine) {
     this.machine = machine;
@@ -48,6 +53,16 @@ public final class Room {
 
   public boolean isEnoughForSnapshots() {
     return ofTheSnapshots().getUsableSpace() > RESERVE / 2 + MARGIN;
+  }
+
+  /** Notes that the store has just fallen below half of its reserve, and will refuse commands. */
+  public void beginsToRefuseCommands() {
+    lastCommandsUntil = machine.world().now() + UNTIL_ALL_IS_WRITTEN.toNanos();
+  }
+
+  /** Tells whether a replica may still write commands that it accepted while there was room. */
+  public boolean mayRefuseAcceptedCommands() {
+    return machine.world().now() <= lastCommandsUntil;
   }
 
   /** Notes that the plans up to this id may have checked the room before it became short. */

@@ -42,6 +42,9 @@ public final class Network {
 
   private static final long LEAST_DELAY = 50_000;
 
+  /** A write with this delay on each of its four ways still takes only two seconds. */
+  private static final long HARMLESS_DELAY = 500_000_000;
+
   private final World world;
   private final RandomGenerator random;
   private final long usualDelay;
@@ -85,6 +88,13 @@ public final class Network {
             fault ->
                 (fault.from.contains(one) && fault.to.contains(other))
                     || (fault.from.contains(other) && fault.to.contains(one)));
+  }
+
+  /** Tells whether traffic from one machine to another is partly lost, or delayed for long. */
+  public boolean isSlow(String from, String to) {
+    return faults.stream()
+        .filter(fault -> fault.loss < 1 && (fault.loss > 0 || fault.delayNanos > HARMLESS_DELAY))
+        .anyMatch(fault -> fault.from.contains(from) && fault.to.contains(to));
   }
 
   /** Tells whether all traffic from one machine to a port of another machine is lost. */

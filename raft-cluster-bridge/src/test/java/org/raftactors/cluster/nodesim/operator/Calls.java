@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
@@ -24,6 +26,7 @@ public final class Calls {
   private static final Duration LONGEST_REPEAT = Duration.ofSeconds(2);
 
   private static final Duration PAUSE = Duration.ofMillis(700);
+  private static final Pattern REASON = Pattern.compile("Refused\\[reason=(\\w+)");
 
   private final Occasion on;
   private final Machine asked;
@@ -73,7 +76,9 @@ public final class Calls {
                 world.fail("answers", what + " at " + at + " failed with " + failure);
               } else {
                 String outcome = answer.getClass().getSimpleName();
-                world.count("operator " + what.split(" ", 2)[0] + " " + outcome);
+                Matcher reason = REASON.matcher(answer.toString());
+                String why = reason.lookingAt() ? " as " + reason.group(1) : "";
+                world.count("operator " + what.split(" ", 2)[0] + " " + outcome + why);
                 world.trace().add("operator", what + " at " + at + ": " + outcome);
                 world.trace().remark("operator", answer.toString());
               }
@@ -139,6 +144,15 @@ public final class Calls {
   /** Returns the partitions as the asked node lists them, which may be outdated. */
   List<ClusterPartition> partitions() {
     return asked.process().node().cluster().partitions().list();
+  }
+
+  /** Returns the nodes that have a replica of a partition, as the asked node lists them. */
+  List<NodeId> holdersOf(PartitionId partition) {
+    return partitions().stream()
+        .filter(each -> each.id().equals(partition))
+        .flatMap(each -> each.replicas().stream())
+        .map(ClusterPartition.Replica::node)
+        .toList();
   }
 
   /** Returns a fitting partition, or by mistake any id, which may be an old or a future id. */

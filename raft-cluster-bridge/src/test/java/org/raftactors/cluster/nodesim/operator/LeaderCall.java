@@ -41,7 +41,8 @@ public enum LeaderCall implements Action {
 
   private static boolean transfer(Calls calls) {
     PartitionId partition = calls.partition(calls.partitions());
-    NodeId to = calls.node(calls.servingNodes());
+    List<NodeId> holders = calls.holdersOf(partition);
+    NodeId to = calls.node(calls.servingNodes().stream().filter(holders::contains).toList());
     return calls.sendToNode(
         "transfer " + partition + " to " + to,
         node -> node.leaders().transfer(partition, to),

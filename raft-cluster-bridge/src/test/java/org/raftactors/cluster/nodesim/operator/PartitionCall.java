@@ -88,11 +88,7 @@ public enum PartitionCall implements Action {
    */
   private static boolean moveReplica(Calls calls) {
     PartitionId partition = calls.partition(movable(calls));
-    List<NodeId> holders =
-        calls.partitions().stream()
-            .filter(each -> each.id().equals(partition))
-            .flatMap(each -> nodesOf(each).stream())
-            .toList();
+    List<NodeId> holders = calls.holdersOf(partition);
     NodeId from = calls.node(holders);
     List<NodeId> free =
         calls.servingNodes().stream().filter(each -> !holders.contains(each)).toList();
@@ -141,13 +137,17 @@ public enum PartitionCall implements Action {
         : removeNamed(calls);
   }
 
+  /** The partitions of a named application cannot be removed singly, so that is a mistake. */
   private static List<String> names(Calls calls) {
-    return calls.partitions().stream().flatMap(each -> each.name().stream()).toList();
+    return calls.partitions().stream()
+        .flatMap(each -> each.name().stream())
+        .filter(name -> NAMES.contains(name) || calls.isCareless())
+        .toList();
   }
 
   private static boolean removeNamed(Calls calls) {
     List<String> names = names(calls);
-    String name = calls.on().oneOf(calls.isCareless() || names.isEmpty() ? NAMES : names);
+    String name = calls.on().oneOf(names.isEmpty() ? NAMES : names);
     return calls.send("remove " + name, cluster -> cluster.partitions().remove(name));
   }
 

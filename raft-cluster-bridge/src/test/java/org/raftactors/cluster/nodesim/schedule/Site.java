@@ -54,6 +54,7 @@ public final class Site {
   private final Map<String, Set<Mark>> marks = new HashMap<>();
   private final DiskLogs logs = new DiskLogs();
   private int fewestVoters;
+  private boolean recovered;
   private int added;
 
   /**
@@ -123,9 +124,23 @@ public final class Site {
     return logs;
   }
 
-  /** Returns the lowest number of voters that the operator has allowed any partition to have. */
+  /** Returns the lowest number of voters that a partition may have, which faults must respect. */
   public int fewestVoters() {
+    return recovered ? 1 : fewestVoters;
+  }
+
+  /** Returns the lowest number of voters that the operator has allowed a partition to shrink to. */
+  public int allowedVoters() {
     return fewestVoters;
+  }
+
+  /** Notes that a recovery has left each partition with one voter. */
+  public void noteRecovery() {
+    recovered = true;
+  }
+
+  public boolean hasBeenRecovered() {
+    return recovered;
   }
 
   /** Notes that the operator has asked for a replication factor. */
