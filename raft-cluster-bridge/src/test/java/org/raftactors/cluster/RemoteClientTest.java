@@ -131,14 +131,9 @@ class RemoteClientTest {
   private void largeEntriesAreStreamed() {
     var notes = remote.client(NOTES);
     Token before = tokenOf(notes.propose("a", "a=small", RequestId.of("small"), LONG));
-    String large = "x".repeat(300 << 10);
-    await("a large result; an unknown outcome does no harm here")
-        .atMost(LONG)
-        .until(
-            () ->
-                done(notes.propose("a", "a=" + large, LONG))
-                        instanceof ProposalResult.Committed<String> written
-                    && written.result().endsWith(large));
+    String large = "x".repeat(1 << 20);
+    String result = committed(notes.propose("a", "a=" + large, RequestId.of("large"), LONG));
+    assertThat(result.endsWith(large)).isTrue();
     assertThat(answer(notes.read("a", "a", ReadLevel.LINEARIZABLE))).hasSameSizeAs(large);
     var next = done(remote.streams(NOTES).after(before).runWith(Sink.head(), system));
     assertThat(next.commands().get(0)).hasSize(large.length() + 2);

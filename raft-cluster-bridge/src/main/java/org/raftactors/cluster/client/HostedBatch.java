@@ -10,15 +10,17 @@ import org.raftactors.core.membership.ReplicaId;
 final class HostedBatch {
   final ReplicaId to;
   final long sentAt;
+  final long bytes;
   private final List<@Nullable Copy<HostedCall>> copies;
   private int unanswered;
 
   /** Id by which its answers find it; 0 if it has none. */
   long id;
 
-  HostedBatch(List<Copy<HostedCall>> copies, ReplicaId to, long sentAt) {
+  HostedBatch(List<Copy<HostedCall>> copies, long bytes, ReplicaId to, long sentAt) {
     this.copies = new ArrayList<>(copies);
     this.unanswered = copies.size();
+    this.bytes = bytes;
     this.to = to;
     this.sentAt = sentAt;
   }

@@ -23,8 +23,8 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * <p>It <b>probes</b> with one copy until a leader has answered, and then <b>flows</b>, many copies
  * in a message. A copy that fails <b>stops</b> it until the others are answered; after a pause all
- * open requests go again. So they do after {@code suspect-after} without an answer, or when a later
- * term serves. Overdue answers still count: a slow leader would otherwise never be heard.
+ * open requests go again. So they do after a {@link RetryTimeout} without an answer, or when a
+ * later term serves. Overdue answers still count: a slow leader would otherwise never be heard.
  */
 final class HostedPipeline {
   private static final long NEVER = Long.MAX_VALUE;
@@ -50,6 +50,7 @@ final class HostedPipeline {
   private final LeaderTracker leader;
   private final PartitionLoad load = new PartitionLoad();
   private final long suspectAfter;
+  private final RetryTimeout timeout;
   private final long maxBatchBytes;
   private final Set<HostedBatch> inFlight = new LinkedHashSet<>();
   private final Set<HostedBatch> overdue = new LinkedHashSet<>();
@@ -80,6 +81,7 @@ final class HostedPipeline {
     RetryPauses pauses = new RetryPauses(settings, random, effects::isReshaping);
     this.leader = new LeaderTracker(effects.nearest(), pauses, () -> effects.look(true));
     this.suspectAfter = settings.suspectAfter().toNanos();
+    this.timeout = new RetryTimeout(suspectAfter);
     this.maxBatchBytes = maxBatchBytes;
   }
 
@@ -120,6 +122,9 @@ final class HostedPipeline {
   /** Takes in answers, of which the first is for the copy at {@code first}. */
   void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results, long now) {
     boolean current = inFlight.contains(batch);
+    if (!inFlight.isEmpty() && batch.sentAt <= oldest().sentAt && leader.isTarget(batch.to)) {
+      timeout.progressed(now);
+    }
     for (int i = 0; i < results.size(); i++) {
       Copy<HostedCall> copy = batch.take(first + i);
       if (copy != null) {
@@ -128,12 +133,15 @@ final class HostedPipeline {
           copiesInFlight--;
         }
         if (settled && results.get(i) instanceof ProposalResult.Committed<byte[]> committed) {
+          timeout.committed(batch, now);
           served(batch.to, committed.token().term(), now);
         } else if (settled && HostedCalls.isOverBudget(results.get(i))) {
           served(
               batch.to, leader.term(), now); // only a leader says so, and retries must keep flowing
         } else if (!settled && current) {
           failed(results.get(i), now);
+        } else if (!leader.isSure() && results.get(i) instanceof ProposalResult.Rejected<?> late) {
+          leader.hintFrom(late, batch.to); // on a slow link, every refusal is overdue
         }
       }
     }
@@ -225,15 +233,15 @@ final class HostedPipeline {
       return NEVER;
     }
     long next = Math.min(calls.earliestDeadline(), Math.min(resumeAt, gatherUntil));
-    return inFlight.isEmpty() ? next : Math.min(next, Math.min(oldest() + suspectAfter, lookAt()));
+    return inFlight.isEmpty() ? next : Math.min(next, Math.min(timeout.dueAt(oldest()), lookAt()));
   }
 
-  private long oldest() {
-    return inFlight.iterator().next().sentAt;
+  private HostedBatch oldest() {
+    return inFlight.iterator().next();
   }
 
   private long lookAt() {
-    return Math.max(oldest(), Math.max(leader.silentSince(), lookedAt)) + LOOK;
+    return Math.max(oldest().sentAt, Math.max(leader.silentSince(), lookedAt)) + LOOK;
   }
 
   private void watch(long now) {
@@ -244,7 +252,8 @@ final class HostedPipeline {
     if (inFlight.isEmpty()) {
       return;
     }
-    if (now - oldest() >= suspectAfter) {
+    if (now >= timeout.dueAt(oldest())) {
+      timeout.expired(oldest());
       startOver(leader.hintOr(effects.nearest()));
       effects.look(true);
     } else if (now >= lookAt()) {
@@ -303,19 +312,19 @@ final class HostedPipeline {
     for (Copy<HostedCall> copy; room > 0 && (copy = channel.next()) != null; room--) {
       Payload entry = Payload.of(copy.encode());
       if (bytes + entry.length() + ENTRY_OVERHEAD > maxBatchBytes) {
-        drain(copies, entries, now);
+        drain(copies, entries, bytes, now);
         bytes = 0;
       }
       bytes += entry.length() + ENTRY_OVERHEAD;
       copies.add(copy);
       entries.add(entry);
     }
-    drain(copies, entries, now);
+    drain(copies, entries, bytes, now);
   }
 
-  private void drain(List<Copy<HostedCall>> copies, List<Payload> entries, long now) {
+  private void drain(List<Copy<HostedCall>> copies, List<Payload> entries, long bytes, long now) {
     if (!copies.isEmpty()) {
-      HostedBatch batch = new HostedBatch(copies, leader.target(), now);
+      HostedBatch batch = new HostedBatch(copies, bytes, leader.target(), now);
       inFlight.add(batch);
       copiesInFlight += copies.size();
       sentAt = now;
