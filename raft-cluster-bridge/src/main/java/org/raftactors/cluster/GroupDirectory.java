@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
@@ -24,6 +25,8 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SinglePartitionMap;
 import org.raftactors.core.membership.ReplicaId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of a {@link RaftGroup}, as Pekko's receptionist lists them. It shows them to each
@@ -33,6 +36,9 @@ final class GroupDirectory implements Routes, ClientHost {
 
   static final PartitionId PARTITION = new PartitionId(1);
 
+  static final int MOST_REPLICAS = 9;
+
+  private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
   private static final KeySpace KEYS = new KeySpace(1);
 
   /** No release without sessions can run a replica of a group. */
@@ -79,9 +85,36 @@ final class GroupDirectory implements Routes, ClientHost {
     return numbers;
   }
 
+  /** Replicas that disagree on the voters never meet, or they would overwrite each other's logs. */
   ServiceKey<RaftPartition.Command> key(ReplicaId replica) {
-    return ServiceKey.create(
-        RaftPartition.Command.class, "raft-actors.group/" + name + "/" + replica.value());
+    return key(voters.size() + "/" + replica.value());
+  }
+
+  /** Lists all replicas that were started with a number of replicas. */
+  ServiceKey<RaftPartition.Command> keyOfSize(int replicas) {
+    return key(Integer.toString(replicas));
+  }
+
+  private ServiceKey<RaftPartition.Command> key(String rest) {
+    return ServiceKey.create(RaftPartition.Command.class, "raft-actors.group/" + name + "/" + rest);
+  }
+
+  private IntStream otherSizes() {
+    return IntStream.rangeClosed(1, MOST_REPLICAS).filter(size -> size != voters.size());
+  }
+
+  private void reportOtherSize(int size, Receptionist.Listing listing) {
+    Set<ActorRef<RaftPartition.Command>> strangers =
+        listing.getAllServiceInstances(keyOfSize(size));
+    if (!strangers.isEmpty()) {
+      LOG.error(
+          "group '{}' has {} replicas in this actor system, but {} at {}. These are two separate"
+              + " groups with separate data: use the same number of replicas everywhere",
+          name,
+          voters.size(),
+          size,
+          strangers.stream().map(each -> each.path().address().toString()).sorted().toList());
+    }
   }
 
   /** Returns the actor that keeps this directory up to date. */
@@ -91,8 +124,16 @@ final class GroupDirectory implements Routes, ClientHost {
           ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
           voters.forEach(
               id -> receptionist.tell(Receptionist.subscribe(key(id), context.getSelf())));
+          otherSizes()
+              .forEach(
+                  size ->
+                      receptionist.tell(
+                          Receptionist.subscribe(keyOfSize(size), context.getSelf())));
           return Behaviors.receiveMessage(
               listing -> {
+                otherSizes()
+                    .filter(size -> listing.isForKey(keyOfSize(size)))
+                    .forEach(size -> reportOtherSize(size, listing));
                 voters.stream()
                     .filter(id -> listing.isForKey(key(id)))
                     .forEach(id -> note(id, listing, context.getSystem().address()));

@@ -12,6 +12,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One partition whose replicas the application spawns as ordinary actors, without a {@link
@@ -35,7 +36,6 @@ import org.raftactors.core.membership.ReplicaId;
 public final class RaftGroup<C, Q, R> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-  private static final int MOST_REPLICAS = 9;
   private static final String NODE_ID = "raft-actors.node.node-id";
 
   private final ActorSystem<?> system;
@@ -77,9 +77,9 @@ public final class RaftGroup<C, Q, R> {
       throw new IllegalArgumentException(
           "name = \"%s\": must be 1 to 64 letters, digits, dots, dashes and underscores, and begin with a letter or digit"
               .formatted(name));
-    } else if (replicas < 1 || replicas > MOST_REPLICAS) {
+    } else if (replicas < 1 || replicas > GroupDirectory.MOST_REPLICAS) {
       throw new IllegalArgumentException(
-          "replicas = " + replicas + ": must be from 1 to " + MOST_REPLICAS);
+          "replicas = " + replicas + ": must be from 1 to " + GroupDirectory.MOST_REPLICAS);
     }
     String node = system.settings().config().getString(NODE_ID);
     if (!node.isBlank()) {
@@ -98,7 +98,7 @@ public final class RaftGroup<C, Q, R> {
    * @param number from 1 to the number of replicas
    * @return the behavior, to be spawned under any name
    * @throws IllegalArgumentException if {@code raft-actors.persistence.rocksdb.store.directory} is
-   *     not set, or the group has no such number
+   *     not set, the group has no such number, or its data is for another number of replicas
    */
   public Behavior<RaftPartition.Command> replica(int number) {
     return replica(number, RocksDbLogs.settings(system), RocksDbLogs.logStore(system));
@@ -111,7 +111,8 @@ public final class RaftGroup<C, Q, R> {
    * @param settings name the plugins and the directory of the snapshots
    * @param logStore tells the journal's damage from its temporary failures
    * @return the behavior, to be spawned under any name
-   * @throws IllegalArgumentException if the group has no such number
+   * @throws IllegalArgumentException if the group has no such number, or its data is for another
+   *     number of replicas
    */
   public Behavior<RaftPartition.Command> replica(
       int number, PartitionSettings settings, LogStore logStore) {
@@ -120,6 +121,10 @@ public final class RaftGroup<C, Q, R> {
       throw new IllegalArgumentException(
           "number = %d: the replicas of group '%s' have the numbers 1 to %d"
               .formatted(number, name, replicas));
+    }
+    String snapshots = settings.snapshots().directory();
+    if (!snapshots.isBlank()) {
+      GroupSize.record(ProcessEnvironment.of(system).path(snapshots), name, replicas);
     }
     ReplicaId self = new ReplicaId(number);
     ReplicaSpec spec = new ReplicaSpec(name, GroupDirectory.PARTITION, self, directory.voters());
@@ -130,6 +135,9 @@ public final class RaftGroup<C, Q, R> {
               system
                   .receptionist()
                   .tell(Receptionist.register(directory.key(self), context.getSelf()));
+              system
+                  .receptionist()
+                  .tell(Receptionist.register(directory.keyOfSize(replicas), context.getSelf()));
               return RaftPartition.create(
                   settings,
                   spec,

@@ -173,6 +173,26 @@ class RaftGroupTest {
     assertThatThrownBy(() -> group.replica(1)).hasMessageContaining("store.directory is not set");
   }
 
+  /** The new replicas 2 and 3 would be a majority without any of the acknowledged writes. */
+  @Test
+  void otherNumberOfReplicas_isRefusedForExistingData(@TempDir Path data) {
+    ActorTestKit first = kit(directory(data));
+    var single = RaftGroup.of(first.system(), "notes", 1, APPLICATION);
+    first.spawn(single.replica(1));
+    write(first, single, "a");
+    ActorTestKit.shutdown(first.system(), PATIENCE, true);
+
+    ActorTestKit second = kit(directory(data));
+    var grown = RaftGroup.of(second.system(), "notes", 3, APPLICATION);
+    assertThatThrownBy(() -> grown.replica(1)).hasMessageContainingAll("replicas = 3", "with 1");
+    ActorTestKit.shutdown(second.system(), PATIENCE, true);
+
+    ActorTestKit last = kit(directory(data));
+    var same = RaftGroup.of(last.system(), "notes", 1, APPLICATION);
+    last.spawn(same.replica(1));
+    assertThat(read(last, same)).isEqualTo("a");
+  }
+
   @Test
   void wrongArguments_areRefusedWithTheirRules(@TempDir Path data) {
     ActorTestKit kit = kit(directory(data));
