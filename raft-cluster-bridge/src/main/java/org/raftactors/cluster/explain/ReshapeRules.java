@@ -44,7 +44,7 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
     } else if (obstacle().filter(text -> text.contains(PlacementFacts.READERS_LAG)).isPresent()) {
       return " The readers are streams or projections. After"
           + " raft-actors.reshaping.wait-for-readers, the log is deleted and they miss its"
-          + " last commands. The partitions are not repaired meanwhile.";
+          + " last commands. The wait ends earlier if a lost voter can be replaced.";
     }
     return " It does not end otherwise, and its partitions are not repaired meanwhile. "
         + PlacementRules.withoutMajority(groups.get(0));

@@ -54,6 +54,7 @@ final class PlanAttempt {
 
   private boolean answered;
   private boolean isOverdue;
+  private boolean delaysRepair;
 
   PlanAttempt(long now, Duration waitForReaders) {
     this.waitForReaders = waitForReaders;
@@ -92,6 +93,11 @@ final class PlanAttempt {
     heard(node, null);
   }
 
+  /** Notes whether a lost replica could be replaced if the plan were closed. */
+  void delaysRepair(boolean delays) {
+    delaysRepair = delays;
+  }
+
   /** Notes a reason to give the plan up, if it still can be. */
   void refused(String reason) {
     refusal = Optional.of(reason);
@@ -125,10 +131,14 @@ final class PlanAttempt {
         && tell.plan().kind() != Plan.Kind.SPLIT;
   }
 
-  /** Readers that are known to lag get more time than nodes that may have such readers. */
+  /**
+   * Readers that are known to lag get more time than nodes that may have such readers, but not at
+   * the cost of a repair: a reader is told of its gap, whereas another loss may destroy the data.
+   */
   private boolean awaitsReaders(long now) {
     if (readersBehind.values().stream().anyMatch(node -> node.containsValue(true))) {
-      return !isOverdue || Duration.ofNanos(now - begunAt).compareTo(waitForReaders) < 0;
+      return !isOverdue
+          || (!delaysRepair && Duration.ofNanos(now - begunAt).compareTo(waitForReaders) < 0);
     }
     return !isOverdue && !unheard.isEmpty();
   }

@@ -21,7 +21,8 @@ import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.client.StatusQuestion;
-import org.raftactors.cluster.settings.ReshapeSettings;
+import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
@@ -30,8 +31,10 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
@@ -77,7 +80,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private static final int MOST_QUESTIONS = 256;
 
   private final TimerScheduler<Event> timers;
-  private final ReshapeSettings settings;
+  private final NodeSettings settings;
   private final ProcessEnvironment process;
   private final NodeState state;
   private final Addresses addresses;
@@ -93,7 +96,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private ReshapeController(
       ActorContext<Event> context,
       TimerScheduler<Event> timers,
-      ReshapeSettings settings,
+      NodeSettings settings,
       NodeState state,
       Addresses addresses,
       MapChanges changes,
@@ -111,7 +114,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   }
 
   static Behavior<Event> create(
-      ReshapeSettings settings,
+      NodeSettings settings,
       NodeState state,
       Addresses addresses,
       MapChanges changes,
@@ -165,7 +168,8 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private Behavior<Event> onLeads() {
     for (Plan plan : state.map().plans()) {
       attempts.computeIfAbsent(
-          plan.id(), id -> new PlanAttempt(process.nanoTime(), settings.waitForReaders()));
+          plan.id(),
+          id -> new PlanAttempt(process.nanoTime(), settings.reshape().waitForReaders()));
       if (!plan.equals(seen.put(plan.id(), plan))) {
         report(plan);
         decide(plan.id());
@@ -242,7 +246,13 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     if (attempt == null || plan == null) {
       return;
     }
-    PlanStep step = attempt.next(map, plan, settings.giveUpAfter(), process.nanoTime());
+    Planner.Sight sight = state.presence().sight(settings.repairAfter());
+    attempt.delaysRepair(
+        plan.target()
+            .map(map::partition)
+            .filter(kept -> canBeRepaired(map, kept, sight))
+            .isPresent());
+    PlanStep step = attempt.next(map, plan, settings.reshape().giveUpAfter(), process.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
       waits.accept(id, attempt.describe(wait.reason()));
     } else if (step instanceof PlanStep.Append append && attempt.take(step)) {
@@ -251,6 +261,26 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     } else if (step instanceof PlanStep.Tell tell && attempt.take(step)) {
       tell(plan, tell);
     }
+  }
+
+  /** Tells whether a partition has lost a voter, and a node could take a new replica. */
+  private static boolean canBeRepaired(
+      ClusterMap map, MappedPartition partition, Planner.Sight sight) {
+    List<NodeId> able =
+        map.nodes().stream()
+            .filter(node -> node.standing() == NodeStanding.UP && sight.isPresent(node.id()))
+            .map(MappedNode::id)
+            .toList();
+    boolean hasFreeNode = able.stream().anyMatch(node -> partition.replicaOn(node) == null);
+    return partition.replicas().stream()
+        .filter(each -> each.role() == ReplicaRole.VOTER)
+        .filter(each -> sight.isLost(partition.id(), each) || isReplaced(map, each.node(), sight))
+        .anyMatch(each -> hasFreeNode || able.contains(each.node()));
+  }
+
+  private static boolean isReplaced(ClusterMap map, NodeId node, Planner.Sight sight) {
+    return !sight.isPresent(node)
+        && Objects.requireNonNull(map.node(node)).standing() != NodeStanding.UP;
   }
 
   private void append(ClusterMap map, long plan, PlanStep.Append append) {

@@ -77,7 +77,7 @@ public final class Reshaping implements MergeWatch {
         spawn(
             system,
             "raft-reshapes",
-            ReshapeController.create(settings.reshape(), state, addresses, changes, waits));
+            ReshapeController.create(settings, state, addresses, changes, waits));
     state.listen(
         Runnable::run,
         (old, map) -> {
