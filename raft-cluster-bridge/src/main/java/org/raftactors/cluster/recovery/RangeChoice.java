@@ -61,7 +61,8 @@ final class RangeChoice {
   RangeChoice(ClusterMap map, Map<PartitionId, SurvivingLog> logs, List<String> lineage) {
     this.map = map;
     this.logs = logs;
-    map.partitions().all().forEach(each -> see(map.lastPartition(), each.generation()));
+    see(map.lastPartition(), 0);
+    map.partitions().all().forEach(each -> see(each.id().value(), each.generation()));
     map.plans()
         .forEach(each -> see(0, Math.max(each.targetGeneration(), each.reopenedGeneration())));
     for (SurvivingLog log : logs.values()) {

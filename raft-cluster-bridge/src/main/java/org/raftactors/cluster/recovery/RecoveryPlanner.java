@@ -18,6 +18,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.cluster.system.Whereabouts;
 
 /** Makes a plan from the reports of the survivors. No I/O, clock or randomness. */
 final class RecoveryPlanner {
@@ -63,7 +64,9 @@ final class RecoveryPlanner {
    */
   Plan plan(String id, Set<PartitionId> accepted) throws RecoveryRefusedException {
     LogChoice system = choice(ClusterMap.SYSTEM);
-    ClusterMap old = RecoveryFiles.decode(system.holder().orElse(newest).map());
+    Survivor holder = system.holder().orElse(newest);
+    List<Whereabouts.Application> applications = applicationsIn(holder.cluster());
+    ClusterMap old = RecoveredMap.withLater(RecoveryFiles.decode(holder.map()), applications);
     List<PlannedPartition> partitions = new ArrayList<>();
     boolean hadMap = survivors.stream().anyMatch(Survivor::hadMap);
     if (hadMap) {
@@ -71,7 +74,7 @@ final class RecoveryPlanner {
           system.planned(newest.node(), accepted.contains(ClusterMap.SYSTEM), "", Set.of()));
     }
     boolean isNeeded = hadMap && !system.hasMajority();
-    RangeChoice ranges = new RangeChoice(old, bestLogs(), newest.lineage());
+    RangeChoice ranges = new RangeChoice(old, bestLogs(old, applications), newest.lineage());
     Set<PartitionId> damaged = damaged();
     SortedMap<PartitionId, RecoveredMap.Founding> founders = new TreeMap<>();
     for (PartitionId partition : ranges.partitions()) {
@@ -111,11 +114,26 @@ final class RecoveryPlanner {
         partition.value(), newest.lineage(), logs.getOrDefault(partition.value(), List.of()));
   }
 
-  private Map<PartitionId, SurvivingLog> bestLogs() {
+  /** Lists the named applications that any survivor of a cluster knows. */
+  private List<Whereabouts.Application> applicationsIn(String cluster) {
+    return survivors.stream()
+        .filter(each -> each.cluster().equals(cluster))
+        .flatMap(each -> Whereabouts.Application.in(RecoveryFiles.decode(each.map())).stream())
+        .toList();
+  }
+
+  /** The logs of a replaced application are left out, or the main application would get them. */
+  private Map<PartitionId, SurvivingLog> bestLogs(
+      ClusterMap map, List<Whereabouts.Application> applications) {
     Map<PartitionId, SurvivingLog> best = new HashMap<>();
     logs.keySet().stream()
         .filter(id -> id > 0)
         .map(PartitionId::new)
+        .filter(
+            id ->
+                map.partition(id) != null
+                    || id.value() <= map.lastPartition()
+                    || applications.stream().noneMatch(each -> each.has(id)))
         .forEach(id -> choice(id).log().ifPresent(log -> best.put(id, log)));
     return best;
   }

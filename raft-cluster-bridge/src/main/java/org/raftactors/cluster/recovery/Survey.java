@@ -80,7 +80,12 @@ final class Survey {
             doubts(files),
             hadMap(map),
             Stream.concat(logs.keySet().stream(), copies.logs().stream()).toList(),
-            RecoveryFiles.encode(whereabouts().map(map::with).orElse(map)));
+            RecoveryFiles.encode(whereabouts().map(known -> completed(map, known)).orElse(map)));
+  }
+
+  /** The node's notes may be newer than what is left of its system partition. */
+  private static ClusterMap completed(ClusterMap map, Whereabouts known) {
+    return RecoveredMap.withLater(map.with(known), known.applications().orElse(List.of()));
   }
 
   /** Until its first start, a restored replica has only its snapshot of the backup. */

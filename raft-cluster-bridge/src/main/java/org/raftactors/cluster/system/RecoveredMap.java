@@ -101,6 +101,48 @@ public final class RecoveredMap {
             .toList());
   }
 
+  /**
+   * Adds the named applications that were created after a map. Each replaces an earlier application
+   * of its name. The map's highest id stays, because other partitions may be missing below them.
+   */
+  public static ClusterMap withLater(ClusterMap map, List<Whereabouts.Application> applications) {
+    ClusterMap all = map;
+    for (Whereabouts.Application each : applications) {
+      MappedApplication known = all.partitions().applications().get(each.name());
+      long newest = known == null ? 0 : known.partitions().get(0).id().value();
+      // The uncommitted ends of two logs of the system partition can give an id away twice.
+      boolean isFree = all.partitions().all().stream().noneMatch(other -> each.has(other.id()));
+      if (isFree && each.firstPartition() > Math.max(newest, map.lastPartition())) {
+        all = with(all, each);
+      }
+    }
+    return all;
+  }
+
+  private static ClusterMap with(ClusterMap map, Whereabouts.Application application) {
+    List<MappedPartition> partitions =
+        new ArrayList<>(map.withoutApplication(application.name()).partitions().all());
+    for (int index = 1; index <= application.count(); index++) {
+      ApplicationPart part = new ApplicationPart(application.name(), index, application.count());
+      PartitionId id = new PartitionId(application.firstPartition() + index - 1);
+      Optional<String> name = Optional.of(part.partitionName());
+      partitions.add(
+          new MappedPartition(id, Optional.empty(), name, 1, GENESIS, List.of(), FOUNDER.value())
+              .as(Optional.of(part)));
+    }
+    return new ClusterMap(
+        map.version(),
+        map.initialPartitions(),
+        Math.max(map.level(), ClusterMap.THIRD_RELEASE_LEVEL),
+        map.nodes(),
+        map.system(),
+        PartitionTable.of(partitions),
+        map.lastPartition(),
+        map.lastPlan(),
+        map.settings(),
+        map.history());
+  }
+
   /** Makes a node that no surviving map names. It tells its address and release when it runs. */
   public static MappedNode withoutAddress(String node, String store) {
     return MappedNode.initial(new NodeId(node), store, "", 0);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.settings.RosterNode;
 
@@ -17,9 +18,45 @@ import org.raftactors.cluster.settings.RosterNode;
  * @param system the system partition
  * @param holders the nodes that hold voters of other partitions, by id
  * @param level of the cluster; 0 where an earlier release wrote this
+ * @param applications the named applications, if there are any. A recovery needs them if the system
+ *     partition is lost, since a log does not say which state machine it is for
  */
 public record Whereabouts(
-    long version, List<MappedNode> nodes, MappedPartition system, List<NodeId> holders, int level) {
+    long version,
+    List<MappedNode> nodes,
+    MappedPartition system,
+    List<NodeId> holders,
+    int level,
+    Optional<List<Application>> applications) {
+
+  /** A named application, whose partitions have consecutive ids. */
+  public record Application(String name, int count, long firstPartition) {
+
+    /** Lists the applications of a map that have all their partitions. */
+    public static List<Application> in(ClusterMap map) {
+      return map.partitions().applications().values().stream()
+          .filter(MappedApplication::isWhole)
+          .map(
+              each ->
+                  new Application(each.name(), each.count(), each.partitions().get(0).id().value()))
+          .toList();
+    }
+
+    /** Tells whether a partition belongs to this application. */
+    public boolean has(PartitionId partition) {
+      return partition.value() >= firstPartition && partition.value() < firstPartition + count;
+    }
+  }
+
+  /** Those of a cluster without named applications. */
+  public Whereabouts(
+      long version,
+      List<MappedNode> nodes,
+      MappedPartition system,
+      List<NodeId> holders,
+      int level) {
+    this(version, nodes, system, holders, level, Optional.empty());
+  }
 
   /** Copies the lists. */
   public Whereabouts {
@@ -29,7 +66,13 @@ public record Whereabouts(
 
   /** Those of a map. */
   public static Whereabouts of(ClusterMap map) {
-    return new Whereabouts(map.version(), map.nodes(), map.system(), holders(map), map.level());
+    return new Whereabouts(
+        map.version(),
+        map.nodes(),
+        map.system(),
+        holders(map),
+        map.level(),
+        Optional.of(Application.in(map)).filter(all -> !all.isEmpty()));
   }
 
   /**
@@ -76,7 +119,7 @@ public record Whereabouts(
                         ? each.at(moved.host(), moved.port(), each.level())
                         : each)
             .toList();
-    return new Whereabouts(version, changed, system, holders, level);
+    return new Whereabouts(version, changed, system, holders, level, applications);
   }
 
   /** Tells whether these name the same, perhaps as of another version. */
@@ -84,6 +127,7 @@ public record Whereabouts(
     return level == other.level
         && nodes.equals(other.nodes)
         && system.equals(other.system)
-        && holders.equals(other.holders);
+        && holders.equals(other.holders)
+        && applications.equals(other.applications);
   }
 }

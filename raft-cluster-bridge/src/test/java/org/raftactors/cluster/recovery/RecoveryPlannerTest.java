@@ -25,6 +25,7 @@ import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -197,6 +198,26 @@ class RecoveryPlannerTest {
                 .node())
         .as("the copy is from before a recovery")
         .isEqualTo("n1");
+  }
+
+  private static Survivor knowing(String node, long firstPartition) {
+    var application = new Whereabouts.Application("jobs", 1, firstPartition);
+    ClusterMap map = RecoveredMap.withLater(MAP, List.of(application));
+    return survivor(
+        node, List.of("c"), List.of(), map, log("c", firstPartition, 1, 5, 1, List.of(THREE)));
+  }
+
+  @Test
+  void applicationThatTheMapLacks_isKeptInItsNewestForm() throws IOException {
+    Survivor unaware = survivor("n1", log("c", 3, 1, 5, 1, List.of(THREE)));
+
+    ClusterMap map = RecoveryFiles.decode(plan(unaware, knowing("n2", 4), knowing("n3", 2)).map());
+
+    assertThat(map.partitions().all())
+        .extracting(each -> each.id() + " " + each.application().orElse("main"))
+        .containsExactly("p1 main", "p3 main", "p4 jobs");
+    assertThat(map.lastPartition()).isEqualTo(4);
+    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_LEVEL);
   }
 
   @Test

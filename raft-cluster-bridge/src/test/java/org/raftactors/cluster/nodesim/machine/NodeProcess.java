@@ -86,7 +86,10 @@ public final class NodeProcess implements Caller {
     this.second =
         NamedApplication.of(
             SecondLedger.NAME,
-            SecondLedger.PARTITIONS,
+            (int)
+                machine
+                    .settings()
+                    .getOrDefault(SecondLedger.COUNT_SETTING, SecondLedger.PARTITIONS),
             RaftApplication.of(Ledger.CODECS, new Ledgers(true)));
     this.begunAt = network.world().now();
     Map<String, Object> settings = new HashMap<>(machine.settings());

@@ -19,6 +19,9 @@ public final class SecondLedger {
   /** A machine runs the application if its settings have this path. */
   public static final String SETTING = "simulation.second-ledger";
 
+  /** The number of partitions that a machine asks for, if it is not the usual number. */
+  public static final String COUNT_SETTING = "simulation.second-ledger-partitions";
+
   public static final List<String> KEYS = IntStream.range(0, 4).mapToObj(i -> "m" + i).toList();
 
   static final String NAME = "second";
