@@ -28,6 +28,8 @@ final class Causes {
     /** Remoting is cut between the node and the asked node, which cannot always tell who is cut. */
     CUT("network-cut one-way-cut node-unreachable"),
     NODE_WAITS_FOR_ITS_START("node-starting"),
+    /** nodes.md, "New addresses": a node announces its address only after opening its store. */
+    MOVED_NODE_WAITS_FOR_ITS_DISK("node-starting node-unreachable other-cluster"),
     DISK_BELOW_ITS_RESERVE("disk-full"),
     WRITE_HAS_FAILED("disk-failing"),
     WRITE_HANGS("disk-slow"),
@@ -122,7 +124,11 @@ final class Causes {
     List<Machine> it = List.of(machine);
     StoreDevice device = machine.device();
     if (!machine.process().isStarted()) {
-      add(Kind.NODE_WAITS_FOR_ITS_START, it, null);
+      boolean mayBeUnknown = machine.hasMoved() && !Majorities.hasWorkingDisk(site, machine);
+      add(
+          mayBeUnknown ? Kind.MOVED_NODE_WAITS_FOR_ITS_DISK : Kind.NODE_WAITS_FOR_ITS_START,
+          it,
+          null);
     } else if (machine.room().isBelowTheReserve()) {
       if (!site.marks(machine).contains(Mark.BAD_DISK)) { // A failing disk is not measured.
         add(Kind.DISK_BELOW_ITS_RESERVE, it, null);
