@@ -34,6 +34,12 @@ final class ChildProcess implements AutoCloseable {
   }
 
   static ChildProcess start(Path unpacked, String... arguments) throws IOException {
+    return start(KilledNode.class, List.of(), unpacked, arguments);
+  }
+
+  /** Starts another program than a node, with further options for its JVM. */
+  static ChildProcess start(Class<?> main, List<String> options, Path unpacked, String... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Several JVMs share few cores: start fast, compile little.
@@ -41,7 +47,8 @@ final class ChildProcess implements AutoCloseable {
     command.add("-XX:MetaspaceSize=128m");
     command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(KilledNode.class.getName());
+    command.addAll(options);
+    command.add(main.getName());
     command.addAll(Arrays.asList(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("ROCKSDB_SHAREDLIB_DIR", unpacked.toString()); // gone with the test

@@ -168,6 +168,9 @@ class RemoteMistakesTest {
     try (TestCluster cluster = new TestCluster(directory, "n1").through(Via.REMOTE_TLS)) {
       cluster.up("n1", Tally.APPLICATION);
       cluster.awaitReady();
+      // Pekko may fail to stop a process whose first TLS connection is just being opened.
+      var right = cluster.get("n1").client();
+      assertThat(committed(right.propose("a", "a", RequestId.of("a"), LONG))).isEqualTo("1");
       String wrong = cluster.roster.get(0).replace("n1@", "n7@");
       ActorSystem<Void> system =
           cluster.remote(QUICK, "raft-actors.remote.nodes = [\"" + wrong + "\"]");

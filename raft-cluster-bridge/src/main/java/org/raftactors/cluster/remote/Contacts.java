@@ -281,8 +281,8 @@ final class Contacts {
     boolean ignores = round - contact.identifiedIn < SILENT && contact.ignoredProbes >= SILENT;
     return Optional.of(
         ignores
-            ? "is a node that ignores clients without a replica, as releases 0.1.0 and 0.2.0 do"
-                + " (upgrade it to 0.3.0 or later)"
+            ? "is a node that ignores clients without a replica, because it is still starting or"
+                + " runs release 0.1.0 or 0.2.0 (then upgrade it to 0.3.0 or later)"
             : "does not answer");
   }
 }

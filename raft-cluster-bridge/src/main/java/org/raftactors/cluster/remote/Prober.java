@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.formation.NameWatch;
 import org.raftactors.cluster.remote.Contacts.Place;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.Addresses;
@@ -103,6 +104,7 @@ final class Prober extends AbstractBehavior<Object> {
         new Contacts(settings.nodes().nodes(), settings.clusterId(), process.random().nextInt());
     this.transfer = new MapTransfer(self, 2);
     this.sampledAt = process.nanoTime();
+    context.spawn(NameWatch.create(routes::addresses), "names");
     timers.startTimerWithFixedDelay(Signal.ROUND, settings.probeInterval());
     context.getSelf().tell(Signal.ROUND);
   }

@@ -1,6 +1,8 @@
 package org.raftactors.cluster.remote;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +23,7 @@ import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.remote.Contacts.Place;
 import org.raftactors.cluster.remote.Contacts.Way;
 import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.ClusterPath;
 import org.raftactors.cluster.system.ApplicationPart;
@@ -193,17 +196,20 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   /** With TLS, the certificate at an address must name one of these nodes. */
   @Override
   public Set<String> nodesAt(String host, int port) {
-    View now = view;
-    return Stream.of(
-            configured.nodes().stream().map(node -> Map.entry(node.id(), Place.of(node))),
-            now.map().nodes().stream()
-                .map(node -> Map.entry(node.id(), new Place(node.host(), node.port()))),
-            now.ways().entrySet().stream()
-                .map(way -> Map.entry(way.getKey(), way.getValue().place())))
-        .flatMap(places -> places)
-        .filter(at -> at.getValue().port() == port && at.getValue().host().equalsIgnoreCase(host))
-        .map(at -> at.getKey().value())
+    return Stream.concat(
+            addresses().stream(),
+            map().nodes().stream().map(node -> new RosterNode(node.id(), node.host(), node.port())))
+        .filter(at -> at.port() == port && at.host().equalsIgnoreCase(host))
+        .map(at -> at.id().value())
         .collect(Collectors.toSet());
+  }
+
+  /** Returns the configured addresses, and the address at which each node is used at present. */
+  List<RosterNode> addresses() {
+    List<RosterNode> all = new ArrayList<>(configured.nodes());
+    view.ways()
+        .forEach((id, way) -> all.add(new RosterNode(id, way.place().host(), way.place().port())));
+    return all.stream().distinct().toList();
   }
 
   /** A client has no replication links, whose messages are checked with this method. */
