@@ -29,6 +29,7 @@ class PlantedSplitsTest {
     CLEARS_THE_PARENT("split loses state that should stay"),
     MERGE_REPLACES("merge loses or changes state"),
     MERGE_THROWS("fails with java.lang.IllegalStateException: no merge"),
+    CHANGES_A_SECOND_KEY("splitsAndMerges: a command changes the state of another key"),
     COUNTS_ALL_KEYS("a result depends on the commands of other keys");
 
     private final String message;
@@ -48,6 +49,10 @@ class PlantedSplitsTest {
 
     @Override
     public String apply(ApplyContext context, String command) {
+      if (bug == Bug.CHANGES_A_SECOND_KEY) {
+        values.put(command.startsWith("k0") ? "k1" : "k0", command);
+        return "done";
+      }
       return super.apply(context, command) + (bug == Bug.COUNTS_ALL_KEYS ? values.size() : "");
     }
 
@@ -193,6 +198,11 @@ class PlantedSplitsTest {
   void simulation_namesTheBug(Bug bug) {
     assertThatThrownBy(of(() -> new Divisible(bug))::run)
         .isInstanceOf(SimulationFailure.class)
-        .hasMessageContainingAll("violates splitsAndMerges", bug.message);
+        .hasMessageContainingAll("violates splitsAndMerges", bug.message)
+        .matches(
+            failure ->
+                String.valueOf(failure.getMessage()).contains("use an outbox")
+                    == (bug == Bug.CHANGES_A_SECOND_KEY),
+            "blames a command only if it changes a second key");
   }
 }

@@ -35,6 +35,15 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
+  /** Bounds the search for a command that changes another key, which follows a violation. */
+  private static final int MOST_ANSWERS = 100_000;
+
+  private static final String CROSSING =
+      "a command changes the state of another key, or a query reads it: the command %s of key"
+          + " \"%s\" changes the answer to a query of key \"%s\". The two keys can be in different"
+          + " partitions, so give state that changes together one key, or use an outbox and a"
+          + " second command for the other key. The check then found: ";
+
   private record Keyed(String key, AppliedLog.Entry entry) {}
 
   private final Plan<C, Q, R, M> plan;
@@ -153,6 +162,45 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
   }
 
   private void violated(String what) {
-    findings.violated(Checks.SPLITS_AND_MERGES, what);
+    if (!findings.isViolated()) {
+      findings.violated(Checks.SPLITS_AND_MERGES, crossingOfKeys() + what);
+    }
+  }
+
+  /**
+   * Looks for a command that changes the answer to a query of another key. No split can be right
+   * for such a state machine, so this cause is named first.
+   *
+   * @return the beginning of the failure's text; empty if no such command is found
+   */
+  private String crossingOfKeys() {
+    M whole = fresh();
+    try {
+      List<Q> queries = List.copyOf(questions);
+      List<byte[]> before = answers(whole, queries);
+      int commands = Math.min(applied.size(), MOST_ANSWERS / Math.max(1, queries.size()));
+      for (Keyed command : applied.subList(0, commands)) {
+        var unused = states.resultOf(whole, command.entry());
+        whole.endBatch(command.entry().index());
+        List<byte[]> after = answers(whole, queries);
+        for (int i = 0; i < queries.size(); i++) {
+          String key = keys.ofQuery().apply(queries.get(i));
+          if (!key.equals(command.key()) && !Arrays.equals(before.get(i), after.get(i))) {
+            return CROSSING.formatted(
+                ReadableBytes.text(command.entry().command()), command.key(), key);
+          }
+        }
+        before = after;
+      }
+      return "";
+    } catch (RuntimeException | AssertionError e) {
+      return ""; // The violation that led here must still be reported.
+    } finally {
+      States.close(whole);
+    }
+  }
+
+  private List<byte[]> answers(M machine, List<Q> queries) {
+    return queries.stream().map(query -> states.answer(machine, query)).toList();
   }
 }
