@@ -2,6 +2,7 @@ package org.raftactors;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,11 @@ final class CborRemedies {
       return Optional.of(
           "a field is missing or null: give it a default value, or fill it in with a migration");
     }
+    if (failure instanceof MismatchedInputException mismatch && lacksCreator(mismatch)) {
+      return Optional.of(
+          "Jackson finds no constructor for the properties of %s: make it a record, or annotate its constructor with @JsonCreator, and give each parameter and its getter the same name with @JsonProperty"
+              .formatted(mismatch.getTargetType().getName()));
+    }
     // With a cause, the failure is a refusal by this library or an exception of the application.
     if (!(failure instanceof InvalidDefinitionException invalid)
         || invalid.getType() == null
@@ -41,6 +47,15 @@ final class CborRemedies {
               .formatted(name, codec.map(use -> ", and " + use).orElse("")));
     }
     return codec.map(use -> "this codec does not know the language of " + name + ": " + use);
+  }
+
+  /** Finds a Java class of the application whose only constructors take a single plain value. */
+  private static boolean lacksCreator(MismatchedInputException failure) {
+    Class<?> type = failure.getTargetType();
+    return type != null
+        && !type.getName().startsWith("java.")
+        && CborLanguage.of(type).isEmpty()
+        && String.valueOf(failure.getMessage()).contains("no delegate- or property-based Creator");
   }
 
   /** Kotlin's module has no exception of its own for a missing primitive. */

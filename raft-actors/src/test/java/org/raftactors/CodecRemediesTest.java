@@ -3,6 +3,8 @@ package org.raftactors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Optional;
@@ -39,6 +41,44 @@ class CodecRemediesTest {
     assertThatThrownBy(() -> ReadBack.encode(codec, new Order(new Deposit("a"))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(Command.class.getName(), "@JsonTypeInfo", "@JsonSubTypes");
+  }
+
+  /** Jackson names the property of this getter "ok", and not as the parameter. */
+  public static final class Flag {
+    private final boolean isOk;
+
+    public Flag(boolean isOk) {
+      this.isOk = isOk;
+    }
+
+    public boolean isOk() {
+      return isOk;
+    }
+  }
+
+  public static final class AnnotatedFlag {
+    private final boolean isOk;
+
+    @JsonCreator
+    public AnnotatedFlag(@JsonProperty("isOk") boolean isOk) {
+      this.isOk = isOk;
+    }
+
+    @JsonProperty("isOk")
+    public boolean isOk() {
+      return isOk;
+    }
+  }
+
+  @Test
+  void classWithoutAUsableConstructor_isToldWhatToAnnotate() {
+    assertThatThrownBy(() -> ReadBack.encode(CborCodec.evolving(Flag.class), new Flag(true)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(Flag.class.getName(), "make it a record", "@JsonCreator");
+
+    Codec<AnnotatedFlag> codec = CborCodec.evolving(AnnotatedFlag.class);
+    byte[] bytes = codec.encode(new AnnotatedFlag(true));
+    assertThat(codec.decode(bytes, 0, bytes.length).isOk()).isTrue();
   }
 
   @Test
