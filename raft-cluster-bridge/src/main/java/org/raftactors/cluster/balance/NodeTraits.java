@@ -94,18 +94,22 @@ final class NodeTraits {
                       .collect(Collectors.joining(", ")),
                   zone));
     }
-    // The zone of a node enters the map together with its level.
     boolean mayExist =
         map.nodes().stream()
             .filter(node -> !isGone(node))
-            .anyMatch(
-                node ->
-                    node.zone().equals(zone)
-                        || (node.level() == 0 && votes.containsKey(node.id())));
+            .anyMatch(node -> node.zone().equals(zone) || mayLackItsZone(node));
     return zone.isEmpty() || mayExist
         ? Optional.empty()
         : Optional.of(
             "raft-actors.leader-balancing.preferred-zone is \"%s\", but no node has that raft-actors.node.zone, so the setting has no effect"
                 .formatted(zone));
+  }
+
+  /**
+   * A node writes its zone into the map together with its level. While a node is silent, another
+   * node may write the level alone.
+   */
+  private boolean mayLackItsZone(MappedNode node) {
+    return node.level() == 0 || (node.zone().isEmpty() && !votes.containsKey(node.id()));
   }
 }

@@ -88,7 +88,8 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
             .noneMatch(
                 node ->
                     node.zone().equals(zone)
-                        || (node.level() == 0 && survey.facts(node.id()).steering().isPresent()));
+                        || node.level() == 0
+                        || (node.zone().isEmpty() && survey.facts(node.id()).steering().isEmpty()));
   }
 
   private void unknownZone(String zone) {

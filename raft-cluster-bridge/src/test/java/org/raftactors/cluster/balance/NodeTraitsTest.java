@@ -11,6 +11,7 @@ import org.raftactors.cluster.balance.LeaderReport.Traits;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 
 class NodeTraitsTest {
   private static final ClusterMap MAP =
@@ -39,6 +40,27 @@ class NodeTraitsTest {
     assertThat(zoneAfter(names("a", "y"), names("b", "x"), names("c", ""))).isEqualTo("x");
     assertThat(zoneAfter(names("a", ""), names("b", ""), names("c", "y"))).isEqualTo("y");
     assertThat(traits.mistake(MAP)).get().asString().contains("disagree", "c: \"y\"");
+  }
+
+  @Test
+  void zone_isNotCalledUnknown_untilTheZonesOfAllNodesAreKnown() {
+    zoneAfter(names("a", "x"), names("b", "x"));
+    assertThat(traits.mistake(introduced("a", "b"))).isEmpty();
+
+    zoneAfter(names("a", "x"), names("b", "x"), names("c", "x"));
+    assertThat(traits.mistake(introduced("a", "b"))).isEmpty();
+    assertThat(traits.mistake(introduced("a", "b", "c"))).get().asString().contains("no node has");
+  }
+
+  /** Returns the map after some nodes have written their levels and the zone "y" into it. */
+  private static ClusterMap introduced(String... nodes) {
+    ClusterMap map = MAP;
+    for (MappedNode node : MAP.nodes()) {
+      if (List.of(nodes).contains(node.id().value())) {
+        map = map.with(node.at(node.host(), node.port(), ClusterMap.NEWEST_LEVEL).in("y"));
+      }
+    }
+    return map;
   }
 
   @Test
