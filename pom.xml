@@ -451,6 +451,7 @@
               <sourceFileInclude>org/raftactors/cluster/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/cluster/work/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/inspect/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/metrics/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/*.java</sourceFileInclude>

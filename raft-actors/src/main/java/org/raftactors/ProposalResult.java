@@ -24,6 +24,21 @@ public sealed interface ProposalResult<R> {
   }
 
   /**
+   * Returns the result of a committed command, for callers that treat all other outcomes alike.
+   * <b>An exception does not mean that the command was not applied</b>, since the outcome may be
+   * {@link Unknown}. Use this method only for commands that are safe to retry.
+   *
+   * @return what the state machine returned
+   * @throws IllegalStateException if this outcome is not {@link Committed}
+   */
+  default R resultOrThrow() {
+    if (this instanceof Committed<R> committed) {
+      return committed.result();
+    }
+    throw new IllegalStateException("the command is not known to be committed: " + this);
+  }
+
+  /**
    * The command is durable on a majority and was applied.
    *
    * @param result result of the state machine

@@ -24,6 +24,19 @@ public sealed interface ReadResult<R> {
   }
 
   /**
+   * Returns the answer, for callers that treat all rejections alike.
+   *
+   * @return what the state machine returned
+   * @throws IllegalStateException if this outcome is not {@link Answered}
+   */
+  default R resultOrThrow() {
+    if (this instanceof Answered<R> answered) {
+      return answered.result();
+    }
+    throw new IllegalStateException("the query was not answered: " + this);
+  }
+
+  /**
    * The read was served at the demanded level.
    *
    * @param result answer of the state machine

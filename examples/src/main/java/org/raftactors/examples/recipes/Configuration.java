@@ -3,8 +3,6 @@ package org.raftactors.examples.recipes;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedStage;
-import static org.raftactors.examples.recipes.Outcomes.answered;
-import static org.raftactors.examples.recipes.Outcomes.committed;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +72,7 @@ public final class Configuration
       RaftClient<Replace, String, Result> client, String name, UnaryOperator<String> change) {
     return client
         .read(name, ReadLevel.LINEARIZABLE)
-        .thenCompose(read -> replace(client, name, answered(read).document(), change));
+        .thenCompose(read -> replace(client, name, read.resultOrThrow().document(), change));
   }
 
   // #replace
@@ -88,7 +86,7 @@ public final class Configuration
         .proposeOnce(command, RequestId.of(UUID.randomUUID().toString()))
         .thenCompose(
             outcome -> {
-              Result result = committed(outcome);
+              Result result = outcome.resultOrThrow();
               return result.replaced()
                   ? completedStage(result.document())
                   : replace(client, name, result.document(), change);
@@ -106,7 +104,7 @@ public final class Configuration
     return Source.tick(Duration.ZERO, interval, name)
         .mapAsync(1, query -> client.read(query, ReadLevel.LINEARIZABLE))
         .filter(read -> read instanceof ReadResult.Answered)
-        .map(read -> answered(read).document())
+        .map(read -> read.resultOrThrow().document())
         .dropRepeated();
   }
 

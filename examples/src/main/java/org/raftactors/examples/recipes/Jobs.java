@@ -3,9 +3,6 @@ package org.raftactors.examples.recipes;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.completedStage;
-import static org.raftactors.examples.recipes.KeyWorker.keyOf;
-import static org.raftactors.examples.recipes.Outcomes.answered;
-import static org.raftactors.examples.recipes.Outcomes.committed;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -29,12 +26,17 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftSession;
+import org.raftactors.cluster.work.KeyGroups;
+import org.raftactors.cluster.work.KeyWorker;
 
 /**
  * Idempotent jobs. A job is stored once for its id, may run several times, and gets one result. A
  * worker claims a job for the time of its lease, after which any worker may claim the job again.
  */
 public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.Result> {
+
+  /** The stored state depends on the number of keys, so that number may never change. */
+  public static final KeyGroups GROUPS = KeyGroups.of(16);
 
   /** A job is given up when the lease of this attempt has ended without a result. */
   public static final int MOST_ATTEMPTS = 5;
@@ -100,7 +102,7 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   public record Get(String id) implements Query {
     @Override
     public String key() {
-      return keyOf(id);
+      return GROUPS.keyOf(id);
     }
   }
 
@@ -120,7 +122,7 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
                       CborCodec.evolving(Command.class).strict(),
                       CborCodec.evolving(Query.class).strict(),
                       CborCodec.evolving(Result.class))
-                  .withKeys(command -> keyOf(command.id()), Query::key),
+                  .withKeys(command -> GROUPS.keyOf(command.id()), Query::key),
               partition -> new Jobs()));
 
   private static final int MOST_JOBS_PER_SCAN = 16;
@@ -131,7 +133,7 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
         Comparator.comparing(Slot::key).thenComparingLong(Slot::dueMillis).thenComparing(Slot::id);
 
     static Slot of(Job job) {
-      return new Slot(keyOf(job.request().id()), job.dueMillis(), job.request().id());
+      return new Slot(GROUPS.keyOf(job.request().id()), job.dueMillis(), job.request().id());
     }
   }
 
@@ -146,16 +148,19 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
    * @param handler runs a job without blocking the caller, and gives its result; it must use the
    *     job's id as the idempotency key of its effects
    */
-  public static KeyWorker<Job> worker(
+  public static KeyWorker worker(
       RaftClient<Command, Query, Result> client,
       Function<Submit, CompletionStage<String>> handler) {
     RaftSession<Command, Result> session = client.renewingSession();
-    return new KeyWorker<>(
+    // #worker
+    return KeyWorker.of(
+        GROUPS,
         key ->
             client
                 .read(new Due(key, System.currentTimeMillis()), ReadLevel.LINEARIZABLE)
-                .thenApply(read -> answered(read).jobs()),
+                .thenApply(read -> read.resultOrThrow().jobs()),
         job -> attempt(session, job.request(), handler));
+    // #worker
   }
 
   // #attempt
@@ -167,13 +172,13 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
         .propose(new Claim(job.id()))
         .thenCompose(
             claim -> {
-              if (!committed(claim).accepted()) {
+              if (!claim.resultOrThrow().accepted()) {
                 return completedStage(false);
               }
               return completedFuture(job)
                   .thenCompose(handler)
                   .thenCompose(result -> session.propose(new Finish(job.id(), result)))
-                  .thenApply(finish -> committed(finish).accepted())
+                  .thenApply(finish -> finish.resultOrThrow().accepted())
                   // This ends only the wait. A late result is still stored.
                   .orTimeout(job.leaseMillis(), TimeUnit.MILLISECONDS);
             });

@@ -1,9 +1,6 @@
 package org.raftactors.examples.recipes;
 
 import static java.util.Objects.requireNonNull;
-import static org.raftactors.examples.recipes.KeyWorker.keyOf;
-import static org.raftactors.examples.recipes.Outcomes.answered;
-import static org.raftactors.examples.recipes.Outcomes.committed;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -17,6 +14,7 @@ import org.raftactors.Codec;
 import org.raftactors.Codecs;
 import org.raftactors.FrozenMap;
 import org.raftactors.PlainCodecs;
+import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
@@ -24,6 +22,8 @@ import org.raftactors.StateMachine;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.work.KeyGroups;
+import org.raftactors.cluster.work.KeyWorker;
 
 /**
  * A durable workflow with a timer. An order is shipped if it is paid before its deadline, and is
@@ -31,6 +31,9 @@ import org.raftactors.cluster.RaftClient;
  * command is safe to retry at any later time, because an order never returns to an earlier stage.
  */
 public final class Orders implements StateMachine<Orders.Command, Orders.Query, Orders.Result> {
+
+  /** The stored state depends on the number of keys, so that number may never change. */
+  public static final KeyGroups GROUPS = KeyGroups.of(16);
 
   /** The stages of an order. */
   public enum Stage {
@@ -114,7 +117,7 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   public record Get(String id) implements Query {
     @Override
     public String key() {
-      return keyOf(id);
+      return GROUPS.keyOf(id);
     }
   }
 
@@ -134,7 +137,7 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
                       CborCodec.evolving(Command.class).strict(),
                       CborCodec.evolving(Query.class).strict(),
                       CborCodec.evolving(Result.class))
-                  .withKeys(command -> keyOf(command.id()), Query::key),
+                  .withKeys(command -> GROUPS.keyOf(command.id()), Query::key),
               partition -> new Orders()));
 
   private static final int MOST_ORDERS_PER_SCAN = 256;
@@ -146,13 +149,13 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   private final FrozenMap<String, Order> steps = FrozenMap.create();
 
   /** Returns the worker that carries out the steps. Run it on every node. */
-  public static KeyWorker<Order> worker(
-      RaftClient<Command, Query, Result> client, Warehouse warehouse) {
-    return new KeyWorker<>(
+  public static KeyWorker worker(RaftClient<Command, Query, Result> client, Warehouse warehouse) {
+    return KeyWorker.of(
+        GROUPS,
         key ->
             client
                 .read(new Scan(key), ReadLevel.LINEARIZABLE)
-                .thenApply(read -> answered(read).orders()),
+                .thenApply(read -> read.resultOrThrow().orders()),
         order -> step(client, warehouse, order));
   }
 
@@ -164,15 +167,15 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
         switch (order.stage()) {
           case PLACED ->
               client
-                  .setTimer(keyOf(id), "expire-" + id, order.deadline(), new Expire(id))
-                  .thenApply(Outcomes::committed);
+                  .setTimer(GROUPS.keyOf(id), "expire-" + id, order.deadline(), new Expire(id))
+                  .thenApply(ProposalResult::resultOrThrow);
           case PAID -> warehouse.ship(id);
           case EXPIRED -> warehouse.cancel(id);
           default -> throw new IllegalArgumentException(order + " needs no step");
         };
     return effect
         .thenCompose(done -> client.propose(new StepDone(id, order.stage())))
-        .thenApply(outcome -> !committed(outcome).orders().contains(order));
+        .thenApply(outcome -> !outcome.resultOrThrow().orders().contains(order));
   }
 
   // #step
@@ -219,7 +222,7 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   }
 
   private void index(Order order) {
-    String name = keyOf(order.id()) + '/' + order.id();
+    String name = GROUPS.keyOf(order.id()) + '/' + order.id();
     if (afterStep(order.stage()) == order.stage()) {
       steps.remove(name);
     } else {

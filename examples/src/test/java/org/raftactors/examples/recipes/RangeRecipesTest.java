@@ -2,7 +2,6 @@ package org.raftactors.examples.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.recipes.Faults.eventually;
-import static org.raftactors.examples.recipes.Outcomes.committed;
 
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +82,6 @@ class RangeRecipesTest {
 
   private static void addOne(TestCluster cluster, RaftSession<Stock.Add, Long> session, long sum) {
     var all = ARTICLES.stream().map(each -> session.propose(each, new Stock.Add(each, 1))).toList();
-    all.forEach(added -> assertThat(committed(cluster.await(added))).isEqualTo(sum));
+    all.forEach(added -> assertThat(cluster.await(added).resultOrThrow()).isEqualTo(sum));
   }
 }

@@ -1,7 +1,6 @@
 package org.raftactors.examples.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.recipes.KeyWorker.keyOf;
 import static org.raftactors.examples.recipes.Machines.at;
 import static org.raftactors.examples.recipes.Machines.copy;
 
@@ -43,15 +42,15 @@ class RecipeRulesTest {
     for (int attempt = 0; attempt < Jobs.MOST_ATTEMPTS; attempt++) {
       long now = attempt * 100L;
       jobs = copy(jobs, new Jobs());
-      assertThat(jobs.query(new Jobs.Due(keyOf("a"), now + 1)).jobs()).hasSize(1);
+      assertThat(jobs.query(new Jobs.Due(Jobs.GROUPS.keyOf("a"), now + 1)).jobs()).hasSize(1);
       assertThat(jobs.apply(at(now), new Jobs.Claim("a")).accepted()).isTrue();
       assertThat(jobs.apply(at(now + 99), new Jobs.Claim("a")).accepted()).isFalse();
-      assertThat(jobs.query(new Jobs.Due(keyOf("a"), now + 99)).jobs()).isEmpty();
+      assertThat(jobs.query(new Jobs.Due(Jobs.GROUPS.keyOf("a"), now + 99)).jobs()).isEmpty();
     }
     Jobs.Result last = jobs.apply(at(1000), new Jobs.Claim("a"));
     assertThat(last.accepted()).isFalse();
     assertThat(last.jobs().get(0).stage()).isEqualTo(Jobs.Stage.FAILED);
-    assertThat(jobs.query(new Jobs.Due(keyOf("a"), 9000)).jobs()).isEmpty();
+    assertThat(jobs.query(new Jobs.Due(Jobs.GROUPS.keyOf("a"), 9000)).jobs()).isEmpty();
 
     assertThat(jobs.apply(at(1001), new Jobs.Finish("a", "first")).accepted()).isTrue();
     for (Jobs.Command late : List.of(new Jobs.Finish("a", "second"), submit, new Jobs.Claim("a"))) {
@@ -82,7 +81,7 @@ class RecipeRulesTest {
               new Orders.Place(id, 1))) {
         assertThat(stage(orders, 2000, late)).isEqualTo(decided);
       }
-      Orders.Scan scan = new Orders.Scan(keyOf(id));
+      Orders.Scan scan = new Orders.Scan(Orders.GROUPS.keyOf(id));
       assertThat(orders.query(scan).orders()).extracting(Orders.Order::id).contains(id);
       assertThat(stage(orders, 2000, new Orders.StepDone(id, decided)))
           .isEqualTo(id.equals("paid") ? Stage.SHIPPED : Stage.CANCELLED);

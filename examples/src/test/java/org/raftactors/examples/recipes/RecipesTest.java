@@ -5,9 +5,6 @@ import static java.util.concurrent.CompletableFuture.failedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.ReadLevel.LINEARIZABLE;
 import static org.raftactors.examples.recipes.Faults.eventually;
-import static org.raftactors.examples.recipes.KeyWorker.keyOf;
-import static org.raftactors.examples.recipes.Outcomes.answered;
-import static org.raftactors.examples.recipes.Outcomes.committed;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
+import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
@@ -45,7 +43,7 @@ import org.raftactors.examples.recipes.Catalog.Listing;
 import org.raftactors.examples.recipes.Configuration.Document;
 import org.sqlite.SQLiteDataSource;
 
-/** The recipes that need no splits, side by side on one cluster. Each test kills a leader. */
+/** The recipes that need no splits, side by side on one cluster. Most tests kill a leader. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecipesTest {
@@ -54,6 +52,8 @@ class RecipesTest {
       RaftApplication.of(Tickets.CODECS, partition -> new Tickets());
   private static final NamedApplication<Change, Listing, Catalog.Result> CATALOG =
       NamedApplication.of("catalog", 2, Catalog.APPLICATION);
+  private static final NamedApplication<Transfers.Command, Transfers.Query, Transfers.Result>
+      LEDGER = NamedApplication.of("ledger", 2, Transfers.APPLICATION);
 
   private record Effect(String what, NodeId node) {}
 
@@ -74,7 +74,7 @@ class RecipesTest {
     }
     cluster =
         TestCluster.builder(TICKETS)
-            .named(Configuration.APPLICATION, Jobs.APPLICATION, Orders.APPLICATION, CATALOG)
+            .named(Configuration.APPLICATION, Jobs.APPLICATION, Orders.APPLICATION, CATALOG, LEDGER)
             .settings(Faults.PATIENT_CLIENTS)
             .settings("raft-actors.node.partitions = 1")
             .timeout(Faults.LONG)
@@ -100,6 +100,7 @@ class RecipesTest {
         };
     Orders.worker(node.client(Orders.APPLICATION), warehouse)
         .run(node, "orders", Orders.APPLICATION);
+    Transfers.RELAY.run(node, "relay", LEDGER);
   }
 
   /** An effect happens at once, but its worker learns of that only through {@code answers}. */
@@ -131,6 +132,36 @@ class RecipesTest {
   }
 
   @Test
+  void transfers_crossThePartitionsOfANamedApplication() {
+    RaftNode node = cluster.node(CALLER);
+    var client = node.client(LEDGER);
+    var session = client.renewingSession();
+    List<String> accounts = List.of("a", "b", "c", "d", "e", "f");
+    for (String account : accounts) {
+      cluster.await(session.propose(new Transfers.Open(account, 10))).resultOrThrow();
+    }
+    var partitions = node.cluster().partitions();
+    assertThat(
+            accounts.stream()
+                .map(one -> partitions.ownerOf(LEDGER, one).orElseThrow().id())
+                .distinct())
+        .hasSize(2);
+
+    for (String account : accounts.subList(1, accounts.size())) {
+      cluster.await(session.propose(new Transfers.Send(account, "a", 3))).resultOrThrow();
+    }
+
+    for (String account : accounts) {
+      Transfers.Query query = new Transfers.BalanceOf(account);
+      Transfers.Balance settled = new Transfers.Balance(account.equals("a") ? 25 : 7, 0);
+      eventually()
+          .until(
+              () -> cluster.await(client.read(query, ReadLevel.LINEARIZABLE)).resultOrThrow(),
+              settled::equals);
+    }
+  }
+
+  @Test
   void projection_countsEachTicketOnce_despiteAKilledLeader() {
     var session = cluster.client(CALLER, TICKETS).renewingSession();
     Tickets.Take take = new Tickets.Take("meat");
@@ -142,7 +173,7 @@ class RecipesTest {
     cluster.kill(leader);
     inFlight.forEach(cluster::await);
 
-    assertThat(committed(cluster.await(session.propose("meat", take)))).isEqualTo(50);
+    assertThat(cluster.await(session.propose("meat", take)).resultOrThrow()).isEqualTo(50);
     assertThat(eventually().until(this::counted, taken -> taken >= 50)).isEqualTo(50);
   }
 
@@ -184,15 +215,15 @@ class RecipesTest {
   @Test
   void job_getsOneResult_afterItsWorkerWasKilled() {
     var session = cluster.client(CALLER, Jobs.APPLICATION).renewingSession();
-    NodeId leader = leaderOf(Jobs.APPLICATION, keyOf("mail"));
+    NodeId leader = leaderOf(Jobs.APPLICATION, Jobs.GROUPS.keyOf("mail"));
     Jobs.Submit mail = new Jobs.Submit("mail", "hello", 5000);
-    assertThat(committed(cluster.await(session.propose(mail))).accepted()).isTrue();
+    assertThat(cluster.await(session.propose(mail)).resultOrThrow().accepted()).isTrue();
     eventually().until(() -> !effects.isEmpty());
 
     cluster.kill(leader);
     loseAnswers();
-    assertThat(committed(cluster.await(session.propose(mail))).accepted()).isFalse();
-    committed(cluster.await(session.propose(new Jobs.Submit("poison", "", 1))));
+    assertThat(cluster.await(session.propose(mail)).resultOrThrow().accepted()).isFalse();
+    cluster.await(session.propose(new Jobs.Submit("poison", "", 1))).resultOrThrow();
 
     Jobs.Job done = awaitJob("mail", Jobs.Stage.DONE);
     assertThat(done.attempts()).isGreaterThan(1);
@@ -205,7 +236,11 @@ class RecipesTest {
     return eventually()
         .until(
             () ->
-                answered(cluster.await(client.read(new Jobs.Get(id), LINEARIZABLE))).jobs().get(0),
+                cluster
+                    .await(client.read(new Jobs.Get(id), LINEARIZABLE))
+                    .resultOrThrow()
+                    .jobs()
+                    .get(0),
             job -> job.stage() == stage);
   }
 
@@ -214,18 +249,20 @@ class RecipesTest {
     String unpaid =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> "unpaid-" + i)
-            .filter(id -> keyOf(id).equals(keyOf("paid")))
+            .filter(id -> Orders.GROUPS.keyOf(id).equals(Orders.GROUPS.keyOf("paid")))
             .findFirst()
             .orElseThrow();
     var session = cluster.client(CALLER, Orders.APPLICATION).renewingSession();
-    NodeId leader = leaderOf(Orders.APPLICATION, keyOf("paid"));
-    committed(cluster.await(session.propose(new Orders.Place("paid", 3600))));
+    NodeId leader = leaderOf(Orders.APPLICATION, Orders.GROUPS.keyOf("paid"));
+    cluster.await(session.propose(new Orders.Place("paid", 3600))).resultOrThrow();
     awaitOrder("paid", Orders.Stage.WAITING);
     // Both steps come in one round, so the timer is set although the shipment hangs.
-    committed(
-        cluster.await(
+    cluster
+        .await(
             session.proposeAll(
-                keyOf("paid"), List.of(new Orders.Pay("paid"), new Orders.Place(unpaid, 2)))));
+                Orders.GROUPS.keyOf("paid"),
+                List.of(new Orders.Pay("paid"), new Orders.Place(unpaid, 2))))
+        .resultOrThrow();
     eventually().until(() -> !effects.isEmpty());
     awaitOrder(unpaid, Orders.Stage.WAITING, Orders.Stage.EXPIRED);
 
@@ -242,7 +279,11 @@ class RecipesTest {
     var client = cluster.client(CALLER, Orders.APPLICATION);
     eventually()
         .until(
-            () -> answered(cluster.await(client.read(new Orders.Get(id), LINEARIZABLE))).orders(),
+            () ->
+                cluster
+                    .await(client.read(new Orders.Get(id), LINEARIZABLE))
+                    .resultOrThrow()
+                    .orders(),
             found -> List.of(stages).contains(found.get(0).stage()));
   }
 
@@ -252,7 +293,7 @@ class RecipesTest {
     NodeId leader = leaderOf(CATALOG, "acme");
     for (String tenant : List.of("acme", "globex")) {
       Change create = new Change(tenant, List.of(new Edit("/draft", 0, Optional.of("blob-1"))));
-      committed(cluster.await(client.proposeOnce(create, RequestId.of("create"))));
+      cluster.await(client.proposeOnce(create, RequestId.of("create"))).resultOrThrow();
     }
 
     // #rename
@@ -266,14 +307,20 @@ class RecipesTest {
     // #rename
     cluster.kill(leader);
 
-    assertThat(committed(cluster.await(renamed)).changed()).isTrue();
+    assertThat(cluster.await(renamed).resultOrThrow().changed()).isTrue();
     var retried = client.proposeOnce(rename, RequestId.of("rename-17"));
-    assertThat(committed(cluster.await(retried))).isEqualTo(new Catalog.Result(true, 2, List.of()));
+    assertThat(cluster.await(retried).resultOrThrow())
+        .isEqualTo(new Catalog.Result(true, 2, List.of()));
     assertThat(
-            answered(cluster.await(client.read(new Listing("acme", "", 9), LINEARIZABLE))).items())
+            cluster
+                .await(client.read(new Listing("acme", "", 9), LINEARIZABLE))
+                .resultOrThrow()
+                .items())
         .containsExactly(new Item("/final", 2, "blob-1"));
     assertThat(
-            answered(cluster.await(client.read(new Listing("globex", "", 9), LINEARIZABLE)))
+            cluster
+                .await(client.read(new Listing("globex", "", 9), LINEARIZABLE))
+                .resultOrThrow()
                 .items())
         .containsExactly(new Item("/draft", 1, "blob-1"));
   }

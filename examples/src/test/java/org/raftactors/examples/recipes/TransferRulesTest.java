@@ -1,36 +1,36 @@
 package org.raftactors.examples.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.recipes.KeyWorker.keyOf;
 import static org.raftactors.examples.recipes.Machines.at;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyRange;
+import org.raftactors.cluster.work.Outbox;
+import org.raftactors.cluster.work.OutboxPacket;
 import org.raftactors.examples.recipes.Transfers.Balance;
 import org.raftactors.examples.recipes.Transfers.BalanceOf;
 import org.raftactors.examples.recipes.Transfers.Command;
-import org.raftactors.examples.recipes.Transfers.Deliver;
 import org.raftactors.examples.recipes.Transfers.Numbers;
 import org.raftactors.examples.recipes.Transfers.NumbersOf;
-import org.raftactors.examples.recipes.Transfers.Oldest;
 import org.raftactors.examples.recipes.Transfers.Open;
 import org.raftactors.examples.recipes.Transfers.Outcome;
-import org.raftactors.examples.recipes.Transfers.Scan;
+import org.raftactors.examples.recipes.Transfers.Relayed;
 import org.raftactors.examples.recipes.Transfers.Send;
-import org.raftactors.examples.recipes.Transfers.Settle;
 import org.raftactors.examples.recipes.Transfers.Status;
-import org.raftactors.examples.recipes.Transfers.Transfer;
 
 /** The rules of transfers, with commands that are delayed and duplicated at will. */
 class TransferRulesTest {
   private static final List<String> ACCOUNTS = List.of("a", "b", "c", "d", "e");
   private static final String MISSING = "nobody";
+
+  private record Proposal(OutboxPacket packet, boolean isDelivery) {}
 
   private Transfers lower = new Transfers();
   private @Nullable Transfers upper;
@@ -45,7 +45,7 @@ class TransferRulesTest {
       apply(new Open(account, 1000));
       expected.put(account, 1000L);
     }
-    List<Command> proposed = new ArrayList<>();
+    List<Proposal> proposed = new ArrayList<>();
     for (int step = 0; step < 5000; step++) {
       String from = ACCOUNTS.get(random.nextInt(ACCOUNTS.size()));
       int drawn = random.nextInt(100);
@@ -57,7 +57,7 @@ class TransferRulesTest {
           expected.merge(to, amount, Long::sum);
         }
       } else if (drawn < 30) {
-        oldest(from).forEach(transfer -> proposed.add(new Deliver(transfer)));
+        oldest(from).forEach(delivery -> proposed.add(new Proposal(delivery, true)));
       } else if (drawn < 31) {
         splitOrMerge(random.nextLong());
       } else if (!proposed.isEmpty()) {
@@ -76,14 +76,14 @@ class TransferRulesTest {
   @Test
   void refusal_staysFinal_afterTheTargetWasOpened() {
     apply(new Open("a", 10));
-    Transfer transfer = send("a", "b", 7);
+    OutboxPacket delivery = send("a", "b", 7);
     assertThat(balance("a")).isEqualTo(new Balance(3, 7));
-    assertThat(apply(new Deliver(transfer))).isEqualTo(Status.REFUSED);
+    OutboxPacket refusal = deliver(delivery).orElseThrow();
     apply(new Open("b", 0));
 
-    assertThat(apply(new Deliver(transfer))).isEqualTo(Status.REFUSED);
-    apply(new Settle(transfer, false));
-    assertThat(apply(new Settle(transfer, false))).isEqualTo(Status.OUT_OF_TURN);
+    assertThat(deliver(delivery)).contains(refusal);
+    relay(refusal);
+    relay(refusal);
 
     assertThat(balance("a")).isEqualTo(new Balance(10, 0));
     assertThat(balance("b")).isEqualTo(new Balance(0, 0));
@@ -95,7 +95,10 @@ class TransferRulesTest {
     apply(new Open("b", Long.MAX_VALUE));
     send("b", MISSING, 5);
 
-    assertThat(apply(new Deliver(send("a", "b", 1)))).isEqualTo(Status.REFUSED);
+    relay(deliver(send("a", "b", 1)).orElseThrow());
+
+    assertThat(balance("a")).isEqualTo(new Balance(10, 0));
+    assertThat(balance("b")).isEqualTo(new Balance(Long.MAX_VALUE - 5, 5));
   }
 
   @Test
@@ -105,13 +108,13 @@ class TransferRulesTest {
     for (long amount : List.of(0L, -1L, 1001L)) {
       assertThat(apply(new Send("a", "b", amount))).isEqualTo(Status.REFUSED);
     }
-    for (int i = 0; i < Transfers.MOST_OPEN_PER_PAIR; i++) {
+    for (int i = 0; i < 100; i++) {
       assertThat(apply(new Send("a", "b", 1))).isEqualTo(Status.ACCEPTED);
     }
     assertThat(apply(new Send("a", "b", 1))).isEqualTo(Status.BUSY);
     KeyRange other = new KeyRange(Machines.ALL.space(), 0, 0);
     assertThat(lower.apply(at(0, other), new Send("a", "c", 1)))
-        .isEqualTo(new Outcome(Status.WRONG_KEY, 0));
+        .isEqualTo(new Outcome(Status.WRONG_KEY));
   }
 
   @Test
@@ -119,30 +122,42 @@ class TransferRulesTest {
     apply(new Open("a", 10));
     apply(new Open("b", 0));
     Transfers source = Machines.copy(lower, new Transfers());
-    apply(new Deliver(send("a", "b", 7)));
-    assertThat(source.query(new NumbersOf("a", "b"))).isEqualTo(new Numbers(0, 0, 0));
-    assertThat(lower.query(new NumbersOf("b", "a"))).isEqualTo(new Numbers(0, 0, 1));
+    assertThat(deliver(send("a", "b", 7))).isPresent();
+    assertThat(source.query(new NumbersOf("a", "b")))
+        .isEqualTo(new Numbers(new Outbox.Numbers(0, 0, 0)));
+    assertThat(lower.query(new NumbersOf("b", "a")))
+        .isEqualTo(new Numbers(new Outbox.Numbers(0, 0, 1)));
 
     source.apply(at(1000), new Send("a", "b", 7));
-    Transfer second = ((Oldest) source.query(new Scan(keyOf("a")))).transfers().get(0);
+    OutboxPacket second = deliveries(source).get(0);
 
-    assertThat(second.number()).isEqualTo(1);
-    assertThat(apply(new Deliver(second))).isEqualTo(Status.OUT_OF_TURN);
+    assertThat(source.query(new NumbersOf("a", "b")))
+        .isEqualTo(new Numbers(new Outbox.Numbers(1, 0, 0)));
+    assertThat(deliver(second)).isEmpty();
+    assertThat(balance("b")).isEqualTo(new Balance(7, 0));
   }
 
-  private void relay(Command command, List<Command> proposed) {
-    Status status = apply(command);
-    if (command instanceof Deliver deliver && status != Status.OUT_OF_TURN) {
-      proposed.add(new Settle(deliver.transfer(), status == Status.ACCEPTED));
+  private void relay(Proposal proposal, List<Proposal> proposed) {
+    if (proposal.isDelivery()) {
+      deliver(proposal.packet()).ifPresent(next -> proposed.add(new Proposal(next, false)));
+    } else {
+      relay(proposal.packet());
     }
   }
 
+  private OutboxPacket relay(OutboxPacket packet) {
+    return ((Relayed) owner(packet.key()).apply(at(++now), new Relayed(packet))).packet();
+  }
+
+  /** Returns the settlement, unless the delivery was out of turn. */
+  private Optional<OutboxPacket> deliver(OutboxPacket delivery) {
+    return delivery.settlement(relay(delivery));
+  }
+
   private void finishAll(String account) {
-    for (List<Transfer> open = oldest(account); !open.isEmpty(); open = oldest(account)) {
-      Status status = apply(new Deliver(open.get(0)));
-      assertThat(status).isIn(Status.ACCEPTED, Status.REFUSED);
-      assertThat(apply(new Settle(open.get(0), status == Status.ACCEPTED)))
-          .isEqualTo(Status.ACCEPTED);
+    for (List<OutboxPacket> open = oldest(account); !open.isEmpty(); open = oldest(account)) {
+      relay(deliver(open.get(0)).orElseThrow());
+      assertThat(oldest(account)).doesNotContain(open.get(0));
     }
   }
 
@@ -157,17 +172,22 @@ class TransferRulesTest {
     lower = Machines.copy(lower, new Transfers());
   }
 
-  private Transfer send(String from, String to, long amount) {
+  private OutboxPacket send(String from, String to, long amount) {
     apply(new Send(from, to, amount));
-    return oldest(from).get(0);
+    return oldest(from).stream().filter(one -> one.key().equals(to)).findFirst().orElseThrow();
   }
 
   private Status apply(Command command) {
-    return owner(command.account()).apply(at(++now), command).status();
+    return ((Outcome) owner(command.account()).apply(at(++now), command)).status();
   }
 
-  private List<Transfer> oldest(String account) {
-    return ((Oldest) owner(account).query(new Scan(keyOf(account)))).transfers();
+  /** Returns the next deliveries of the partition that owns an account. */
+  private List<OutboxPacket> oldest(String account) {
+    return deliveries(owner(account));
+  }
+
+  private static List<OutboxPacket> deliveries(Transfers partition) {
+    return ((Relayed) partition.query(new Relayed(OutboxPacket.scan()))).packet().deliveries();
   }
 
   private Balance balance(String account) {
@@ -175,6 +195,6 @@ class TransferRulesTest {
   }
 
   private Transfers owner(String account) {
-    return upper != null && moved.contains(keyOf(account)) ? upper : lower;
+    return upper != null && moved.contains(account) ? upper : lower;
   }
 }

@@ -2,8 +2,6 @@ package org.raftactors.examples.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.recipes.Faults.eventually;
-import static org.raftactors.examples.recipes.Outcomes.answered;
-import static org.raftactors.examples.recipes.Outcomes.committed;
 
 import java.util.List;
 import java.util.Map;
@@ -60,11 +58,10 @@ class TransfersTest {
       var client = node.client(Transfers.APPLICATION);
       var session = client.renewingSession();
       for (String account : ACCOUNTS) {
-        committed(cluster.await(session.propose(new Open(account, OPENING))));
+        cluster.await(session.propose(new Open(account, OPENING))).resultOrThrow();
         expected.put(account, OPENING);
       }
-      assertThat(ACCOUNTS.stream().map(each -> node.partitionFor(KeyWorker.keyOf(each))))
-          .contains(P1, P2);
+      assertThat(ACCOUNTS.stream().map(node::partitionFor)).contains(P1, P2);
 
       faults.leaderAwayFrom(P1, CALLER);
       CompletionStage<?> load = sendMany(session);
@@ -72,7 +69,7 @@ class TransfersTest {
       cluster.await(load);
       faults.restartKilled();
 
-      String key = KeyWorker.keyOf(ACCOUNTS.get(0));
+      String key = ACCOUNTS.get(0);
       PartitionId parent = node.partitionFor(key);
       faults.changeWithKill(
           parent, CALLER, all -> sendMany(session).thenCompose(sent -> all.splitAt(key)));
@@ -88,10 +85,9 @@ class TransfersTest {
 
   private static void runRelays(RaftNode node) {
     // #relay
-    var client = node.client(Transfers.APPLICATION);
-    Transfers.relay(client).run(node, "relay");
+    Transfers.RELAY.run(node, "relay", Transfers.APPLICATION);
     // #relay
-    Transfers.relay(client).run(node, "rival");
+    Transfers.RELAY.run(node, "rival", Transfers.APPLICATION);
   }
 
   /** A pair gets several transfers, so the relay is still busy when the last one is sent. */
@@ -104,7 +100,7 @@ class TransfersTest {
       all[i] =
           session
               .propose(send)
-              .thenAccept(outcome -> note(send, (Outcome) committed(outcome)))
+              .thenAccept(outcome -> note(send, (Outcome) outcome.resultOrThrow()))
               .toCompletableFuture();
     }
     return CompletableFuture.allOf(all);
@@ -123,7 +119,7 @@ class TransfersTest {
       // #send
       var sent = client.proposeOnce(new Send("account-1", "account-2", 1), RequestId.of("pay-17"));
       // #send
-      Outcome outcome = (Outcome) committed(cluster.await(sent));
+      Outcome outcome = (Outcome) cluster.await(sent).resultOrThrow();
       if (retry == 0) {
         note(new Send("account-1", "account-2", 1), outcome);
       }
@@ -142,6 +138,6 @@ class TransfersTest {
   private static Balance balance(
       TestCluster cluster, RaftClient<Command, Query, Result> client, String account) {
     var read = client.read(new BalanceOf(account), ReadLevel.LINEARIZABLE);
-    return (Balance) answered(cluster.await(read));
+    return (Balance) cluster.await(read).resultOrThrow();
   }
 }

@@ -90,6 +90,7 @@ class JavaApiPageTest {
               PartitionGoneException RangeChangedException TooManyReadersException
               cluster.RaftProjection cluster.OffsetStore cluster.ProjectionGapException
               cluster.RaftLeaders LeaderWork Leadership
+              cluster.work.*
               """),
           new Task(
               "Test a service",
