@@ -138,7 +138,7 @@ class OutboxTest {
   }
 
   @Test
-  void pair_stalls_afterItsTargetLostMessages_untilItIsRepaired() {
+  void pair_stallsUntilItIsRepaired_afterItsTargetLostMessages() {
     outbox.send(NOW, "a", "b", "1");
     assertThat(nextPage(sweeps(outbox))).isTrue();
     outbox.send(NOW, "a", "b", "2");
