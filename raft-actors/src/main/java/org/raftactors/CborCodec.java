@@ -202,6 +202,11 @@ public final class CborCodec<T> implements Codec<T> {
     return new CborCodec<>(this, CborMissingFields.strict(reader));
   }
 
+  /** Returns the class or interface that this codec was made for. */
+  Class<T> type() {
+    return type;
+  }
+
   @Override
   public byte[] encode(T value) {
     if (value == null) {

@@ -44,6 +44,13 @@ public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result)
     return new Codecs<>(new KeyedCodec<>(command, keyOfCommand), query, result);
   }
 
+  /** {@return the class of the commands if their codec is a {@link CborCodec}, or else empty} */
+  public Optional<Class<?>> commandType() {
+    return KeyedCodec.withoutKeys(command) instanceof CborCodec<C> cbor
+        ? Optional.of(cbor.type())
+        : Optional.empty();
+  }
+
   /** {@return true if {@link #keyOfCommand} finds keys} */
   public boolean namesKeysOfCommands() {
     return command instanceof KeyedCodec;

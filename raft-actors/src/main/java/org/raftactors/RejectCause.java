@@ -215,6 +215,14 @@ public final class RejectCause {
           "Another cluster has taken the place of this client's cluster. Restart the process to"
               + " use the other cluster.");
 
+  /** A client of the main application has the codecs of a named application. */
+  public static final RejectCause WRONG_APPLICATION =
+      lasting(
+          "wrong-application",
+          RejectReason.UNAVAILABLE,
+          "The client addresses the main application, but has the codecs of a named application."
+              + " Pass the NamedApplication to RaftRemote.client.");
+
   /** No replica of the partition was reached before the deadline. */
   public static final RejectCause NO_ANSWER =
       passing(

@@ -16,11 +16,27 @@ final class ApplicationCheck {
   private final RaftApplication<?, ?, ?> used;
   private final Supplier<@Nullable Applications> started;
   private final Set<Class<?>> readable = ConcurrentHashMap.newKeySet();
+  private volatile boolean isNotNamed;
 
   /** The supplier gives null until the node is started. */
   ApplicationCheck(RaftApplication<?, ?, ?> used, Supplier<@Nullable Applications> started) {
     this.used = used;
     this.started = started;
+  }
+
+  /** Throws an {@link IllegalArgumentException} if the application was started as a named one. */
+  void checkNotNamed() {
+    Applications all = isNotNamed ? null : started.get();
+    if (all == null) {
+      return;
+    }
+    String name = all.nameOf(used).orElse(null);
+    if (name != null) {
+      throw new IllegalArgumentException(
+          "this client or stream addresses the main application, but its application was started as the named application '%s', so pass the NamedApplication to RaftNode.client or RaftNode.streams"
+              .formatted(name));
+    }
+    isNotNamed = true;
   }
 
   /** Throws an {@link IllegalArgumentException} if a command is not for the main application. */
@@ -30,12 +46,7 @@ final class ApplicationCheck {
     if (all == null || all.main() == used || readable.contains(command.getClass())) {
       return;
     }
-    String name = all.main().equals(used) ? null : all.nameOf(used).orElse(null);
-    if (name != null) {
-      throw new IllegalArgumentException(
-          "%s is not proposed: its application was started as the named application '%s', so pass the NamedApplication to RaftNode.client"
-              .formatted(command.getClass().getName(), name));
-    }
+    checkNotNamed();
     try {
       var unused = all.main().codecs().command().decode(bytes, 0, bytes.length);
     } catch (Throwable e) {

@@ -35,6 +35,7 @@ record ApplicationHost(ClientHost cluster, ApplicationRoutes routes) implements 
         partition -> {
           List<ActorRef<RaftPartition.Command>> feeds = host.feeds(partition);
           checkOwner(host.map(), partition, application); // second: the map may have grown
+          host.checkApplication();
           return feeds;
         });
   }

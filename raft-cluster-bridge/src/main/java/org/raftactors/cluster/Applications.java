@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.system.ClusterMap;
@@ -39,12 +40,42 @@ final class Applications {
     return main;
   }
 
-  /** Returns a name under which an application was started, if there is any. */
+  /** Returns the name of an application that is known to be a named one, and not the main one. */
   Optional<String> nameOf(RaftApplication<?, ?, ?> application) {
+    if (main.equals(application)) {
+      return Optional.empty();
+    }
     return named.values().stream()
         .filter(each -> each.application().equals(application))
         .map(NamedApplication::name)
-        .findFirst();
+        .findFirst()
+        .or(() -> commandType(application.codecs()).map(type -> namedTypes().get(type.getName())));
+  }
+
+  /**
+   * Returns the names of the named applications by the class names of their commands. It leaves out
+   * every class that a client of the main application could use as well.
+   */
+  Map<String, String> namedTypes() {
+    Map<String, String> names = new TreeMap<>();
+    Class<?> ofMain = commandType(main.codecs()).orElse(Object.class);
+    named.forEach(
+        (name, each) ->
+            commandType(each.application().codecs())
+                .filter(type -> !ofMain.isAssignableFrom(type) && !type.isAssignableFrom(ofMain))
+                .ifPresent(type -> names.putIfAbsent(type.getName(), name)));
+    return names;
+  }
+
+  /**
+   * Returns the class of the commands, if the codec knows it. General classes, such as a map or a
+   * JSON tree, can hold the commands of any application, and count as unknown.
+   */
+  static Optional<Class<?>> commandType(Codecs<?, ?, ?> codecs) {
+    return codecs
+        .commandType()
+        .filter(type -> !type.getName().startsWith("java."))
+        .filter(type -> !type.getName().startsWith("com.fasterxml."));
   }
 
   /** Returns the number of partitions that each named application asks for. */

@@ -41,6 +41,9 @@ interface ClientHost {
   /** Returns the replicas that can serve a stream of a partition, the preferred replica first. */
   List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition);
 
+  /** Throws if this process knows that a named application was given in place of the main one. */
+  default void checkApplication() {}
+
   /** Throws if this process knows that no replica of the client's application reads a command. */
   default void check(Object command, byte[] bytes) {}
 }

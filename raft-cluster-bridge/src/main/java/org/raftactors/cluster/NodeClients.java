@@ -18,14 +18,17 @@ record NodeClients(
     NodeLifecycle lifecycle) {
 
   <C, Q, R> RaftClient<C, Q, R> of(RaftApplication<C, Q, R> application) {
-    NodeHost own = new NodeHost(host, new ApplicationCheck(application, lifecycle::applications));
-    return new RaftClient<>(own, engine(routes.forClients()), application.codecs());
+    return new RaftClient<>(hostOf(application), engine(routes.forClients()), application.codecs());
   }
 
   <C, Q, R> RaftClient<C, Q, R> of(NamedApplication<C, Q, R> named) {
     ApplicationRoutes own = new ApplicationRoutes(routes.forClients(), named.name());
     return new RaftClient<>(
         new ApplicationHost(host, own), engine(own), named.application().codecs());
+  }
+
+  private NodeHost hostOf(RaftApplication<?, ?, ?> main) {
+    return new NodeHost(host, new ApplicationCheck(main, lifecycle::applications));
   }
 
   private ClientEngine engine(Routes ways) {
@@ -37,6 +40,7 @@ record NodeClients(
   }
 
   <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application, Optional<String> name) {
-    return ApplicationHost.streams(host, application.codecs().command(), name);
+    return ApplicationHost.streams(
+        name.isEmpty() ? hostOf(application) : host, application.codecs().command(), name);
   }
 }

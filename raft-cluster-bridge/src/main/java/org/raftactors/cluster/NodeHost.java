@@ -40,6 +40,13 @@ final class NodeHost implements ClientHost {
   }
 
   @Override
+  public void checkApplication() {
+    if (check != null) {
+      check.checkNotNamed();
+    }
+  }
+
+  @Override
   public void check(Object command, byte[] bytes) {
     if (check != null) {
       check.check(command, bytes);

@@ -142,6 +142,7 @@ final class NodeLifecycle {
     }
     this.applications = applications;
     state.presence().announcements().heard(settings.self(), applications.counts());
+    state.presence().announcements().ownTypes(applications.namedTypes());
     registerShutdown();
     RaftPartition.refuseUndelivered(system, partitionSettings);
     // Made here, since clients may be made later, even while the system stops.

@@ -86,6 +86,7 @@ final class PlainRequests<C, Q, R> {
 
   CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level, Duration within) {
     keys.checkQuery(query, key);
+    host.checkApplication();
     if (named != null) {
       return read(named, query, level, within);
     }
@@ -98,7 +99,9 @@ final class PlainRequests<C, Q, R> {
 
   CompletionStage<ReadResult<R>> read(
       PartitionId partition, Q query, ReadLevel level, Duration within) {
-    return read(find(partition), query, level, within);
+    MappedPartition found = find(partition);
+    host.checkApplication();
+    return read(found, query, level, within);
   }
 
   private CompletionStage<ReadResult<R>> read(

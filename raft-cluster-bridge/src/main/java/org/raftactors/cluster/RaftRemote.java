@@ -18,6 +18,7 @@ import org.raftactors.RaftStreams;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.partitions.PartitionViews;
+import org.raftactors.cluster.remote.MainRoutes;
 import org.raftactors.cluster.remote.RemoteCluster;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.process.ProcessEnvironment;
@@ -83,7 +84,7 @@ public final class RaftRemote implements Extension {
     this.settings = ProcessEnvironment.of(system).call(() -> RemoteSettings.read(config));
     SettingNames.warn(config);
     this.cluster = new RemoteCluster(system, settings);
-    this.host = new RemoteHost(cluster, settings.client().deadline());
+    this.host = new RemoteHost(cluster, settings.client().deadline(), null);
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
@@ -94,6 +95,15 @@ public final class RaftRemote implements Extension {
             });
     system.classicSystem().registerOnTermination((Runnable) cluster::close);
     var unused = cluster.replaced().thenAccept(this::onReplaced);
+  }
+
+  private MainRoutes routesFor(Codecs<?, ?, ?> codecs) {
+    return new MainRoutes(
+        cluster.routes(), Applications.commandType(codecs).map(Class::getName).orElse(""));
+  }
+
+  private ClientHost hostWith(MainRoutes routes) {
+    return new RemoteHost(cluster, host.deadline(), routes);
   }
 
   private void onReplaced(String reason) {
@@ -133,6 +143,10 @@ public final class RaftRemote implements Extension {
    * Makes a client for the application that owns the cluster's key ranges. Make one and keep it,
    * because order is kept within a client. It uses the settings of {@code raft-actors.node.client}.
    *
+   * <p>If the nodes can tell that the codecs are those of a named application, requests throw an
+   * {@link IllegalArgumentException}. Requests that were made before a node answered are rejected
+   * at their deadlines, with the cause {@code wrong-application}.
+   *
    * @param codecs those of the application that the nodes were started with
    * @param <C> commands
    * @param <Q> queries
@@ -141,7 +155,8 @@ public final class RaftRemote implements Extension {
    *     partition
    */
   public <C, Q, R> RaftClient<C, Q, R> client(Codecs<C, Q, R> codecs) {
-    return new RaftClient<>(host, cluster.newEngine(cluster.routes()), codecs);
+    MainRoutes own = routesFor(codecs);
+    return new RaftClient<>(hostWith(own), cluster.newEngine(own), codecs);
   }
 
   /**
@@ -167,7 +182,7 @@ public final class RaftRemote implements Extension {
    * @return streams that wait for the cluster, and fail after the clients have stopped
    */
   public <C> RaftStreams<C> streams(Codecs<C, ?, ?> codecs) {
-    return ApplicationHost.streams(host, codecs.command(), Optional.empty());
+    return ApplicationHost.streams(hostWith(routesFor(codecs)), codecs.command(), Optional.empty());
   }
 
   /**

@@ -203,6 +203,7 @@ final class Prober extends AbstractBehavior<Object> {
       contacts.replacement().ifPresent(listener::replaced);
       return;
     }
+    routes.noteNamedTypes(node.namedTypes());
     routes.follow(routes.map(), contacts);
     if (place.equals(contacts.answering().get(0))) {
       routes.refuseParts(node.refusalOfParts().map(Prober::refusalOfParts));

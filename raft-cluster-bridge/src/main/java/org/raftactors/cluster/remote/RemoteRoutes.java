@@ -56,6 +56,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
 
   private final ActorSystem<?> system;
   private final Roster configured;
+  private final Map<String, String> namedTypes = new ConcurrentHashMap<>();
   private volatile View view;
   private volatile Optional<RejectCause> refusalOfParts = Optional.empty();
 
@@ -78,6 +79,16 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
           new View(
               contacts.cluster(), contacts.wasRecovered(), map, ways, new ConcurrentHashMap<>());
     }
+  }
+
+  /** A node names these classes before it sends a map, and so before any request has a route. */
+  void noteNamedTypes(Map<String, String> types) {
+    namedTypes.putAll(types);
+  }
+
+  /** Returns the named application whose commands have a class that the main one does not use. */
+  @Nullable String applicationOf(String commandType) {
+    return namedTypes.get(commandType);
   }
 
   void refuseParts(Optional<RejectCause> cause) {

@@ -24,6 +24,7 @@ public final class Announcements {
   private final Supplier<Duration> clock;
   private final Map<NodeId, Announced> announced = new ConcurrentHashMap<>();
   private volatile @Nullable ClusterMap map;
+  private volatile Map<String, String> ownTypes = Map.of();
 
   Announcements(Supplier<Duration> clock) {
     this.clock = clock;
@@ -40,6 +41,15 @@ public final class Announcements {
           node,
           new Announced(Collections.unmodifiableMap(new TreeMap<>(applications)), clock.get()));
     }
+  }
+
+  /** Notes this node's named applications by the classes of commands that only they use. */
+  public void ownTypes(Map<String, String> types) {
+    ownTypes = Collections.unmodifiableMap(new TreeMap<>(types));
+  }
+
+  Map<String, String> ownTypes() {
+    return ownTypes;
   }
 
   /** Returns the applications of a node; empty if it has not been heard since this one started. */

@@ -51,6 +51,7 @@ final class ClientDesk {
         map.version(),
         detours(map),
         List.copyOf(presence.announcements().of(presence.self()).orElse(Map.of()).keySet()),
+        presence.announcements().ownTypes(),
         releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
         maxEntryBytes,
         courier);

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.state;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -41,6 +42,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param version the version of the map that the node can send
    * @param detours the nodes that cannot be reached by the map alone
    * @param applications the named applications that the node runs
+   * @param namedTypes named applications by the class names of their commands, for the classes that
+   *     the main application is known not to use
    * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
    * @param maxEntryBytes the largest command that the node accepts
    * @param courier the sender
@@ -51,6 +54,7 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       long version,
       List<Detour> detours,
       List<String> applications,
+      Map<String, String> namedTypes,
       Optional<String> refusalOfParts,
       long maxEntryBytes,
       ActorRef<MapMessage> courier)
