@@ -144,8 +144,13 @@ class ThrowingApplicationTest {
     }
     PLANTED.put("close view", thrown);
     committed(client.propose("a", "a", LONG));
-    // The replica's own retry may take the snapshot first; then there is nothing new.
-    assertThat(done(node.takeSnapshot(FIRST, LONG))).isNotInstanceOf(SnapshotResult.NotTaken.class);
+    // A request may join a retry of the replica that began before the plant was cleared.
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(done(node.takeSnapshot(FIRST, LONG)))
+                    .isNotInstanceOf(SnapshotResult.NotTaken.class));
     await()
         .atMost(LONG)
         .untilAsserted(
