@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.faults.SnapshotFault;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
@@ -41,7 +42,11 @@ class PairsTest {
   }
 
   /** A seed whose schedule has a pair in a round. Early rounds of small clusters are cheap. */
-  private record Place(long seed, int round, int nodes) {}
+  private record Place(long seed, int round, int nodes, boolean unlikely) {
+    int cost() {
+      return round + nodes / 5 + (unlikely ? 10 : 0);
+    }
+  }
 
   private static final List<Pair> POSSIBLE =
       Run.ACTIONS.stream()
@@ -61,13 +66,24 @@ class PairsTest {
         List<Place> known =
             places.computeIfAbsent(
                 new Pair(step.action(), step.trigger()), any -> new ArrayList<>());
-        Place place = new Place(seed, step.round(), schedule.shape().nodes());
+        Place place =
+            new Place(seed, step.round(), schedule.shape().nodes(), isUnlikely(step, schedule));
         if (known.size() < 3 * ATTEMPTS && place.nodes >= 3 && !known.contains(place)) {
           known.add(place);
         }
       }
     }
     return places;
+  }
+
+  /** A node lacks the log of a child for only a moment, unless it cannot write the snapshot. */
+  private static boolean isUnlikely(Step step, Schedule schedule) {
+    return step.trigger() == Trigger.LACKS_A_LOG
+        && schedule.steps().stream()
+            .noneMatch(
+                other ->
+                    other.round() == step.round()
+                        && other.action() == SnapshotFault.FAILING_SNAPSHOTS);
   }
 
   @Test
@@ -94,8 +110,10 @@ class PairsTest {
   private boolean reachOneOf(List<Pair> goal) {
     List<String> counters = goal.stream().map(Pair::toString).toList();
     List<Place> places =
-        PLACES.getOrDefault(goal.get(0), List.of()).stream()
-            .sorted(Comparator.comparingInt(place -> place.round + place.nodes / 5))
+        goal.stream()
+            .flatMap(pair -> PLACES.getOrDefault(pair, List.of()).stream())
+            .distinct()
+            .sorted(Comparator.comparingInt(Place::cost))
             .limit(ATTEMPTS)
             .toList();
     for (Place place : places) {
