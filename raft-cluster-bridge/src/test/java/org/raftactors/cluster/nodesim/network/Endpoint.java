@@ -1,7 +1,6 @@
 package org.raftactors.cluster.nodesim.network;
 
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -147,11 +146,24 @@ public final class Endpoint implements Remoting {
       return;
     }
     // A stream names its stage actor, whose uid Pekko draws without asking the provider.
-    world.trace().mix(message instanceof FollowLog ? 0 : Arrays.hashCode(envelope.bytes));
+    world.trace().mix(message instanceof FollowLog ? 0 : hashInAnyOrder(envelope.bytes));
     if (world.trace().isDetailed()) {
       world.trace().remark(process.name(), "-> " + recipient + " " + message);
     }
     connection(address).send(to -> to.deliver(envelope));
+  }
+
+  /**
+   * Jackson writes derived properties, such as those of {@code MappedPartition}, in the order of
+   * reflection, which depends on what else the JVM has loaded. No receiver reads them.
+   */
+  private static long hashInAnyOrder(byte[] bytes) {
+    long hash = bytes.length;
+    for (byte each : bytes) {
+      long spread = (each + 257) * 0x9e3779b97f4a7c15L;
+      hash += spread ^ (spread >>> 29);
+    }
+    return hash;
   }
 
   private Connection connection(Address address) {
