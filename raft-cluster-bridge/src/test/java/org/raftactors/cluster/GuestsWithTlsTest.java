@@ -10,7 +10,6 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -59,7 +58,7 @@ class GuestsWithTlsTest {
   @AfterEach
   void stopAll() {
     members.forEach(ActorSystem::terminate);
-    members.forEach(each -> ActorTestKit.shutdown(each, LONG));
+    members.forEach(each -> Endings.end(each, LONG));
   }
 
   @Test

@@ -76,8 +76,7 @@ class RemoteClientTest {
       assertThat(committed(client.propose("k0", "late", RequestId.of("late"), LONG)))
           .isEqualTo("1");
       assertThat(nodes.get("n2").node().map().nodes()).hasSameSizeAs(NODES);
-      system.terminate();
-      done(system.getWhenTerminated());
+      Endings.end(system, LONG);
       assertThat(done(client.propose("k0", "k0")))
           .hasFieldOrPropertyWithValue("cause", RejectCause.NODE_STOPPED);
     }

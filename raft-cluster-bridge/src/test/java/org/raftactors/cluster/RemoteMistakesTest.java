@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -94,7 +93,7 @@ class RemoteMistakesTest {
       test.accept(system);
       assertThat(CoordinatedShutdown.get(system).getShutdownReason()).isEmpty();
     } finally {
-      ActorTestKit.shutdown(system, LONG);
+      Endings.end(system, LONG);
     }
   }
 
@@ -115,7 +114,7 @@ class RemoteMistakesTest {
         assertThatThrownBy(() -> done(remote.partitions(Duration.ofMillis(50))))
             .hasMessageContaining("no node in raft-actors.remote.nodes has sent");
       } finally {
-        ActorTestKit.shutdown(old, LONG);
+        Endings.end(old, LONG);
       }
     }
   }
