@@ -91,4 +91,17 @@ public interface ApplyContext {
   default int placeInEntry() {
     return 0;
   }
+
+  /**
+   * Tells the replica what this command has written, so that replicas which compute different
+   * states are noticed. The replica adds the hash to a running digest, and compares that digest
+   * with the other replicas. The alarm names the first entry at which the digests differ.
+   *
+   * <p>A state machine that uses this method calls it once for every command, also for a command
+   * that writes nothing. The hash must depend only on what the command has written. It must not
+   * depend on the node, or on how the commands fall into batches.
+   *
+   * @param hash a 64-bit hash of the command's changes
+   */
+  default void wrote(long hash) {}
 }

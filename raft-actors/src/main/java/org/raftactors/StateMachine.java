@@ -13,7 +13,8 @@ import java.io.IOException;
  * a slow query holds up the commands behind it. A method that throws, other than {@link #query},
  * {@link #snapshot} and {@link #close}, stops the replica: it answers nothing more, keeps its
  * files, and is not started again by itself. So a command that cannot be obeyed is answered with a
- * result that says so, on every replica.
+ * result that says so, on every replica. The one exception that refuses a command and lets the
+ * replica go on is {@link KeyNotOwnedException}.
  *
  * <p>Nothing interrupts a call that hangs. The replica then goes no further, and if it is started
  * again, its next instance is made only when the call has returned.
@@ -98,6 +99,32 @@ public interface StateMachine<C, Q, R> {
    * @param index the log index of the batch's last entry
    */
   default void endBatch(long index) {}
+
+  /**
+   * Ends a batch, and hands over the digest of all that is applied. The replica calls this method,
+   * which by default calls {@link #endBatch(long)}. A state machine with storage of its own stores
+   * the digest in the same atomic write as the index, and returns it from {@link #durableDigest()}.
+   * Otherwise its replica compares no digests after a restart. A wrapper passes both methods on.
+   *
+   * @param index the log index of the batch's last entry
+   * @param digest opaque bytes, which the state machine may keep. They are a few dozen bytes, and
+   *     up to 1 KiB after commands were refused with a {@link KeyNotOwnedException}. They are empty
+   *     for a state machine without storage of its own
+   */
+  default void endBatch(long index, byte[] digest) {
+    endBatch(index);
+  }
+
+  /**
+   * For a state machine with durable storage of its own: the digest that {@link #endBatch(long,
+   * byte[])} was given together with {@link #durableIndex()}. Asked when the replica starts.
+   *
+   * @return the same bytes. They are empty if no batch has ended since the state was created or
+   *     restored, because the replica then finds the digest in the snapshot
+   */
+  default byte[] durableDigest() {
+    return new byte[0];
+  }
 
   /**
    * For a state machine with durable storage of its own: how far it has got. Entries up to there
