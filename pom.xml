@@ -20,6 +20,7 @@
     <module>raft-actors</module>
     <module>raft-persistence-rocksdb</module>
     <module>raft-cluster-bridge</module>
+    <module>raft-cluster-bridge/state</module>
     <module>raft-cluster-bridge/testkit</module>
     <module>raft-cluster-bridge/admin</module>
     <module>raft-cluster-bridge/metrics</module>
@@ -117,6 +118,11 @@
       <dependency>
         <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-state</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -460,6 +466,7 @@
               <sourceFileInclude>org/raftactors/persistence/rocksdb/query/javadsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/query/scaladsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/snapshot/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/state/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/fuzz/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/linearizability/*.java</sourceFileInclude>

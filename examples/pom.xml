@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-state</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-testkit</artifactId>
       <scope>test</scope>
     </dependency>

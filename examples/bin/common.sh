@@ -43,7 +43,7 @@ is_built() {
 # True if a jar is missing, or a source is younger than what was built from it, by Maven or by build below.
 is_stale() {
   local module jar younger
-  for module in raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/metrics examples examples/tools; do
+  for module in raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/metrics raft-cluster-bridge/state examples examples/tools; do
     jar="$(jar_of "$module")"
     [ -n "$jar" ] || return 0
     younger=(-newer "$jar")

@@ -1,0 +1,45 @@
+package org.raftactors.state;
+
+import org.raftactors.ApplyContext;
+
+/**
+ * A deterministic state machine whose whole state is in rows on disk. A row is a named value that
+ * belongs to one key. The library takes the snapshots, restores them, and splits and merges the
+ * partition.
+ *
+ * <p>One instance serves all replicas of a node, from several threads at once. It must therefore
+ * keep nothing in its fields that changes. The same commands in the same order must write the same
+ * rows and give the same results on every replica, so take the time and random numbers from the
+ * {@link ApplyContext}.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+public interface DiskMachine<C, Q, R> {
+
+  /**
+   * Applies a committed command. The command sees what all earlier commands have written, and its
+   * own writes. After a crash, it is applied again to the rows as they were before it.
+   *
+   * <p>An exception stops the replica, so answer a command that cannot be obeyed with a result that
+   * says so. Let the exceptions of {@link DiskState} and {@link Rows} pass, since the library
+   * handles them.
+   *
+   * @param context the position and time of the command in the log
+   * @param command the decoded command
+   * @param state the rows of the partition; valid during this call only
+   * @return the result for the proposer
+   */
+  R apply(ApplyContext context, C command, DiskState state);
+
+  /**
+   * Answers a query. If this throws, the read is rejected, and the replica goes on.
+   *
+   * @param query the decoded query
+   * @param state the rows of the partition, which a query can only read; valid during this call
+   *     only
+   * @return the answer
+   */
+  R query(Q query, DiskState state);
+}

@@ -1,0 +1,40 @@
+package org.raftactors.state;
+
+import java.nio.charset.StandardCharsets;
+import org.raftactors.Codec;
+
+/** A row that a scan has found. It is a copy, which later writes do not change. */
+public interface Row {
+
+  /**
+   * Gives the row's name as bytes.
+   *
+   * @return a new array
+   */
+  byte[] nameBytes();
+
+  /**
+   * Gives the name of a row that was written with a text as its name.
+   *
+   * @return the name, decoded from UTF-8
+   */
+  default String name() {
+    return new String(nameBytes(), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Decodes the row's value.
+   *
+   * @param codec the codec that the row was written with
+   * @param <T> the type of the value
+   * @return the value
+   */
+  <T> T value(Codec<T> codec);
+
+  /**
+   * Tells the size of the encoded value, for example to bound the size of a page.
+   *
+   * @return the number of bytes
+   */
+  int valueSize();
+}

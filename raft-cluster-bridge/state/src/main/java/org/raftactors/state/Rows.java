@@ -1,0 +1,115 @@
+package org.raftactors.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.raftactors.Codec;
+
+/**
+ * The rows of one key. A row is a value with a name. Rows are ordered by the unsigned bytes of
+ * their names, and a name that is given as text stands for its bytes in UTF-8. All rows of a key
+ * stay in one partition.
+ *
+ * <p>This object is valid as long as the {@link DiskState} that it came from. In a query, the
+ * methods that write throw an {@link IllegalStateException}.
+ */
+public interface Rows {
+
+  /**
+   * Reads a row.
+   *
+   * @param name the row's name
+   * @param codec decodes the value
+   * @param <T> the type of the value
+   * @return the value, or empty if there is no such row
+   */
+  <T> Optional<T> get(byte[] name, Codec<T> codec);
+
+  /**
+   * Reads a row whose name is a text.
+   *
+   * @param name the row's name
+   * @param codec decodes the value
+   * @param <T> the type of the value
+   * @return the value, or empty if there is no such row
+   */
+  default <T> Optional<T> get(String name, Codec<T> codec) {
+    return get(RowRange.bytesOf(name), codec);
+  }
+
+  /**
+   * Writes a row, and replaces an earlier value.
+   *
+   * @param name the row's name
+   * @param codec encodes the value, and must give the same bytes on every replica
+   * @param value the value
+   * @param <T> the type of the value
+   */
+  <T> void put(byte[] name, Codec<T> codec, T value);
+
+  /**
+   * Writes a row whose name is a text, and replaces an earlier value.
+   *
+   * @param name the row's name
+   * @param codec encodes the value, and must give the same bytes on every replica
+   * @param value the value
+   * @param <T> the type of the value
+   */
+  default <T> void put(String name, Codec<T> codec, T value) {
+    put(RowRange.bytesOf(name), codec, value);
+  }
+
+  /**
+   * Deletes a row, if it exists.
+   *
+   * @param name the row's name
+   */
+  void delete(byte[] name);
+
+  /**
+   * Deletes a row whose name is a text, if it exists.
+   *
+   * @param name the row's name
+   */
+  default void delete(String name) {
+    delete(RowRange.bytesOf(name));
+  }
+
+  /**
+   * Deletes all rows of a range. The time of the call does not grow with their number.
+   *
+   * @param range the names of the rows
+   */
+  void deleteRange(RowRange range);
+
+  /**
+   * Visits the rows of a range in its direction, until the visitor returns false. The visitor may
+   * write rows. The scan then continues after the visited row, and sees those writes.
+   *
+   * @param range the names of the rows, and the direction
+   * @param visitor gets each row, and returns true to get the next row
+   */
+  void scan(RowRange range, Predicate<Row> visitor);
+
+  /**
+   * Lists the first rows of a range in its direction.
+   *
+   * @param range the names of the rows, and the direction
+   * @param limit the greatest number of rows, at least 1
+   * @return the rows; fewer than the limit only if the range has no more
+   */
+  default List<Row> scan(RowRange range, int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit = " + limit + ": must be at least 1");
+    }
+    List<Row> rows = new ArrayList<>();
+    scan(
+        range,
+        row -> {
+          rows.add(row);
+          return rows.size() < limit;
+        });
+    return rows;
+  }
+}
