@@ -24,6 +24,7 @@
     <module>raft-cluster-bridge/testkit</module>
     <module>raft-cluster-bridge/admin</module>
     <module>raft-cluster-bridge/metrics</module>
+    <module>raft-cluster-bridge/persistence</module>
     <module>examples</module>
     <module>examples/tools</module>
   </modules>
@@ -128,6 +129,11 @@
       <dependency>
         <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-persistence</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

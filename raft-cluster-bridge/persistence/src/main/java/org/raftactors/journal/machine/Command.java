@@ -1,0 +1,138 @@
+package org.raftactors.journal.machine;
+
+import java.util.List;
+import java.util.UUID;
+import org.apache.pekko.util.ByteString;
+import org.raftactors.Codec;
+
+/**
+ * A command of the journal. Every command is safe to retry, and a late copy changes nothing that
+ * was written after the first copy. A write id is a random number that tells a retry from the
+ * command of another writer.
+ */
+public sealed interface Command {
+
+  /** The format of commands in the log. */
+  Codec<Command> CODEC = In.codec("a command of the journal", Command::writeTo, Command::read);
+
+  /** Gives the slice whose key the command is proposed with. */
+  int slice();
+
+  /** Writes the number of the command's kind, and its fields. */
+  void writeTo(Out out);
+
+  private static Command read(In in) {
+    return switch (in.count()) {
+      case 1 -> new Append(in.text(), in.id(), in.number(), in.number(), in.list(Change::read));
+      case 2 -> new DeleteEvents(in.text(), in.number());
+      case 3 -> new SavePart(in.text(), in.id(), in.count(), in.bytes());
+      case 4 -> new PublishSnapshot(in.text(), Snapshot.read(in), in.bytes());
+      case 5 -> new DeleteSnapshots(in.text(), in.list(Snapshot::read));
+      case 6 ->
+          new PutState(in.text(), in.id(), in.number(), in.number(), in.flag(), Change.read(in));
+      case 7 -> new Advance(in.upTo(Slices.COUNT - 1), in.number());
+      default -> throw new IllegalArgumentException("its kind is unknown to this release");
+    };
+  }
+
+  /** A command for one entity. */
+  sealed interface OfEntity extends Command {
+
+    /** Gives the entity's persistence id. */
+    String id();
+
+    @Override
+    default int slice() {
+      return Slices.of(id());
+    }
+  }
+
+  /**
+   * Stores consecutive events from the number {@code first} on, if the entity's highest number is
+   * {@code after}. Only an import leaves a gap between the two numbers, or has no events. The
+   * answer is {@code Done} or {@code Fenced}.
+   */
+  record Append(String id, UUID writeId, long after, long first, List<Change> events)
+      implements OfEntity {
+
+    /** Refuses numbers that do not rise. */
+    public Append {
+      In.check(after >= 0 && first > after && first + events.size() > 0, "the numbers must rise");
+    }
+
+    long last() {
+      return first + events.size() - 1;
+    }
+
+    @Override
+    public void writeTo(Out out) {
+      out.number(1).text(id).id(writeId).number(after).number(first).list(events, Change::write);
+    }
+  }
+
+  /**
+   * Deletes events up to a number that the sender has read before. The answer is {@code Done}, or
+   * {@code More} if the command must be sent again for the remaining events.
+   */
+  record DeleteEvents(String id, long to) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      out.number(2).text(id).number(to);
+    }
+  }
+
+  /** Stores a part of a snapshot other than the last. Parts are counted from zero. */
+  record SavePart(String id, UUID writeId, int part, ByteString bytes) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      out.number(3).text(id).id(writeId).number(part).bytes(bytes);
+    }
+  }
+
+  /**
+   * Stores the last part of a snapshot and makes the snapshot visible. It replaces a snapshot with
+   * the same sequence number. The answer is {@code Done}, or {@code Missing} if a part is missing.
+   */
+  record PublishSnapshot(String id, Snapshot snapshot, ByteString lastPart) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      Snapshot.write(out.number(4).text(id), snapshot).bytes(lastPart);
+    }
+  }
+
+  /** Deletes snapshots that the sender has listed before, unless they have been replaced. */
+  record DeleteSnapshots(String id, List<Snapshot> snapshots) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      out.number(5).text(id).list(snapshots, Snapshot::write);
+    }
+  }
+
+  /**
+   * Writes or deletes a durable state, if its stored revision is {@code after}. Only an import
+   * skips revisions. A deletion keeps the earlier tags. The answer is {@code Done} or {@code
+   * Fenced}.
+   */
+  record PutState(String id, UUID writeId, long after, long revision, boolean deletes, Change state)
+      implements OfEntity {
+
+    /** Refuses revisions that do not rise. */
+    public PutState {
+      In.check(after >= 0 && revision > after, "the revisions must rise");
+    }
+
+    @Override
+    public void writeTo(Out out) {
+      out.number(6).text(id).id(writeId).number(after).number(revision).flag(deletes);
+      Change.write(out, state);
+    }
+  }
+
+  /** Raises the clock of the slice's partition, so that queries can pass a quiet partition. */
+  record Advance(int slice, long stamp) implements Command {
+    @Override
+    public void writeTo(Out out) {
+      out.number(7).number(slice).number(stamp);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package org.raftactors.journal.machine;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.pekko.util.ByteString;
+import org.raftactors.Codec;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Rows;
+
+/** Keeps the indexes of each slice, and merges those of several slices into a page. */
+final class IndexRows {
+
+  private static final int MOST_IN_A_PAGE = 10_000;
+  private static final Codec<Long> STAMP =
+      In.codec("the newest stamp of a slice", (stamp, out) -> out.number(stamp), In::number);
+  private static final Change NOTHING = new Change(0, List.of(), ByteString.emptyByteString());
+
+  private record Pointer(String id, long number, long stamp) {
+    static final Codec<Pointer> CODEC =
+        In.codec(
+            "a row of an index",
+            (pointer, out) -> out.text(pointer.id).number(pointer.number).number(pointer.stamp),
+            in -> new Pointer(in.text(), in.number(), in.number()));
+  }
+
+  private IndexRows() {}
+
+  static void add(Rows rows, Index index, String name, String id, long number, long stamp) {
+    rows.put(Names.indexed(index, name, stamp), Pointer.CODEC, new Pointer(id, number, stamp));
+  }
+
+  static void add(Rows rows, Index byType, Index byTag, Stored stored) {
+    add(rows, byType, Slices.entityType(stored.id()), stored.id(), stored.number(), stored.stamp());
+    for (String tag : stored.change().tags()) {
+      add(rows, byTag, tag, stored.id(), stored.number(), stored.stamp());
+    }
+  }
+
+  static void remove(Rows rows, Index byType, Index byTag, Stored stored) {
+    rows.delete(Names.indexed(byType, Slices.entityType(stored.id()), stored.stamp()));
+    for (String tag : stored.change().tags()) {
+      rows.delete(Names.indexed(byTag, tag, stored.stamp()));
+    }
+  }
+
+  static void changed(Rows rows, long stamp) {
+    rows.put(Names.NEWEST_STAMP, STAMP, stamp);
+  }
+
+  static Answer poll(Query.Poll poll, DiskState state) {
+    long clock = Stamps.clock(state);
+    BitSet changed = new BitSet();
+    if (clock > poll.afterStamp()) {
+      poll.slices().stream()
+          .filter(s -> rows(state, s).get(Names.NEWEST_STAMP, STAMP).orElse(0L) > poll.afterStamp())
+          .forEach(changed::set);
+    }
+    return new Answer.Clock(clock, changed);
+  }
+
+  static Answer page(Query.ReadPage query, DiskState state) {
+    int limit = Math.min(query.limit(), MOST_IN_A_PAGE);
+    NavigableMap<Long, Pointer> lowest = new TreeMap<>();
+    query.slices().stream().forEach(slice -> keepLowest(query, state, slice, limit, lowest));
+    Portion page = new Portion(limit);
+    for (var entry : lowest.entrySet()) {
+      Rows rows = rows(state, Stamps.sliceOf(entry.getKey()));
+      if (!page.add(follow(query.index(), entry.getValue(), rows))) {
+        return new Answer.Page(page.changes(), entry.getKey(), true);
+      }
+    }
+    return new Answer.Page(page.changes(), Stamps.lastOffset(Stamps.clock(state)), false);
+  }
+
+  // Once the page has enough candidates, a slice is read only as far as it can displace any of
+  // them.
+  private static void keepLowest(
+      Query.ReadPage query,
+      DiskState state,
+      int slice,
+      int limit,
+      NavigableMap<Long, Pointer> lowest) {
+    long after = query.afterOffset();
+    long from = Stamps.stampOf(after) + (slice > Stamps.sliceOf(after) ? 0 : 1);
+    rows(state, slice)
+        .scan(
+            Names.indexed(query.index(), query.name(), from, Long.MAX_VALUE),
+            row -> {
+              Pointer pointer = row.value(Pointer.CODEC);
+              lowest.put(Stamps.offset(pointer.stamp, slice), pointer);
+              return lowest.size() <= limit || !lowest.pollLastEntry().getValue().equals(pointer);
+            });
+  }
+
+  private static Stored follow(Index index, Pointer pointer, Rows rows) {
+    return switch (index) {
+      case EVENTS_BY_TAG, EVENTS_BY_TYPE ->
+          EventRows.get(pointer.id, pointer.number, rows).orElseThrow();
+      case STATES_BY_TAG, STATES_BY_TYPE -> StateRows.get(pointer.id, rows).orElseThrow();
+      case EVENT_IDS, STATE_IDS ->
+          new Stored(pointer.id, 0, pointer.stamp, new UUID(0, 0), false, NOTHING);
+    };
+  }
+
+  private static Rows rows(DiskState state, int slice) {
+    return state.of(Slices.key(slice));
+  }
+}

@@ -1,0 +1,62 @@
+package org.raftactors.journal.machine;
+
+import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Rows;
+
+/** Keeps the events, snapshots and durable states of all entities, with a key for each slice. */
+public final class JournalMachine implements DiskMachine<Command, Query, Answer> {
+
+  /** The codecs, which also name the key of each request. */
+  public static final Codecs<Command, Query, Answer> CODECS =
+      new Codecs<>(Command.CODEC, Query.CODEC, Answer.CODEC)
+          .withKeys(command -> Slices.key(command.slice()), query -> Slices.key(query.slice()));
+
+  /** An answer takes no further change once it has this many bytes. */
+  static final int PAGE_BYTES = 1 << 20;
+
+  @Override
+  public Answer apply(ApplyContext context, Command command, DiskState state) {
+    Rows rows = state.of(Slices.key(command.slice()));
+    if (command instanceof Command.Append append) {
+      return EventRows.append(append, rows, new Stamper(context, state, rows));
+    } else if (command instanceof Command.DeleteEvents deletion) {
+      return EventRows.delete(deletion, rows);
+    } else if (command instanceof Command.SavePart part) {
+      return SnapshotRows.save(part, rows);
+    } else if (command instanceof Command.PublishSnapshot publication) {
+      return SnapshotRows.publish(publication, rows);
+    } else if (command instanceof Command.DeleteSnapshots deletion) {
+      return SnapshotRows.delete(deletion, rows);
+    } else if (command instanceof Command.PutState put) {
+      return StateRows.put(put, rows, new Stamper(context, state, rows));
+    }
+    state.raiseClock(((Command.Advance) command).stamp());
+    return Answer.Plain.DONE;
+  }
+
+  @Override
+  public Answer query(Query query, DiskState state) {
+    if (query instanceof Query.OfSlices ofSlices) {
+      if (!ofSlices.slices().stream().allMatch(slice -> state.owns(Slices.key(slice)))) {
+        return Answer.Plain.MOVED;
+      }
+      return query instanceof Query.Poll poll
+          ? IndexRows.poll(poll, state)
+          : IndexRows.page((Query.ReadPage) query, state);
+    }
+    Rows rows = state.of(Slices.key(query.slice()));
+    if (query instanceof Query.Replay replay) {
+      return EventRows.replay(replay, rows);
+    } else if (query instanceof Query.FindSnapshots find) {
+      return SnapshotRows.find(find, rows);
+    } else if (query instanceof Query.LoadPart load) {
+      return SnapshotRows.load(load, rows);
+    }
+    return StateRows.get(((Query.GetState) query).id(), rows)
+        .<Answer>map(Answer.State::new)
+        .orElse(Answer.Plain.MISSING);
+  }
+}

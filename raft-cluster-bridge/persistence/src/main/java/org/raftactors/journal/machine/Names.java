@@ -1,0 +1,75 @@
+package org.raftactors.journal.machine;
+
+import java.util.UUID;
+import org.raftactors.state.RowRange;
+
+/**
+ * The names of a slice's rows. A name is a letter for its kind, a text with its length, and numbers
+ * that sort by their bytes. {@link Index} has the letters of the indexes.
+ */
+final class Names {
+
+  /** The row with the stamp of the slice's newest change. */
+  static final String NEWEST_STAMP = "c";
+
+  private Names() {}
+
+  static byte[] head(String id) {
+    return begin('h', id).toArray();
+  }
+
+  static byte[] event(String id, long sequenceNr) {
+    return begin('e', id).fixed(sequenceNr).toArray();
+  }
+
+  static RowRange events(String id, long from, long to) {
+    return numbered('e', id, from, to);
+  }
+
+  static byte[] snapshot(String id, long sequenceNr) {
+    return begin('s', id).fixed(sequenceNr).toArray();
+  }
+
+  static RowRange snapshots(String id, long from, long to) {
+    return numbered('s', id, from, to).descending();
+  }
+
+  static byte[] part(String id, UUID writeId, int part) {
+    return begin('p', id).id(writeId).fixed(part).toArray();
+  }
+
+  static RowRange parts(String id, UUID writeId) {
+    return RowRange.withPrefix(begin('p', id).id(writeId).toArray());
+  }
+
+  static byte[] unfinishedSave(String id, UUID writeId) {
+    return begin('u', id).id(writeId).toArray();
+  }
+
+  static RowRange unfinishedSaves(String id) {
+    return RowRange.withPrefix(begin('u', id).toArray());
+  }
+
+  static byte[] state(String id) {
+    return begin('d', id).toArray();
+  }
+
+  static byte[] indexed(Index index, String name, long stamp) {
+    return begin(index.code, name).fixed(stamp).toArray();
+  }
+
+  static RowRange indexed(Index index, String name, long fromStamp, long toStamp) {
+    return numbered(index.code, name, fromStamp, toStamp);
+  }
+
+  // The bound after Long.MAX_VALUE overflows to bytes that still sort after every number.
+  private static RowRange numbered(char kind, String text, long from, long to) {
+    return RowRange.all()
+        .from(begin(kind, text).fixed(Math.max(0, from)).toArray())
+        .before(begin(kind, text).fixed(Math.max(-1, to) + 1).toArray());
+  }
+
+  private static Out begin(char kind, String text) {
+    return new Out().number(kind).text(text);
+  }
+}

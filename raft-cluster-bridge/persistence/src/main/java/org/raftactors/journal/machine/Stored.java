@@ -1,0 +1,41 @@
+package org.raftactors.journal.machine;
+
+import java.util.UUID;
+import org.raftactors.Codec;
+
+/**
+ * A stored event or durable state. In an index of ids, only the id and the stamp have a meaning.
+ *
+ * @param id the persistence id
+ * @param number the sequence number or the revision
+ * @param stamp its place among the changes of its slice
+ * @param writeId names the command that stored it
+ * @param deleted true for the deletion of a durable state
+ * @param change its time, tags and bytes
+ */
+public record Stored(
+    String id, long number, long stamp, UUID writeId, boolean deleted, Change change) {
+
+  static final Codec<Stored> CODEC =
+      In.codec("a row of the journal", (stored, out) -> write(out, stored), Stored::read);
+
+  /** Gives its offset in queries by tag and by slices. */
+  public long offset() {
+    return Stamps.offset(stamp, Slices.of(id));
+  }
+
+  /** Estimates its bytes in an answer. */
+  int size() {
+    int tags = change.tags().stream().mapToInt(tag -> 3 * tag.length() + 2).sum();
+    return 64 + 3 * id.length() + tags + change.body().size();
+  }
+
+  static Out write(Out out, Stored stored) {
+    out.text(stored.id).number(stored.number).number(stored.stamp).id(stored.writeId);
+    return Change.write(out.flag(stored.deleted), stored.change);
+  }
+
+  static Stored read(In in) {
+    return new Stored(in.text(), in.number(), in.number(), in.id(), in.flag(), Change.read(in));
+  }
+}
