@@ -46,6 +46,16 @@ public interface ReplicaLookup {
   }
 
   /**
+   * Gives the key space for {@link ReplicaContext#keySpace()}. It is the same for all replicas, and
+   * never changes.
+   *
+   * @return by default that of {@link #initialRange()}, or else a key space of one partition
+   */
+  default KeySpace keySpace() {
+    return initialRange().map(KeyRange::space).orElseGet(() -> new KeySpace(1));
+  }
+
+  /**
    * Tells whether the replica stands in the very first election of its partition without waiting
    * for a timeout. Asked at each start, and without effect once the replica has seen an election.
    *

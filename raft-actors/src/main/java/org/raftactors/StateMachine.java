@@ -16,6 +16,9 @@ import java.io.IOException;
  * result that says so, on every replica. The one exception that refuses a command and lets the
  * replica go on is {@link KeyNotOwnedException}.
  *
+ * <p>A {@link StorageFailure} does not stop the replica for good. The replica starts again with a
+ * new instance instead.
+ *
  * <p>Nothing interrupts a call that hangs. The replica then goes no further, and if it is started
  * again, its next instance is made only when the call has returned.
  *
@@ -99,6 +102,45 @@ public interface StateMachine<C, Q, R> {
    * @param index the log index of the batch's last entry
    */
   default void endBatch(long index) {}
+
+  /**
+   * Tells whether the storage of this state machine is only a cache of the newest snapshot and the
+   * log after it. Such storage may lose its newest batches in a crash, if it loses their index with
+   * them. The factory must implement {@link StateMachineFactory#discard(ReplicaContext)}.
+   *
+   * <p>The replica discards a rebuildable state and restores a snapshot if the state is ahead of
+   * the log, or has applied a split that no snapshot includes. A split does not wait until the new
+   * partition's snapshot is written, and the periodic snapshot obeys {@code snapshot-growth}. The
+   * bytes that {@link #endBatch(long, byte[])} hands over also tell how much was applied since the
+   * last snapshot, so the state machine need not count that.
+   *
+   * @return false by default; the same for all instances. True counts only with {@link
+   *     #hasOwnStorage()}
+   */
+  default boolean isRebuildable() {
+    return false;
+  }
+
+  /**
+   * Estimates the disk space that storage of its own takes, which placement counts in addition to
+   * the snapshots and the log. Asked at a start and from time to time after a batch, so it should
+   * take well below a millisecond.
+   *
+   * @return bytes, 0 by default
+   */
+  default long storedBytes() {
+    return 0;
+  }
+
+  /**
+   * Learns which keys the partition owns, as {@link ApplyContext#owns} tells them to commands.
+   * Called before this instance gets its first command or query, which is after {@link #restore},
+   * and again after each split and merge, before the batch ends. An instance that is only written
+   * as a snapshot or merged into another is not told.
+   *
+   * @param range the whole key space for a partition that owns every key
+   */
+  default void onKeyRange(KeyRange range) {}
 
   /**
    * Ends a batch, and hands over the digest of all that is applied. The replica calls this method,
@@ -186,7 +228,9 @@ public interface StateMachine<C, Q, R> {
    * <p>With storage of its own, the removal must become durable together with the index, not before
    * {@link #endBatch}. The result is temporary then, and must not touch the storage of the new
    * partition, which restores the snapshot. It is closed before this instance is called again, so
-   * it may read the storage of this one.
+   * it may read the storage of this one. A {@linkplain #isRebuildable() rebuildable} instance goes
+   * on at once instead, while another thread takes the result's view, writes it and closes the
+   * result.
    *
    * @param moving the keys to give away
    * @return another instance with these keys only
@@ -205,6 +249,19 @@ public interface StateMachine<C, Q, R> {
    */
   default void merge(StateMachine<C, Q, R> other) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement merge");
+  }
+
+  /**
+   * Takes over the keys of another partition, for a state machine that needs to know their range.
+   * The library calls this method, whose default calls {@link #merge(StateMachine)}. The rules of
+   * that method apply, and it is enough to override one of the two.
+   *
+   * @param other has restored a snapshot of that partition; closed after the call, and before the
+   *     batch ends
+   * @param range the keys of that partition
+   */
+  default void merge(StateMachine<C, Q, R> other, KeyRange range) {
+    merge(other);
   }
 
   /**

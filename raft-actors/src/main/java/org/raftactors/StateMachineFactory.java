@@ -7,7 +7,10 @@ import java.util.Optional;
  * its leader, or finds a snapshot damaged while it restores it: then the instance before is
  * {@linkplain StateMachine#close closed}, and nothing uses it any more. For one replica, on one
  * thread at a time, which may be one that blocks. A merge makes one more, see {@link
- * #createTemporary}.
+ * #createTemporary(PartitionId)}.
+ *
+ * <p>The library calls the methods that take a {@link ReplicaContext}, whose defaults call those
+ * that take only the partition. A factory that wraps another must pass on both kinds.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -27,6 +30,18 @@ public interface StateMachineFactory<C, Q, R> {
   StateMachine<C, Q, R> create(PartitionId partition);
 
   /**
+   * Makes a state machine, for a factory that needs to know the replica. If this throws a {@link
+   * StorageFailure} at a start, it is called again after a back-off, and the replica votes
+   * meanwhile. Inspection passes a context that {@link ReplicaContext#of} has made.
+   *
+   * @param replica the replica that the state machine belongs to
+   * @return by default what {@link #create(PartitionId)} returns, whose rules apply
+   */
+  default StateMachine<C, Q, R> create(ReplicaContext replica) {
+    return create(replica.spec().partition());
+  }
+
+  /**
    * Deletes what a state machine has kept in storage of its own, if there is any. A node calls it
    * when its replica of the partition has ended by a move, merge or removal, unless a successor of
    * that replica is on the node. It is also called before a replica that joins its partition
@@ -41,15 +56,41 @@ public interface StateMachineFactory<C, Q, R> {
   default void discard(PartitionId partition) {}
 
   /**
+   * Deletes storage as {@link #discard(PartitionId)} does, which the default calls. It must delete
+   * the storage of this replica, and what earlier replicas of the partition have left on this node,
+   * because there is no call for a replica whose successor is on the node.
+   *
+   * <p>It is also called at a start that cannot use a {@linkplain StateMachine#isRebuildable()
+   * rebuildable} state. The next instance must then have the durable index 0.
+   *
+   * @param replica the replica that has ended, or is starting
+   */
+  default void discard(ReplicaContext replica) {
+    discard(replica.spec().partition());
+  }
+
+  /**
    * Makes an empty state machine that restores the snapshot of a partition, is passed to {@link
    * StateMachine#merge} of another one, and is closed. It must not touch the storage of either:
    * both may be running on this node.
    *
    * @param source partition that is merged into another
-   * @return by default empty: then {@link #create} makes it, and partitions whose state machines
-   *     have storage of their own are not merged
+   * @return by default empty: then {@link #create(PartitionId)} makes it, and partitions whose
+   *     state machines have storage of their own are not merged
    */
   default Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
     return Optional.empty();
+  }
+
+  /**
+   * Makes a temporary state machine, for a factory that needs to know the replica.
+   *
+   * @param survivor the replica that will absorb the source
+   * @param source partition that is merged into the survivor
+   * @return by default what {@link #createTemporary(PartitionId)} returns, whose rules apply
+   */
+  default Optional<StateMachine<C, Q, R>> createTemporary(
+      ReplicaContext survivor, PartitionId source) {
+    return createTemporary(source);
   }
 }

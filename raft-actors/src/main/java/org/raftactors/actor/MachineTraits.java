@@ -9,22 +9,27 @@ import org.raftactors.StateMachine;
  * @param takesBatches see {@link StateMachine#supportsAtomicBatches()}
  * @param divisible see {@link StateMachine#isDivisible()}
  * @param ownStorage see {@link StateMachine#hasOwnStorage()}
+ * @param rebuildable see {@link StateMachine#isRebuildable()}
  */
-record MachineTraits(boolean takesBatches, boolean divisible, boolean ownStorage) {
+record MachineTraits(
+    boolean takesBatches, boolean divisible, boolean ownStorage, boolean rebuildable) {
 
   static MachineTraits of(StateMachine<?, ?, ?> machine) {
     return new MachineTraits(
         machine.supportsAtomicBatches(),
         machine.isDivisible()
             && overrides(machine, "split", KeyRange.class)
-            && overrides(machine, "merge", StateMachine.class),
-        machine.hasOwnStorage());
+            && (overrides(machine, "merge", StateMachine.class)
+                || overrides(machine, "merge", StateMachine.class, KeyRange.class)),
+        machine.hasOwnStorage(),
+        machine.hasOwnStorage() && machine.isRebuildable());
   }
 
   /** The defaults throw, and would stop every replica at an entry that is committed. */
-  private static boolean overrides(StateMachine<?, ?, ?> machine, String name, Class<?> parameter) {
+  private static boolean overrides(
+      StateMachine<?, ?, ?> machine, String name, Class<?>... parameters) {
     try {
-      return machine.getClass().getMethod(name, parameter).getDeclaringClass()
+      return machine.getClass().getMethod(name, parameters).getDeclaringClass()
           != StateMachine.class;
     } catch (NoSuchMethodException e) {
       return true; // renamed by an obfuscator
