@@ -493,6 +493,7 @@
               <sourceFileInclude>org/raftactors/monitoring/NodeEvent.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/ReplicaSample.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/StateSize.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/StateStoreSample.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/security/package-info.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/security/RefusalReason.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/security/Security.java</sourceFileInclude>

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -62,6 +63,7 @@ public final class Monitor implements Extension {
   private final ProcessEnvironment process;
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
       (partition, replica) -> Optional.empty();
+  private volatile @Nullable Supplier<StateStoreSample> stateStore;
 
   Monitor(String node, ProcessEnvironment process) {
     this.process = process;
@@ -97,6 +99,21 @@ public final class Monitor implements Extension {
   public void nameNodes(String self, BiFunction<PartitionId, ReplicaId, Optional<String>> nodeOf) {
     node = self;
     nodes = nodeOf;
+  }
+
+  /**
+   * Makes the state store known to metrics, readiness and {@code explain}. The state store calls
+   * this itself.
+   *
+   * @param samples gives the latest sample on any thread, without I/O
+   */
+  public void watchStateStore(Supplier<StateStoreSample> samples) {
+    stateStore = samples;
+  }
+
+  /** {@return the latest sample of the state store, or empty if this actor system has none} */
+  public Optional<StateStoreSample> stateStore() {
+    return Optional.ofNullable(stateStore).map(Supplier::get);
   }
 
   /** {@return the last sample of each replica, by partition} */
