@@ -1,0 +1,238 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.state.storage.Database;
+
+/**
+ * What the replicas of a node share during one opening of the database: which replicas have
+ * records, which spaces are free, and which rows are detached. Replicas are named by their
+ * persistence ids. All methods are safe for many threads, and pass on the database's failures.
+ */
+@InternalApi
+public final class Catalog {
+
+  private final Database database;
+  private final LongSupplier nanoTime;
+  private final AtomicLong nextSpace;
+
+  /** Numbers the writes, so that a flush can be left out if an earlier flush included them. */
+  private final AtomicLong writes = new AtomicLong();
+
+  private final AtomicLong flushed = new AtomicLong();
+
+  // The monitor of this catalog guards the other fields.
+  private final RandomGenerator random;
+  private final NavigableSet<String> recorded;
+  private final Set<String> inUse = new HashSet<>();
+  private final NavigableSet<String> expected = new TreeSet<>();
+  private final Map<UUID, Detached> detached = new LinkedHashMap<>();
+  private boolean knowsCluster;
+
+  private Catalog(Database database, LongSupplier nanoTime, RandomGenerator random, Sweep sweep) {
+    this.database = database;
+    this.nanoTime = nanoTime;
+    this.random = random;
+    this.recorded = new TreeSet<>(sweep.replicas);
+    // The random step passes over the spaces that earlier openings have used and deleted.
+    this.nextSpace = new AtomicLong(sweep.highestSpace() + 1 + (random.nextLong() >>> 32));
+  }
+
+  /**
+   * Reads the records, and deletes the rows that no record names. The records of another cluster
+   * are deleted when the first state machine is made, because its replica tells the cluster's id.
+   *
+   * @param nanoTime a monotonic clock in nanoseconds
+   * @param random must give other numbers on each node and at each opening
+   */
+  public static Catalog open(Database database, LongSupplier nanoTime, RandomGenerator random) {
+    Sweep sweep = new Sweep(database);
+    Catalog catalog = new Catalog(database, nanoTime, random, sweep);
+    if (!sweep.unreadable.isEmpty() || !sweep.orphans.isEmpty()) {
+      catalog.write(
+          write -> {
+            sweep.unreadable.forEach(write::delete);
+            write.drop(sweep.orphans);
+          });
+    }
+    return catalog;
+  }
+
+  /** Deletes the detached rows that no partition has taken over in time. Call it each minute. */
+  public void tidy() {
+    long now = nanoTime.getAsLong();
+    List<Detached> overdue;
+    synchronized (this) {
+      overdue = detached.values().stream().filter(rows -> rows.isOverdue(now)).toList();
+      overdue.forEach(rows -> detached.remove(rows.id));
+    }
+    overdue.forEach(rows -> drop(rows.spaces));
+  }
+
+  /**
+   * Flushes the database if it was written to since the last flush. A flush that goes through this
+   * method spares the snapshots their own flushes.
+   */
+  public void flush() {
+    flush(lastWrite());
+  }
+
+  /** Flushes the database unless the write with this number is durable already. */
+  void flush(long write) {
+    if (flushed.get() < write) {
+      long included = lastWrite();
+      database.flush();
+      flushed.accumulateAndGet(included, Math::max);
+    }
+  }
+
+  /** Names the replicas that have a record or are expected to get one. Reads no storage. */
+  public synchronized Set<String> replicas() {
+    Set<String> all = new TreeSet<>(recorded);
+    all.addAll(expected);
+    return all;
+  }
+
+  /** Notes the {@link #replicas} of a damaged database that this database replaces. */
+  public synchronized void expect(Collection<String> replicas) {
+    replicas.stream().filter(replica -> !recorded.contains(replica)).forEach(expected::add);
+  }
+
+  /** Tells whether each {@linkplain #expect expected} replica has a record or was discarded. */
+  public synchronized boolean isComplete() {
+    return expected.isEmpty();
+  }
+
+  Database database() {
+    return database;
+  }
+
+  long now() {
+    return nanoTime.getAsLong();
+  }
+
+  /** Gives a space that has never had rows. */
+  long newSpace() {
+    return nextSpace.getAndIncrement();
+  }
+
+  long lastWrite() {
+    return writes.get();
+  }
+
+  /** Makes changes visible all at once, and gives the number of that write. */
+  long write(Consumer<Write> changes) {
+    try (Write write = new Write(database)) {
+      changes.accept(write);
+      write.commit();
+    }
+    return writes.incrementAndGet();
+  }
+
+  /** Deletes rows that no record names. */
+  void drop(Spaces spaces) {
+    write(write -> write.drop(spaces.extents()));
+  }
+
+  /**
+   * Reserves a replica's record for one state machine, until {@link #release}.
+   *
+   * @return null if the replica has no record with positions of this key space
+   */
+  synchronized @Nullable ReplicaRecord claim(ReplicaSpec spec, int keySpace) {
+    String replica = spec.persistenceId();
+    if (inUse.contains(replica)) {
+      throw new IllegalStateException(
+          "the rows of replica " + replica + " are in use: close its state machine first");
+    }
+    if (!knowsCluster) {
+      String cluster = spec.clusterId() + "|";
+      delete(recorded.stream().filter(other -> !other.startsWith(cluster)).toList());
+      expected.removeIf(other -> !other.startsWith(cluster));
+      knowsCluster = true;
+    }
+    ReplicaRecord record = recorded.contains(replica) ? read(replica) : null;
+    if (record != null && record.keySpace() != keySpace) {
+      delete(List.of(replica));
+      record = null;
+    }
+    inUse.add(replica);
+    return record;
+  }
+
+  /** Notes that a replica has written its first record. */
+  synchronized void recorded(String replica) {
+    recorded.add(replica);
+    expected.remove(replica);
+  }
+
+  synchronized void release(String replica) {
+    inUse.remove(replica);
+  }
+
+  /** Durably deletes the records and rows of a partition's replicas that have no state machine. */
+  void discard(ReplicaSpec spec) {
+    String partition = spec.clusterId() + "|" + spec.partition().value() + "|";
+    String end = partition + Character.MAX_VALUE;
+    List<String> ended;
+    synchronized (this) {
+      ended = new ArrayList<>(recorded.subSet(partition, end));
+      ended.removeIf(inUse::contains);
+      delete(ended);
+      expected.subSet(partition, end).clear();
+    }
+    if (!ended.isEmpty()) {
+      flush();
+    }
+  }
+
+  private void delete(List<String> replicas) {
+    for (String replica : replicas) {
+      ReplicaRecord record = read(replica);
+      write(
+          write -> {
+            write.delete(Layout.record(replica));
+            write.drop(record == null ? List.of() : record.spaces().extents());
+          });
+      recorded.remove(replica);
+    }
+  }
+
+  private @Nullable ReplicaRecord read(String replica) {
+    byte[] bytes = database.get(Layout.record(replica));
+    return bytes == null ? null : ReplicaRecord.decode(bytes);
+  }
+
+  synchronized UUID newSeedId() {
+    return new UUID(random.nextLong(), random.nextLong());
+  }
+
+  /**
+   * Offers rows to the child of a split. The parent's record must have been written without them.
+   * Otherwise a crash could leave two records that name the same rows.
+   */
+  synchronized void offer(Detached rows) {
+    detached.put(rows.id, rows);
+  }
+
+  /** Hands over the rows that a seed was written from, or gives null if they are not here. */
+  synchronized @Nullable Spaces takeOver(UUID seed) {
+    Detached rows = detached.remove(seed);
+    return rows == null ? null : rows.spaces;
+  }
+}

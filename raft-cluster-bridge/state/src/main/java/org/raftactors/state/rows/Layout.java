@@ -1,0 +1,102 @@
+package org.raftactors.state.rows;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The keys of the database's entries, which are called addresses here to tell them from the keys of
+ * the application. Numbers are big-endian.
+ *
+ * <pre>
+ * record: 0x01, persistence id
+ * row:    0x02, space (8 bytes), position (8), length of the key (4), key, name
+ * </pre>
+ */
+final class Layout {
+
+  /** The offset from which a row's address is the same on every replica. */
+  static final int PORTABLE = 17;
+
+  /** The offset of the key in a row's address. */
+  static final int KEY = PORTABLE + Integer.BYTES;
+
+  private static final byte RECORD = 1;
+  private static final byte ROW = 2;
+
+  private Layout() {}
+
+  static byte[] recordsStart() {
+    return new byte[] {RECORD};
+  }
+
+  /** Gives the lowest address of all rows, which is also the end of the records. */
+  static byte[] rowsStart() {
+    return new byte[] {ROW};
+  }
+
+  static byte[] rowsEnd() {
+    return new byte[] {ROW + 1};
+  }
+
+  static byte[] record(String replica) {
+    return join(recordsStart(), Text.encode(replica));
+  }
+
+  static String replicaOf(byte[] record) {
+    return Text.decode(record, 1, record.length);
+  }
+
+  /** Gives the lowest address of the rows at a position. */
+  static byte[] start(long space, long position) {
+    return ByteBuffer.allocate(PORTABLE).put(ROW).putLong(space).putLong(position).array();
+  }
+
+  /** Gives the lowest address after the rows at a position. */
+  static byte[] end(long space, long position) {
+    return start(position == -1 ? space + 1 : space, position + 1);
+  }
+
+  /** Gives the bytes that the addresses of all rows of a key begin with. */
+  static byte[] prefix(long space, long position, byte[] key) {
+    return ByteBuffer.allocate(KEY + key.length)
+        .put(ROW)
+        .putLong(space)
+        .putLong(position)
+        .putInt(key.length)
+        .put(key)
+        .array();
+  }
+
+  /** Gives the lowest address after all rows of the key that an address or a prefix belongs to. */
+  static byte[] afterKey(byte[] address) {
+    byte[] end = Arrays.copyOf(address, nameOffset(address));
+    end[end.length - 1]++; // never 0xff, see Text
+    return end;
+  }
+
+  static int nameOffset(byte[] address) {
+    return KEY + ByteBuffer.wrap(address).getInt(PORTABLE);
+  }
+
+  static String keyOf(byte[] address) {
+    return Text.decode(address, KEY, nameOffset(address));
+  }
+
+  static long spaceOf(byte[] address) {
+    return ByteBuffer.wrap(address).getLong(1);
+  }
+
+  static long positionOf(byte[] address) {
+    return ByteBuffer.wrap(address).getLong(1 + Long.BYTES);
+  }
+
+  static byte[] join(byte[] prefix, byte[] name) {
+    byte[] address = Arrays.copyOf(prefix, prefix.length + name.length);
+    System.arraycopy(name, 0, address, prefix.length, name.length);
+    return address;
+  }
+
+  static boolean isBefore(byte[] address, byte[] other) {
+    return Arrays.compareUnsigned(address, other) < 0;
+  }
+}

@@ -1,0 +1,19 @@
+package org.raftactors.state.rows;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.StorageFailure;
+
+/** The right to use one opening of the database, which is not closed before the lease is. */
+@InternalApi
+public interface Lease extends AutoCloseable {
+
+  /** Gives the catalog of this opening, the same for each call. */
+  Catalog catalog();
+
+  /** Reports that the database has thrown. It is called on any thread, and must not block. */
+  void failed(StorageFailure failure);
+
+  /** Gives the database back. It is called once, after all cursors, views and loads are closed. */
+  @Override
+  void close();
+}

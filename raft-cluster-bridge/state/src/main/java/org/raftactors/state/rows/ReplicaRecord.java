@@ -1,0 +1,70 @@
+package org.raftactors.state.rows;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells which rows belong to a replica, and up to which entry they are applied. It is written in
+ * the same batch as the rows.
+ *
+ * @param keySpace the number of partitions of the key space that gave the rows their positions
+ * @param index the last applied entry
+ * @param clock the partition's clock
+ * @param digest what the replica handed over with the index
+ * @param spaces the place of the rows
+ */
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
+record ReplicaRecord(int keySpace, long index, long clock, byte[] digest, Spaces spaces) {
+
+  static final byte[] NO_DIGEST = new byte[0];
+
+  private static final byte VERSION = 1;
+  private static final int FIXED_BYTES = 1 + 4 + 8 + 8 + 4 + 4;
+
+  byte[] encode() {
+    List<Extent> extents = spaces.extents();
+    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + digest.length + 16 * extents.size());
+    out.put(VERSION).putInt(keySpace).putLong(index).putLong(clock);
+    out.putInt(digest.length).put(digest).putInt(extents.size());
+    for (Extent extent : extents) {
+      out.putLong(extent.space()).putLong(extent.last());
+    }
+    return out.array();
+  }
+
+  /**
+   * Gives null for a record that this release cannot read. Its replica then restores a snapshot.
+   */
+  static @Nullable ReplicaRecord decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    try {
+      if (in.get() != VERSION) {
+        return null;
+      }
+      int keySpace = in.getInt();
+      long index = in.getLong();
+      long clock = in.getLong();
+      int digestBytes = in.getInt();
+      if (digestBytes < 0 || digestBytes > in.remaining()) {
+        return null;
+      }
+      byte[] digest = new byte[digestBytes];
+      in.get(digest);
+      List<Extent> extents = new ArrayList<>();
+      long first = 0;
+      for (int left = in.getInt(); left > 0; left--) {
+        Extent extent = new Extent(in.getLong(), first, in.getLong());
+        extents.add(extent);
+        first = extent.last() + 1;
+      }
+      return extents.isEmpty() || first != 0 || in.hasRemaining()
+          ? null
+          : new ReplicaRecord(keySpace, index, clock, digest, new Spaces(extents));
+    } catch (BufferUnderflowException e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.Reader;
+
+/**
+ * Finds what a crash has left in the database. It reads the records, and looks only into the gaps
+ * between their extents, so its time does not grow with the number of rows.
+ */
+final class Sweep {
+
+  /** The replicas that have a readable record. */
+  final List<String> replicas = new ArrayList<>();
+
+  /** The addresses of the records that this release cannot read. */
+  final List<byte[]> unreadable = new ArrayList<>();
+
+  /** The extents with rows that no readable record names. */
+  final List<Extent> orphans = new ArrayList<>();
+
+  private final Database database;
+  private long highestSpace;
+
+  Sweep(Database database) {
+    this.database = database;
+    byte[] from = Layout.rowsStart();
+    for (Extent named : readRecords()) {
+      search(from, named.start());
+      from = named.end();
+      highestSpace = Math.max(highestSpace, named.space());
+    }
+    search(from, Layout.rowsEnd());
+  }
+
+  long highestSpace() {
+    return highestSpace;
+  }
+
+  private List<Extent> readRecords() {
+    List<Extent> named = new ArrayList<>();
+    try (Reader.Cursor records =
+        database.cursor(Layout.recordsStart(), Layout.rowsStart(), false)) {
+      while (records.next()) {
+        ReplicaRecord record = ReplicaRecord.decode(records.value());
+        if (record == null) {
+          unreadable.add(records.key());
+        } else {
+          replicas.add(Layout.replicaOf(records.key()));
+          named.addAll(record.spaces().extents());
+        }
+      }
+    }
+    named.sort(Comparator.comparing(Extent::start, Arrays::compareUnsigned));
+    return named;
+  }
+
+  /** Notes one orphan for each space that has rows in a gap. */
+  private void search(byte[] start, byte[] end) {
+    byte[] from = start;
+    while (Layout.isBefore(from, end)) {
+      byte[] row;
+      try (Reader.Cursor rows = database.cursor(from, end, false)) {
+        if (!rows.next()) {
+          return;
+        }
+        row = rows.key();
+      }
+      long space = Layout.spaceOf(row);
+      long last = Layout.isBefore(end, Layout.end(space, -1)) ? Layout.positionOf(end) - 1 : -1;
+      Extent orphan = new Extent(space, Layout.positionOf(row), last);
+      orphans.add(orphan);
+      highestSpace = Math.max(highestSpace, space);
+      from = orphan.end();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.Reader;
+
+/** Collects one atomic write of the database, and chooses how its ranges are deleted. */
+final class Write implements AutoCloseable {
+
+  /**
+   * A range with at most this many rows is deleted row by row. Every read of RocksDB has to look at
+   * the range tombstones in memory, which are sorted anew after each addition. So a state machine
+   * that deletes a small range with each command would otherwise slow down the whole node.
+   */
+  static final int MOST_SINGLE_DELETIONS = 256;
+
+  private final Database database;
+  private final Database.Batch batch;
+  private final List<Extent> freed = new ArrayList<>(0);
+
+  Write(Database database) {
+    this.database = database;
+    this.batch = database.batch();
+  }
+
+  void put(byte[] address, byte[] value) {
+    batch.put(address, value);
+  }
+
+  void delete(byte[] address) {
+    batch.delete(address);
+  }
+
+  /**
+   * Deletes the rows that the database has in a range, which nobody else may write meanwhile.
+   *
+   * @return false if the range has no rows
+   */
+  boolean deleteRange(byte[] start, byte[] end) {
+    List<byte[]> found = new ArrayList<>();
+    try (Reader.Cursor rows = database.cursor(start, end, false)) {
+      while (found.size() <= MOST_SINGLE_DELETIONS && rows.next()) {
+        found.add(rows.key());
+      }
+    }
+    if (found.size() > MOST_SINGLE_DELETIONS) {
+      batch.deleteRange(start, end);
+    } else {
+      found.forEach(batch::delete);
+    }
+    return !found.isEmpty();
+  }
+
+  /** Deletes extents for good, and has their disk space given back after the write. */
+  void drop(List<Extent> extents) {
+    for (Extent extent : extents) {
+      if (deleteRange(extent.start(), extent.end())) {
+        freed.add(extent);
+      }
+    }
+  }
+
+  void commit() {
+    batch.write();
+    for (Extent extent : freed) {
+      database.reclaim(extent.start(), extent.end());
+    }
+  }
+
+  @Override
+  public void close() {
+    batch.close();
+  }
+}
