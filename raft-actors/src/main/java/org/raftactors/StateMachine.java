@@ -110,9 +110,7 @@ public interface StateMachine<C, Q, R> {
    *
    * <p>The replica discards a rebuildable state and restores a snapshot if the state is ahead of
    * the log, or has applied a split that no snapshot includes. A split does not wait until the new
-   * partition's snapshot is written, and the periodic snapshot obeys {@code snapshot-growth}. The
-   * bytes that {@link #endBatch(long, byte[])} hands over also tell how much was applied since the
-   * last snapshot, so the state machine need not count that.
+   * partition's snapshot is written, and the periodic snapshot obeys {@code snapshot-growth}.
    *
    * @return false by default; the same for all instances. True counts only with {@link
    *     #hasOwnStorage()}

@@ -11,6 +11,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.StateMachine;
+import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.ApplyBatch;
@@ -147,6 +148,7 @@ final class HostAnswers<Q, R> {
    * @param machine answers it
    * @param position of the last entry that the state machine has applied
    * @return a {@link ReadResult}, or a {@link org.raftactors.WrongGeneration}
+   * @throws StorageFailure if the state machine does; the reader has been sent to another replica
    */
   Object query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
     if (!fence.admits(read.generation())) {
@@ -166,6 +168,11 @@ final class HostAnswers<Q, R> {
       return Answers.refused(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
+      StorageFailure ofStorage = ApplicationFailures.storageFailureIn(e);
+      if (ofStorage != null) {
+        tellReader(read, Answers.refused(RejectCause.REPLICA_RESTARTING, Duration.ZERO));
+        throw ofStorage;
+      }
       repeated.warn("{} cannot answer a query at {}", label, position, LogText.redact(e));
       // Another replica may have a release that reads the query, but it has the same state.
       return decoded

@@ -40,7 +40,7 @@ final class HostViews {
       HostedState hosted,
       LogPosition position,
       boolean anyway) {
-    boolean wanted = source.hasNews() || (anyway && position.index() > 0);
+    boolean wanted = source.wantsView() || (anyway && position.index() > 0);
     if (machine == null || !wanted) {
       source.foundUnchanged();
       return new SnapshotTaker.NothingNew(machine == null ? LogPosition.ZERO : position);
@@ -52,6 +52,7 @@ final class HostViews {
       return new SnapshotTaker.Taken(source.label(position), view);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
+      ApplicationFailures.rethrowIfOfStorage(e);
       return new SnapshotTaker.NotTaken(e); // the state is as good as before
     } finally {
       progress.otherCall(false);

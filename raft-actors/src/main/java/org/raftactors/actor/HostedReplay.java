@@ -47,11 +47,13 @@ final class HostedReplay<C, Q, R> {
    * @param seeds of the splits, whose children may not have started
    * @param missing a merge whose hosted state is lost, or null. The replay has ended before it, and
    *     the state machine, which is further, must not be used
+   * @param unsaved what a rebuildable state has applied after its newest snapshot; else null
    */
   record Ahead(
       long savedGeneration,
       List<SnapshotHeader> seeds,
-      ShellMessage.@Nullable SourceMissing missing) {}
+      ShellMessage.@Nullable SourceMissing missing,
+      SnapshotSource.@Nullable Unsaved unsaved) {}
 
   private final Incarnation<C, Q, R> incarnation;
   private final DurableState durable;
@@ -103,7 +105,12 @@ final class HostedReplay<C, Q, R> {
     for (SnapshotInfo info : withinLog) {
       if (info.position().index() <= goal) {
         try {
-          return new Origin(snapshots.hostedState(info), info.position().index(), info);
+          HostedState state = snapshots.hostedState(info);
+          boolean staysAsItIs =
+              durable.lastHostedIndex() <= info.position().index()
+                  && state.fence().equals(own.origin().configuration().fence())
+                  && state.holdsNothing();
+          return new Origin(state, staysAsItIs ? goal : info.position().index(), info);
         } catch (UnusableSnapshotException e) {
           damaged.add(e);
         }
@@ -197,10 +204,15 @@ final class HostedReplay<C, Q, R> {
   private void finish(LogPosition position, ShellMessage.@Nullable SourceMissing missing) {
     RecoveredStateMachine<C, Q, R> start = outcome.start();
     start.hosted().compactedTo(durable.base().position().index());
-    boolean isOwnState = position.index() > 0 && start.origin().sizeBytes() == 0;
+    boolean isOwnState = position.index() > 0 && !start.origin().isSnapshot();
+    SnapshotSource.Unsaved unsaved =
+        start.traits().rebuildable()
+            ? SnapshotSource.Unsaved.of(outcome.newest(), position.index(), durable)
+            : null;
     done.complete(
         isOwnState
-            ? outcome.ahead(position, new Ahead(savedGeneration, List.copyOf(seeds), missing))
+            ? outcome.ahead(
+                position, new Ahead(savedGeneration, List.copyOf(seeds), missing, unsaved))
             : outcome);
   }
 

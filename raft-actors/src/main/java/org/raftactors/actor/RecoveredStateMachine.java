@@ -25,6 +25,8 @@ import org.raftactors.snapshot.Restoring;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.UnusableSnapshotException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A state machine that is about to get its host.
@@ -48,6 +50,8 @@ record RecoveredStateMachine<C, Q, R>(
     MachineTraits traits,
     HostedReplay.@Nullable Ahead ahead) {
 
+  private static final Logger logger = LoggerFactory.getLogger(RecoveredStateMachine.class);
+
   /**
    * Result of a start from snapshot and log.
    *
@@ -57,8 +61,7 @@ record RecoveredStateMachine<C, Q, R>(
    * @param snapshot the one that was restored, or that has the key range for storage of its own;
    *     else null
    * @param oldestKept the index of the oldest snapshot that is kept beside it
-   * @param timestampMillis of the last entry in the newest snapshot within the log, 0 without one:
-   *     after a restored backup, no entry of the log has it
+   * @param newest the newest snapshot within the log, null without one
    * @param damaged snapshots that cannot be used, to be reported by name
    * @param hostedIndex of the last entry in the hosted state; {@link HostedReplay} adds the rest
    */
@@ -66,9 +69,23 @@ record RecoveredStateMachine<C, Q, R>(
       RecoveredStateMachine<C, Q, R> start,
       @Nullable SnapshotInfo snapshot,
       long oldestKept,
-      long timestampMillis,
+      @Nullable SnapshotInfo newest,
       List<UnusableSnapshotException> damaged,
       long hostedIndex) {
+
+    /** Of the last entry in the newest snapshot: after a restored backup, no entry has it. */
+    long timestampMillis() {
+      return newest == null ? 0 : newest.header().timestampMillis();
+    }
+
+    /**
+     * Tells whether a rebuildable state has changed its key range after the snapshot that its
+     * hosted state comes from. It may have given away keys whose seed was never written.
+     */
+    private boolean mustReshapeAgain() {
+      return start.traits.rebuildable()
+          && !start.origin.configuration().fence().equals(start.hosted.fence());
+    }
 
     Outcome<C, Q, R> ahead(LogPosition position, HostedReplay.Ahead ahead) {
       return new Outcome<>(
@@ -83,7 +100,7 @@ record RecoveredStateMachine<C, Q, R>(
               ahead),
           snapshot,
           oldestKept,
-          timestampMillis,
+          newest,
           damaged,
           position.index());
     }
@@ -109,6 +126,7 @@ record RecoveredStateMachine<C, Q, R>(
    * @param snapshots of the replica
    * @param restored told of the bytes that were read of a snapshot, again and again
    * @throws StateMachineFailure if it claims more than the log holds, or cannot be made or restored
+   * @throws org.raftactors.StorageFailure if the storage of the state machine fails
    * @throws UncheckedIOException if the store fails; a fresh start may do better
    */
   static <C, Q, R> Outcome<C, Q, R> of(
@@ -117,7 +135,7 @@ record RecoveredStateMachine<C, Q, R>(
       DurableState durable,
       Snapshots snapshots,
       LongConsumer restored) {
-    return tenancy.start(() -> start(blueprint, tenancy, durable, snapshots, restored));
+    return tenancy.attempt(() -> start(blueprint, tenancy, durable, snapshots, restored));
   }
 
   private static <C, Q, R> Outcome<C, Q, R> start(
@@ -134,8 +152,10 @@ record RecoveredStateMachine<C, Q, R>(
     long base = durable.base().position().index();
     if (own.position().index() > 0 && own.position().index() >= base) {
       Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
-      if (kept != null) {
+      if (kept != null && !kept.mustReshapeAgain()) {
         return kept;
+      } else if (kept != null) {
+        own = own.discarded(durable);
       }
     }
     RestoreOutcome<StateMachine<C, Q, R>> outcome =
@@ -155,7 +175,7 @@ record RecoveredStateMachine<C, Q, R>(
               null),
           snapshot,
           oldestKept(blueprint, snapshots, snapshot),
-          snapshot.header().timestampMillis(),
+          snapshot,
           outcome.damaged(),
           snapshot.position().index());
     }
@@ -164,7 +184,16 @@ record RecoveredStateMachine<C, Q, R>(
         outcome.damaged().isEmpty() ? own : withOwnState(blueprint, tenancy, durable);
     // Storage of its own is of no use without the hosted state that belongs to it.
     return new Outcome<>(
-        base == 0 ? without : without.withoutState(), null, 0, 0, outcome.damaged(), 0);
+        base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
+  }
+
+  private RecoveredStateMachine<C, Q, R> discarded(DurableState durable) {
+    logger.info(
+        "{} discards its state, which has applied a split or merge that no snapshot includes, and"
+            + " rebuilds it",
+        blueprint.label());
+    discard(blueprint, tenancy);
+    return withOwnState(blueprint, tenancy, durable);
   }
 
   private RecoveredStateMachine<C, Q, R> withoutState() {
@@ -204,7 +233,7 @@ record RecoveredStateMachine<C, Q, R>(
             null),
         seed,
         index,
-        seed.header().timestampMillis(),
+        seed,
         List.of(),
         index);
   }
@@ -235,7 +264,8 @@ record RecoveredStateMachine<C, Q, R>(
               null);
       SnapshotInfo reshaped = from.state().fence().equals(Fence.INITIAL) ? null : from.snapshot();
       long oldest = reshaped == null ? 0 : oldestKept(blueprint, snapshots, reshaped);
-      return new Outcome<>(start, reshaped, oldest, timestamp, damaged, from.index());
+      return new Outcome<>(
+          start, reshaped, oldest, within.isEmpty() ? null : within.get(0), damaged, from.index());
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
     }
@@ -288,7 +318,7 @@ record RecoveredStateMachine<C, Q, R>(
       LongConsumer restored) {
     try {
       return Restoring.restore(
-          snapshots, wanted, () -> make(blueprint, tenancy), restored, tenancy::isLeft);
+          snapshots, wanted, () -> make(blueprint, tenancy), restored, tenancy::isLeftOrFailed);
     } catch (RestoreFailedException e) {
       throw StateMachineFailure.redacted(blueprint.label() + " cannot restore a snapshot", e);
     } catch (IOException e) {
@@ -314,7 +344,7 @@ record RecoveredStateMachine<C, Q, R>(
                 blueprint,
                 () ->
                     Objects.requireNonNull(
-                        blueprint.factory().create(blueprint.spec().partition()),
+                        blueprint.factory().create(new TenantContext(blueprint, tenancy)),
                         "the factory returned null")));
   }
 
@@ -323,6 +353,7 @@ record RecoveredStateMachine<C, Q, R>(
       return application.get();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
+      ApplicationFailures.rethrowIfOfStorage(e);
       throw new StateMachineFailure(blueprint.label() + " cannot make its state machine: " + e, e);
     }
   }
@@ -332,13 +363,14 @@ record RecoveredStateMachine<C, Q, R>(
     return !blueprint.spec().founding() && durable.last().index() == 0;
   }
 
-  /** A replica that joins finds nothing of a former one. */
+  /** Closes the present instance, and has the factory delete its storage. */
   private static void discard(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy) {
     tenancy.clear();
     try {
-      blueprint.factory().discard(blueprint.spec().partition());
+      blueprint.factory().discard(new TenantContext(blueprint, tenancy));
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
+      ApplicationFailures.rethrowIfOfStorage(e);
       throw new StateMachineFailure(
           blueprint.label() + " cannot delete what a state machine has left: " + e, e);
     }
@@ -374,6 +406,32 @@ record RecoveredStateMachine<C, Q, R>(
       discard(blueprint, tenancy);
     }
     StateMachine<C, Q, R> stateMachine = make(blueprint, tenancy);
+    if (isRebuildableAheadOfLog(blueprint, stateMachine, durable)) {
+      logger.warn(
+          "{} discards its state, which is ahead of the log's end at {}, and rebuilds it",
+          blueprint.label(),
+          durable.last());
+      discard(blueprint, tenancy);
+      stateMachine = make(blueprint, tenancy);
+    }
+    return startingWith(blueprint, tenancy, durable, stateMachine);
+  }
+
+  private static boolean isRebuildableAheadOfLog(
+      ReplicaBlueprint<?, ?, ?> blueprint, StateMachine<?, ?, ?> machine, DurableState durable) {
+    return ask(
+        blueprint,
+        () ->
+            machine.isRebuildable()
+                && machine.hasOwnStorage()
+                && machine.durableIndex() > durable.last().index());
+  }
+
+  private static <C, Q, R> RecoveredStateMachine<C, Q, R> startingWith(
+      ReplicaBlueprint<C, Q, R> blueprint,
+      Tenancy tenancy,
+      DurableState durable,
+      StateMachine<C, Q, R> stateMachine) {
     long claimed = claimOf(blueprint, stateMachine, durable);
     boolean usable = claimed >= durable.base().position().index();
     LogPosition position =

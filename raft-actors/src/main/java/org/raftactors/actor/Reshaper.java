@@ -33,6 +33,7 @@ final class Reshaper<C, Q, R> {
   private final ReplicaBlueprint<C, Q, R> blueprint;
   private final Tenancy tenancy;
   private final boolean ownStorage;
+  private final boolean rebuildable;
   private final HostTasks tasks;
   private final BooleanSupplier leads;
   private final Runnable holdEnded;
@@ -54,6 +55,7 @@ final class Reshaper<C, Q, R> {
     this.blueprint = start.blueprint();
     this.tenancy = start.tenancy();
     this.ownStorage = start.traits().ownStorage();
+    this.rebuildable = start.traits().rebuildable();
     this.tasks = tasks;
     this.leads = leads;
     this.holdEnded = holdEnded;
@@ -79,7 +81,8 @@ final class Reshaper<C, Q, R> {
 
   /**
    * Gives keys to a child. Storage of its own forgets them for good with the end of the batch, so
-   * that waits for the seed.
+   * that waits for the seed. A rebuildable state does not wait, since a start discards it and
+   * splits again until a snapshot includes the split.
    *
    * @param next ends the batch
    */
@@ -103,7 +106,7 @@ final class Reshaper<C, Q, R> {
         found(
             Seeding.header(blueprint.spec(), entry, split),
             new Seeding.Part(moved, hosted.split(split, Birth.SEED.index()), ownStorage));
-    if (ownStorage) {
+    if (ownStorage && !rebuildable) {
       tasks.pauseFor(seeded, done -> next.run());
     } else {
       next.run();
@@ -180,7 +183,7 @@ final class Reshaper<C, Q, R> {
         "merge",
         entry,
         () -> {
-          machine.merge(other);
+          machine.merge(other, KeyRange.of(absorb.absorbed()));
           return Done.done();
         });
     tenancy.dismiss(other);

@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.core.invariant.InvariantViolation;
 
@@ -33,6 +34,8 @@ final class RestartPolicy {
     for (int depth = 0; cause != null && depth < 20; depth++) {
       if (cause instanceof ReplicaRemoved) {
         return REMOVED;
+      } else if (cause instanceof StorageFailure) {
+        return null; // its causes may look like damage of the journal
       } else if (cause instanceof InvariantViolation) {
         return "an invariant is violated: " + cause.getMessage();
       } else if (cause instanceof StateDiverged) {

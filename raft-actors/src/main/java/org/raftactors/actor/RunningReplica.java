@@ -308,7 +308,8 @@ final class RunningReplica<C, Q, R> {
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     var surroundings =
-        new StateMachineHost.Surroundings(snapshots::isLeading, incarnation.monitor()::sized);
+        new StateMachineHost.Surroundings(
+            snapshots::isLeading, incarnation.monitor()::sized, incarnation.monitor()::stored);
     incarnation
         .host()
         .tell(

@@ -14,6 +14,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.AppliedDigest;
@@ -117,6 +118,7 @@ final class Seeding {
     if (tenancy.isLeft()) {
       return;
     }
+    ApplicationFailures.rethrowIfOfStorage(failure);
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     repeated.error(
         "{} cannot write the first snapshot of {}, which it splits off; it is tried again in {}",
@@ -150,7 +152,9 @@ final class Seeding {
             .findAny()
             .orElse(null);
       }
-      TrackedView view = new TrackedView(parent.label(), part.machine().snapshot(), () -> {});
+      TrackedView view =
+          new TrackedView(
+              parent.label(), part.machine().snapshot(), () -> {}, tenancy::storageFailed);
       return store.write(header, part.hosted().addTo(view), tenancy::isLeft);
     } catch (IOException e) {
       throw new CompletionException(e);

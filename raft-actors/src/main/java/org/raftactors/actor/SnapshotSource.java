@@ -1,6 +1,8 @@
 package org.raftactors.actor;
 
+import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
@@ -10,6 +12,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.SnapshotHeader;
@@ -43,10 +46,40 @@ final class SnapshotSource {
           snapshot.sizeBytes());
     }
 
+    boolean isSnapshot() {
+      return sizeBytes > 0;
+    }
+
     Origin notBefore(long millis) {
       return new Origin(configuration, Math.max(timestampMillis, millis), digest, sizeBytes);
     }
   }
+
+  /**
+   * The part of a state in storage of its own that no snapshot includes.
+   *
+   * @param newest the newest snapshot, null without one
+   * @param entries applied after that snapshot
+   * @param bytes of these entries, as the log's sparse index estimates them
+   */
+  record Unsaved(@Nullable SnapshotInfo newest, long entries, long bytes) {
+
+    static Unsaved of(@Nullable SnapshotInfo newest, long applied, DurableState log) {
+      long saved = newest == null ? 0 : newest.position().index();
+      if (applied <= saved) {
+        return new Unsaved(newest, 0, 0);
+      }
+      long upToApplied =
+          applied == log.last().index()
+              ? log.writtenBytes()
+              : log.sequence().bytesBefore(applied + 1);
+      return new Unsaved(
+          newest, applied - saved, upToApplied - log.sequence().bytesBefore(saved + 1));
+    }
+  }
+
+  /** Age of the newest snapshot from which the periodic snapshot ignores the growth. */
+  private static final long MAX_AGE_MILLIS = Duration.ofDays(7).toMillis();
 
   private final ReplicaSpec spec;
   private Configuration configuration;
@@ -67,6 +100,14 @@ final class SnapshotSource {
 
   private boolean held;
 
+  /** Time of the last entry in the newest snapshot. */
+  private long savedMillis;
+
+  private long millisInView;
+
+  /** Null unless the state is rebuildable, and so its periodic snapshot obeys the growth. */
+  private @Nullable LongSupplier wallClock;
+
   private @Nullable ActorRef<SnapshotTaker.Command> taker;
   private @Nullable SnapshotPolicy policy;
   private boolean told;
@@ -81,14 +122,27 @@ final class SnapshotSource {
     this.digest = origin.digest();
     this.lastSizeBytes = origin.sizeBytes();
     this.savedGeneration = fence().generation();
+    this.savedMillis = origin.timestampMillis();
+  }
+
+  /** The state is rebuildable, and may be far too large to be written for a few entries. */
+  void sparePeriodicSnapshots(LongSupplier wallClockMillis) {
+    wallClock = wallClockMillis;
   }
 
   /**
    * The state machine has begun from storage of its own, ahead of a snapshot of that generation.
    */
-  void beganAheadOf(long generation) {
+  void beganAheadOf(long generation, @Nullable Unsaved unsaved) {
     savedGeneration = generation;
-    sizeKnown = false;
+    sizeKnown = unsaved != null;
+    if (unsaved != null) {
+      SnapshotInfo newest = unsaved.newest();
+      lastSizeBytes = newest == null ? 0 : newest.sizeBytes();
+      savedMillis = newest == null ? 0 : newest.header().timestampMillis();
+      entries = unsaved.entries();
+      bytes = unsaved.bytes();
+    }
   }
 
   Fence fence() {
@@ -128,6 +182,7 @@ final class SnapshotSource {
     timestampMillis = origin.timestampMillis();
     digest = origin.digest();
     lastSizeBytes = origin.sizeBytes();
+    savedMillis = origin.timestampMillis();
     savedGeneration = fence().generation();
     sizeKnown = true;
     entries = 0;
@@ -153,13 +208,29 @@ final class SnapshotSource {
     return digest.value();
   }
 
-  boolean hasNews() {
+  private boolean hasNews() {
     return entries > 0 || isReshaped();
+  }
+
+  /**
+   * Tells whether the taker gets a view without insisting. It insists for a request, once it has
+   * found no snapshot at the applied position. So only its timer can be in vain.
+   */
+  boolean wantsView() {
+    if (wallClock == null || policy == null || told || isReshaped()) {
+      return hasNews();
+    }
+    return hasNews()
+        && (bytes >= policy.growth() * lastSizeBytes
+            || wallClock.getAsLong() - savedMillis >= MAX_AGE_MILLIS);
   }
 
   /** The taker was told that nothing is new: its timer may have run out. */
   void foundUnchanged() {
     timed = false;
+    if (wallClock != null) {
+      tellIfDue(); // the entries that were not worth a snapshot need another timer
+    }
   }
 
   /** Tells it once; the taker tries until it has one. */
@@ -184,6 +255,7 @@ final class SnapshotSource {
   SnapshotHeader label(LogPosition position) {
     entriesInView = entries;
     bytesInView = bytes;
+    millisInView = timestampMillis;
     generationInView = fence().generation();
     SnapshotBase base = new SnapshotBase(position, configuration);
     return new SnapshotHeader(
@@ -195,6 +267,7 @@ final class SnapshotSource {
    */
   void saved(long sizeBytes) {
     lastSizeBytes = sizeBytes;
+    savedMillis = millisInView;
     savedGeneration = Math.max(savedGeneration, generationInView);
     sizeKnown = true;
     timed = false;

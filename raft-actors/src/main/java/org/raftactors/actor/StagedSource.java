@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -46,10 +48,16 @@ record StagedSource<C, Q, R>(
         (snapshot, hosted) -> {
           StateMachine<C, Q, R> machine;
           try {
-            machine = temporary(survivor.factory(), source.partition(), ownStorage);
+            machine =
+                temporary(
+                    survivor.factory(),
+                    new TenantContext(survivor, tenancy),
+                    source.partition(),
+                    ownStorage);
             tenancy.admit(machine);
           } catch (Throwable e) {
             ApplicationFailures.rethrowIfFatal(e);
+            ApplicationFailures.rethrowIfOfStorage(e);
             return refused(survivor, source, "no state machine can be made for it: " + e);
           }
           try {
@@ -57,6 +65,7 @@ record StagedSource<C, Q, R>(
             return new StagedSource<>(machine, hosted, "");
           } catch (RestoreFailedException e) {
             tenancy.dismiss(machine);
+            ApplicationFailures.rethrowIfOfStorage(e);
             return refused(
                 survivor, source, "the state machine cannot restore it: " + LogText.rootClass(e));
           } catch (IOException e) {
@@ -67,13 +76,18 @@ record StagedSource<C, Q, R>(
   }
 
   private static <C, Q, R> StateMachine<C, Q, R> temporary(
-      StateMachineFactory<C, Q, R> factory, PartitionId source, boolean ownStorage) {
-    Optional<StateMachine<C, Q, R>> made = factory.createTemporary(source);
+      StateMachineFactory<C, Q, R> factory,
+      ReplicaContext survivor,
+      PartitionId source,
+      boolean ownStorage) {
+    Optional<StateMachine<C, Q, R>> made = factory.createTemporary(survivor, source);
     if (made.isEmpty() && ownStorage) {
       throw new UnsupportedOperationException(
           "one with storage of its own needs StateMachineFactory.createTemporary");
     }
-    return made.orElseGet(() -> factory.create(source));
+    ReplicaSpec own = survivor.spec();
+    ReplicaSpec stranger = ReplicaSpec.ofChild(own.clusterId(), source, own.self());
+    return made.orElseGet(() -> factory.create(ReplicaContext.of(stranger, survivor.keySpace())));
   }
 
   /**

@@ -59,7 +59,7 @@ public final class StartLimiter implements Extension {
   /** One start of one replica. */
   final class Start {
     private final Consumer<Start> onTurn;
-    private final CompletableFuture<@Nullable Void> machineTurn = new CompletableFuture<>();
+    private volatile CompletableFuture<@Nullable Void> machineTurn = new CompletableFuture<>();
     private final boolean deferred;
     private boolean granted;
 
@@ -112,6 +112,17 @@ public final class StartLimiter implements Extension {
             }
           });
       return machineTurn;
+    }
+
+    /** Gives the turn of the state machine back. It must be asked for again. */
+    void pause() {
+      change(
+          () -> {
+            if (!ended) {
+              leave(this);
+              machineTurn = new CompletableFuture<>();
+            }
+          });
     }
 
     /** A part of a snapshot was read. */

@@ -4,6 +4,8 @@ import java.io.UncheckedIOException;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 
 /**
@@ -31,8 +33,15 @@ final class StateMachineFailure extends RuntimeException {
     this(message, null, null);
   }
 
-  /** Wraps an exception that may quote a payload. Pekko logs what an actor throws. */
-  static StateMachineFailure redacted(String what, Throwable cause) {
+  /**
+   * Wraps an exception that may quote a payload. Pekko logs what an actor throws. A {@link
+   * StorageFailure} is returned as it is, since the replica starts again after it.
+   */
+  static RuntimeException redacted(String what, Throwable cause) {
+    StorageFailure ofStorage = ApplicationFailures.storageFailureIn(cause);
+    if (ofStorage != null) {
+      return ofStorage;
+    }
     return new StateMachineFailure(
         what + ": " + LogText.rootClass(cause),
         LogText.redact(cause),

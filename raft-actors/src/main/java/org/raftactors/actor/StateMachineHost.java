@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -66,8 +68,10 @@ final class StateMachineHost<C, Q, R> {
    *
    * @param leads true while the replica leads
    * @param sized told the size of the state, null while that is unknown
+   * @param stored told the bytes that the state machine's own storage takes
    */
-  record Surroundings(BooleanSupplier leads, Consumer<@Nullable StateSize> sized) {}
+  record Surroundings(
+      BooleanSupplier leads, Consumer<@Nullable StateSize> sized, LongConsumer stored) {}
 
   private static final Logger logger = LoggerFactory.getLogger(StateMachineHost.class);
 
@@ -85,6 +89,7 @@ final class StateMachineHost<C, Q, R> {
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
   private final Surroundings replica;
+  private final MachineFacts facts;
   private final boolean divisible;
 
   /** Position of the last entry that is applied. */
@@ -119,6 +124,10 @@ final class StateMachineHost<C, Q, R> {
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.replica = replica;
+    this.facts = new MachineFacts(blueprint, replica.stored());
+    if (start.traits().rebuildable()) {
+      source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
+    }
     this.divisible = start.traits().divisible();
     this.position = start.position();
     this.stateMachine = start.stateMachine();
@@ -149,7 +158,7 @@ final class StateMachineHost<C, Q, R> {
   private Behavior<HostMessage> begin(HostedReplay.@Nullable Ahead ahead) {
     blueprint.reshapeWatch().started(divisible);
     if (ahead != null) {
-      source.beganAheadOf(ahead.savedGeneration());
+      source.beganAheadOf(ahead.savedGeneration(), ahead.unsaved());
       ahead.seeds().forEach(reshaper::takeUp);
     }
     if (ahead != null && ahead.missing() != null) {
@@ -157,6 +166,7 @@ final class StateMachineHost<C, Q, R> {
       lack(ahead.missing());
     } else if (position.index() > 0
         || source.fence().equals(Fence.INITIAL)) { // else its state is lost
+      facts.tellRange(Objects.requireNonNull(stateMachine), hosted.state());
       fenceApplied();
     }
     review();
@@ -186,6 +196,7 @@ final class StateMachineHost<C, Q, R> {
       onTakeView(take);
     } else if (message instanceof HostMessage.Saved saved) {
       source.saved(saved.sizeBytes());
+      facts.askSize(stateMachine);
       review();
     } else if (message instanceof HostMessage.Install install) {
       onInstall(install);
@@ -327,6 +338,7 @@ final class StateMachineHost<C, Q, R> {
     boolean isLast = batch.entries().size() == 1;
     tellDigestIfDue(batch.firstIndex());
     hosted.reshaped();
+    facts.tellRange(machine, hosted.state());
     applied(machine, batch, new Object[1], 1, isLast ? batch.sizeBytes() : 0);
     fenceApplied();
     review();
@@ -410,6 +422,7 @@ final class StateMachineHost<C, Q, R> {
     hosted.publish();
     answers.tellProposers(batch, results, count);
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
+    facts.batchEnded(machine, bytes);
   }
 
   private void onQuery(Read read) {
@@ -473,6 +486,7 @@ final class StateMachineHost<C, Q, R> {
       blocked = false;
       hosted.installed(state.hosted(), position.index());
       source.restored(state.snapshot());
+      facts.tellRange(state.machine(), hosted.state());
       fenceApplied();
       review();
       shell.tell(new SnapshotEvent.Installed(state.snapshot()));

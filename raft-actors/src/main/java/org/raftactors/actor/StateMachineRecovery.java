@@ -3,16 +3,24 @@ package org.raftactors.actor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
+import org.raftactors.StorageFailure;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.Stages;
 import org.raftactors.snapshot.Snapshots;
+import org.raftactors.snapshot.TimerLimit;
+import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * The start of a replica's state machine, while its log votes and acknowledges already: waits until
  * nothing of the incarnation before touches the state machine, opens its snapshots, which can be
  * sent and received from then on, waits for its turn, and feeds it with the newest good one. Blocks
- * only threads that may.
+ * only threads that may. After a {@link StorageFailure} it retries with a back-off, so that the
+ * replica keeps its vote.
  *
  * <p>Belongs to one incarnation. The replica that ends meanwhile {@linkplain #abandon gives up}:
  * then nothing is told any more, and what was opened is closed, by whoever has it.
@@ -51,7 +60,15 @@ final class StateMachineRecovery<C, Q, R> {
   private final StartLimiter.Start start;
   private final ActorRef<RaftPartition.Command> self;
   private final Cancellable reminder;
+  private final ActorSystem<?> system;
+  private final ReplicaMonitor monitor;
+  private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> made =
+      new CompletableFuture<>();
   private volatile boolean restoring;
+
+  /** The failure of the last attempt, while the next one has not begun. */
+  private volatile @Nullable StorageFailure failed;
+
   private boolean finished;
   private boolean abandoned;
   private @Nullable Snapshots opened;
@@ -72,16 +89,22 @@ final class StateMachineRecovery<C, Q, R> {
                 .scheduler()
                 .scheduleAtFixedRate(
                     REMIND_AFTER, REMIND_AFTER, this::remind, context.getExecutionContext());
-    Executor blocking = blueprint.limits(context.getSystem()).blocking();
+    this.system = context.getSystem();
+    this.monitor = incarnation.monitor();
+    Executor blocking = blueprint.limits(system).blocking();
     CompletionStage<RecoveredStateMachine.Outcome<C, Q, R>> prepared =
         tenancy
             .opened()
             .thenApplyAsync(none -> open(context), blocking)
             .thenCompose(
-                snapshots ->
-                    start
-                        .machineTurn()
-                        .thenApplyAsync(none -> restore(durable, snapshots), blocking))
+                snapshots -> {
+                  attempt(
+                      () -> restore(durable, snapshots),
+                      BackOff.of(
+                          blueprint.settings().restartBackoffMin(),
+                          blueprint.settings().restartBackoffMax()));
+                  return made;
+                })
             .thenCompose(outcome -> HostedReplay.run(incarnation, durable, outcome, blocking));
     context.pipeToSelf(prepared, Done<C, Q, R>::new);
   }
@@ -99,9 +122,52 @@ final class StateMachineRecovery<C, Q, R> {
     if (before != null) {
       return "waiting for its state machine, which " + before + " for the incarnation before";
     }
+    StorageFailure failure = failed;
+    if (failure != null) {
+      return "the storage of its state machine has failed, and is retried: " + failure.getMessage();
+    }
     return restoring
         ? "restoring its state machine"
         : "its state machine waits until others have started";
+  }
+
+  /** Retries after a failure of storage, and lets other replicas have the turn meanwhile. */
+  private void attempt(Supplier<RecoveredStateMachine.Outcome<C, Q, R>> work, BackOff pause) {
+    var unused =
+        start
+            .machineTurn()
+            .thenApplyAsync(none -> work.get(), blueprint.limits(system).blocking())
+            .whenComplete(
+                (outcome, failure) -> {
+                  if (failure == null) {
+                    made.complete(outcome);
+                  } else if (Stages.cause(failure) instanceof StorageFailure ofStorage
+                      && !tenancy.isLeft()) {
+                    retry(work, pause, ofStorage);
+                  } else {
+                    made.completeExceptionally(failure);
+                  }
+                });
+  }
+
+  private void retry(
+      Supplier<RecoveredStateMachine.Outcome<C, Q, R>> work, BackOff pause, StorageFailure cause) {
+    failed = cause;
+    start.pause();
+    monitor
+        .failures()
+        .warn(
+            "{} cannot start its state machine, whose storage has failed. It goes on voting, and"
+                + " retries in {} ms",
+            blueprint.label(),
+            pause.duration().toMillis(),
+            cause);
+    system
+        .scheduler()
+        .scheduleOnce(
+            TimerLimit.cut(pause.duration()),
+            () -> attempt(work, pause.doubled()),
+            system.executionContext());
   }
 
   private void remind() {
@@ -135,6 +201,7 @@ final class StateMachineRecovery<C, Q, R> {
   private RecoveredStateMachine.Outcome<C, Q, R> restore(
       DurableState durable, Snapshots snapshots) {
     restoring = true;
+    failed = null;
     RecoveredStateMachine.Outcome<C, Q, R> outcome =
         RecoveredStateMachine.of(blueprint, tenancy, durable, snapshots, start::restored);
     if (outcome.start().position().index() < durable.base().position().index()) {
@@ -183,6 +250,7 @@ final class StateMachineRecovery<C, Q, R> {
     if (outcome == null) {
       throw RecoveredStateMachine.failureOf(blueprint.label(), done.failure());
     }
+    tenancy.restartBy(cause -> self.tell(new ShellMessage.MachineGone(cause)));
     outcome.damaged().forEach(one -> logger.error("{}: {}", blueprint.label(), one.getMessage()));
     finished = true;
     return outcome;

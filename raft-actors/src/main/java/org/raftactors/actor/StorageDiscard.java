@@ -7,7 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionSettings;
+import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -81,7 +83,7 @@ public final class StorageDiscard {
 
   private static Done call(StateMachineFactory<?, ?, ?> factory, ReplicaSpec spec) {
     try {
-      factory.discard(spec.partition());
+      factory.discard(ReplicaContext.of(spec, new KeySpace(1)));
       return Done.getInstance();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);

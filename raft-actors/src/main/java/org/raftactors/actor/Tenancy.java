@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.StorageFailure;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
@@ -60,6 +61,12 @@ final class Tenancy {
   private boolean open;
   private volatile boolean left;
   private boolean over;
+
+  /** Reported since the present attempt to start the state machine began. */
+  private volatile @Nullable StorageFailure failure;
+
+  /** Restarts the replica. Null while the state machine starts, which is retried instead. */
+  private @Nullable Consumer<StorageFailure> restart;
 
   /**
    * A tenancy that waits.
@@ -111,6 +118,66 @@ final class Tenancy {
   /** The incarnation has ended, or is about to. */
   boolean isLeft() {
     return left;
+  }
+
+  /** The storage of the state machine has failed, so its instances must be closed. */
+  void storageFailed(StorageFailure cause) {
+    Consumer<StorageFailure> handler;
+    synchronized (this) {
+      if (left || failure != null) {
+        return;
+      }
+      failure = cause;
+      handler = restart;
+    }
+    if (handler != null) {
+      handler.accept(cause);
+    }
+  }
+
+  /** Tells whether a restore should be given up. */
+  boolean isLeftOrFailed() {
+    return left || failure != null;
+  }
+
+  /**
+   * Makes one attempt to start the state machine, on a thread that may block.
+   *
+   * @throws StorageFailure if one was thrown or reported meanwhile; no instance is open then
+   */
+  <T> T attempt(Supplier<T> work) {
+    return start(
+        () -> {
+          failure = null;
+          StorageFailure found;
+          try {
+            T result = work.get();
+            found = failure;
+            if (found == null) {
+              return result;
+            }
+          } catch (RuntimeException e) {
+            found = e instanceof StorageFailure thrown ? thrown : failure;
+            if (found == null) {
+              throw e;
+            }
+          }
+          clear();
+          throw found;
+        });
+  }
+
+  /**
+   * The state machine has started: from now on a failure of its storage restarts the replica.
+   *
+   * @param handler is told once at most, on any thread
+   * @throws StorageFailure if one was reported after the last attempt
+   */
+  synchronized void restartBy(Consumer<StorageFailure> handler) {
+    if (failure != null) {
+      throw failure;
+    }
+    restart = handler;
   }
 
   /** Begins a use, which must end; false if there must not be one any more. */
@@ -236,7 +303,8 @@ final class Tenancy {
         throw new IllegalStateException("the view before is still being written");
       }
     }
-    TrackedView taken = new TrackedView(label, of.snapshot(), this::viewClosed);
+    TrackedView taken =
+        new TrackedView(label, of.snapshot(), this::viewClosed, this::storageFailed);
     synchronized (this) {
       uses.merge(Use.VIEW, 1, Integer::sum); // the caller's own use is not over
       view = taken;

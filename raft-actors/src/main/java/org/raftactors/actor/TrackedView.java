@@ -3,11 +3,14 @@ package org.raftactors.actor;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
+import org.raftactors.StorageFailure;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ReturnedNull;
@@ -26,14 +29,20 @@ final class TrackedView implements SnapshotView {
   private final String label;
   private final SnapshotView view;
   private final Runnable whenClosed;
+  private final Consumer<StorageFailure> storageFailed;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private volatile boolean revoked;
 
-  TrackedView(String label, SnapshotView view, Runnable whenClosed) {
+  TrackedView(
+      String label,
+      SnapshotView view,
+      Runnable whenClosed,
+      Consumer<StorageFailure> storageFailed) {
     this.label = label;
     this.view = ReturnedNull.checkView(view);
     this.whenClosed = whenClosed;
+    this.storageFailed = storageFailed;
   }
 
   /** Takes what the view writes, until it is revoked. */
@@ -66,7 +75,12 @@ final class TrackedView implements SnapshotView {
 
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    view.writeTo(new Revocable(out));
+    try {
+      view.writeTo(new Revocable(out));
+    } catch (IOException | RuntimeException e) {
+      Optional.ofNullable(ApplicationFailures.storageFailureIn(e)).ifPresent(storageFailed);
+      throw e;
+    }
   }
 
   /** Whoever writes it gets an exception. {@return completed when it is closed} */

@@ -1,6 +1,8 @@
 package org.raftactors.monitoring;
 
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
 
 /**
  * Decides which throwables of the application's code the library handles. Every call of a state
@@ -14,6 +16,9 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class ApplicationFailures {
 
+  /** More than any chain of causes has, so that a cycle ends. */
+  private static final int MAX_DEPTH = 20;
+
   private ApplicationFailures() {}
 
   /**
@@ -25,6 +30,35 @@ public final class ApplicationFailures {
   public static void rethrowIfFatal(Throwable thrown) {
     if (thrown instanceof VirtualMachineError fatal && !(thrown instanceof StackOverflowError)) {
       throw fatal;
+    }
+  }
+
+  /**
+   * Finds the failure of local storage that has caused an exception.
+   *
+   * @param thrown the failure of a call into the application
+   * @return null if neither that exception nor one of its causes is a {@link StorageFailure}
+   */
+  public static @Nullable StorageFailure storageFailureIn(@Nullable Throwable thrown) {
+    Throwable cause = thrown;
+    for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
+      if (cause instanceof StorageFailure failure) {
+        return failure;
+      }
+      cause = cause.getCause();
+    }
+    return null;
+  }
+
+  /**
+   * Passes on a {@link StorageFailure}, which restarts the replica, without what wraps it.
+   *
+   * @param thrown the failure of a call into the application
+   */
+  public static void rethrowIfOfStorage(Throwable thrown) {
+    StorageFailure failure = storageFailureIn(thrown);
+    if (failure != null) {
+      throw failure;
     }
   }
 }

@@ -156,6 +156,18 @@ public final class Monitor implements Extension {
   }
 
   /**
+   * The disk space that the own storage of a replica's state machine takes, besides its log and
+   * snapshots. It is the last answer of {@link org.raftactors.StateMachine#storedBytes()}.
+   *
+   * @param partition its partition
+   * @return 0 if there is no such replica here, or its state machine has not started yet
+   */
+  public long storedBytes(PartitionId partition) {
+    ReplicaMonitor replica = replicas.get(partition);
+    return replica == null ? 0 : replica.storedBytes();
+  }
+
+  /**
    * Tells what a replica cannot do, although it serves.
    *
    * @param partition any partition

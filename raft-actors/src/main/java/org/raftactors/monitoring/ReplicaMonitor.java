@@ -42,6 +42,7 @@ public final class ReplicaMonitor {
   private volatile long term;
   private volatile Setbacks setbacks = Setbacks.NONE;
   private volatile @Nullable StateSize size;
+  private volatile long storedBytes;
 
   ReplicaMonitor(
       Monitor node, PartitionStatus first, LongSupplier nanos, LongSupplier wallClockMillis) {
@@ -113,6 +114,19 @@ public final class ReplicaMonitor {
    */
   public void sized(@Nullable StateSize present) {
     size = present;
+  }
+
+  /**
+   * Shows the size of the state machine's own storage. Called by its host.
+   *
+   * @param bytes see {@link org.raftactors.StateMachine#storedBytes()}
+   */
+  public void stored(long bytes) {
+    storedBytes = bytes;
+  }
+
+  long storedBytes() {
+    return storedBytes;
   }
 
   @Nullable StateSize size() {

@@ -189,6 +189,11 @@ public final class HostedState {
     return table.needsThirdRelease();
   }
 
+  /** {@return true if there is no session, request id, ticket or timer that time could end} */
+  public boolean holdsNothing() {
+    return table.image().isEmpty();
+  }
+
   /** {@return true if a hosted entry has gone into this state} */
   public boolean isUsed() {
     return lastIndex > 0;

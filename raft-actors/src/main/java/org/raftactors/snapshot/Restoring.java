@@ -88,7 +88,9 @@ public final class Restoring {
       thrown = e;
     }
     throwFailure(input.failure()); // whatever the state machine made of it
-    input.drain(); // it need not have read to the end; what it has not read counts too
+    if (ApplicationFailures.storageFailureIn(thrown) == null) {
+      input.drain(); // it need not have read to the end; what it has not read counts too
+    }
     if (thrown != null) {
       throw new RestoreFailedException(name, thrown);
     }

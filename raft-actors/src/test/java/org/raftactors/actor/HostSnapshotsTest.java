@@ -136,7 +136,7 @@ class HostSnapshotsTest {
                 start,
                 unanswered.progress(),
                 shell.ref(),
-                new StateMachineHost.Surroundings(() -> false, size -> {})));
+                new StateMachineHost.Surroundings(() -> false, size -> {}, stored -> {})));
     if (policy != null) {
       host.tell(new HostMessage.Attach(taker.ref(), policy));
     }

@@ -127,7 +127,7 @@ class SnapshotChildrenTest {
                             durable),
                         new UnansweredRequests().progress(),
                         context.getSelf(),
-                        new StateMachineHost.Surroundings(() -> false, size -> {})),
+                        new StateMachineHost.Surroundings(() -> false, size -> {}, stored -> {})),
                     "state-machine");
             SnapshotChildren children =
                 new SnapshotChildren(context, blueprint, snapshots, hostRef);

@@ -312,10 +312,12 @@ public final class Hosting {
     StoredReplica replica = StoredReplica.of(partition.id(), spec.self());
     boolean hasJournal = withJournal.contains(replica);
     boolean isNewChild = !hasJournal && HostingRules.originOf(partition, spec.self()).isPresent();
+    int partitions = Objects.requireNonNull(cluster).partitions();
     ReplicaLookup lookup =
         refs.lookup(
             partition.id(),
-            InitialKeys.of(Objects.requireNonNull(cluster).partitions(), partition),
+            InitialKeys.of(partitions, partition),
+            partitions,
             isNewChild ? Optional.empty() : starts.defer(partition, spec, hasJournal),
             () -> sleepers.watch(partition.id()),
             new ReplicaReshapes(partition.id(), spec.self(), children, merges),

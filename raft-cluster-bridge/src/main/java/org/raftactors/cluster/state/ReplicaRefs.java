@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.DeferredStart;
 import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
@@ -80,11 +81,13 @@ public final class ReplicaRefs {
   public ReplicaLookup lookup(
       PartitionId partition,
       Optional<KeyRange> initialRange,
+      int initialPartitions,
       Optional<DeferredStart> start,
       Supplier<Optional<SleepWatch>> sleep,
       ReshapeWatch watch,
       Optional<Birth> birth) {
-    return new Lookup(this, self, state, partition, initialRange, start, sleep, watch, birth);
+    return new Lookup(
+        this, self, state, partition, initialRange, initialPartitions, start, sleep, watch, birth);
   }
 
   private record Lookup(
@@ -93,6 +96,7 @@ public final class ReplicaRefs {
       NodeState state,
       PartitionId partition,
       Optional<KeyRange> initialRange,
+      int initialPartitions,
       Optional<DeferredStart> start,
       Supplier<Optional<SleepWatch>> sleep,
       ReshapeWatch watch,
@@ -101,6 +105,11 @@ public final class ReplicaRefs {
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
       return refs.find(partition, replica);
+    }
+
+    @Override
+    public KeySpace keySpace() {
+      return initialRange.map(KeyRange::space).orElseGet(() -> new KeySpace(initialPartitions));
     }
 
     @Override
