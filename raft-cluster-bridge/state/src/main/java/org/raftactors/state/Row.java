@@ -1,7 +1,7 @@
 package org.raftactors.state;
 
-import java.nio.charset.StandardCharsets;
 import org.raftactors.Codec;
+import org.raftactors.state.rows.Text;
 
 /** A row that a scan has found. It is a copy, which later writes do not change. */
 public interface Row {
@@ -19,7 +19,8 @@ public interface Row {
    * @return the name, decoded from UTF-8
    */
   default String name() {
-    return new String(nameBytes(), StandardCharsets.UTF_8);
+    byte[] bytes = nameBytes();
+    return Text.decode(bytes, 0, bytes.length);
   }
 
   /**

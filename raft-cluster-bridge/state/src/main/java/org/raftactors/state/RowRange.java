@@ -1,9 +1,9 @@
 package org.raftactors.state;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.state.rows.Text;
 
 /**
  * A range of row names, and the direction in which a scan visits them. Names are compared by their
@@ -168,6 +168,6 @@ public final class RowRange {
   }
 
   static byte[] bytesOf(String name) {
-    return name.getBytes(StandardCharsets.UTF_8);
+    return Text.encode(name);
   }
 }

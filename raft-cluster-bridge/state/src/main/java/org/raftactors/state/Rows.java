@@ -9,12 +9,22 @@ import org.raftactors.Codec;
 /**
  * The rows of one key. A row is a value with a name. Rows are ordered by the unsigned bytes of
  * their names, and a name that is given as text stands for its bytes in UTF-8. All rows of a key
- * stay in one partition.
+ * stay in one partition. Different texts are different keys and names, even if they contain half of
+ * a surrogate pair.
  *
  * <p>This object is valid as long as the {@link DiskState} that it came from. In a query, the
  * methods that write throw an {@link IllegalStateException}.
  */
 public interface Rows {
+
+  /** The greatest size of a key that has rows: 2 MiB in UTF-8. Keep keys short for speed. */
+  int MAX_KEY_BYTES = 2 << 20;
+
+  /** The greatest size of a row's name: 2 MiB. Keep names short for speed. */
+  int MAX_NAME_BYTES = 2 << 20;
+
+  /** The greatest size of a row's encoded value: 64 MiB. */
+  int MAX_VALUE_BYTES = 64 << 20;
 
   /**
    * Reads a row.
@@ -45,6 +55,8 @@ public interface Rows {
    * @param codec encodes the value, and must give the same bytes on every replica
    * @param value the value
    * @param <T> the type of the value
+   * @throws IllegalArgumentException if the key, the name or the value is too large. Nothing is
+   *     written then, so the command may catch this exception and answer with a refusal
    */
   <T> void put(byte[] name, Codec<T> codec, T value);
 
@@ -55,6 +67,8 @@ public interface Rows {
    * @param codec encodes the value, and must give the same bytes on every replica
    * @param value the value
    * @param <T> the type of the value
+   * @throws IllegalArgumentException if the key, the name or the value is too large. Nothing is
+   *     written then, so the command may catch this exception and answer with a refusal
    */
   default <T> void put(String name, Codec<T> codec, T value) {
     put(RowRange.bytesOf(name), codec, value);
@@ -78,6 +92,9 @@ public interface Rows {
 
   /**
    * Deletes all rows of a range. The time of the call does not grow with their number.
+   *
+   * <p>Deleted rows slow down the scans and deletions that pass over them, until the database has
+   * compacted its files. So let the ranges of a queue begin at its head, and not at its first name.
    *
    * @param range the names of the rows
    */

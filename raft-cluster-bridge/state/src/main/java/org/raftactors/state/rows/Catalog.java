@@ -81,7 +81,7 @@ public final class Catalog {
       overdue = detached.values().stream().filter(rows -> rows.isOverdue(now)).toList();
       overdue.forEach(rows -> detached.remove(rows.id));
     }
-    overdue.forEach(rows -> drop(rows.spaces));
+    overdue.forEach(rows -> drop(rows.spaces.extents()));
   }
 
   /**
@@ -145,8 +145,10 @@ public final class Catalog {
   }
 
   /** Deletes rows that no record names. */
-  void drop(Spaces spaces) {
-    write(write -> write.drop(spaces.extents()));
+  void drop(List<Extent> extents) {
+    if (!extents.isEmpty()) {
+      write(write -> write.drop(extents));
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.raftactors.state.rows;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -48,16 +49,23 @@ record Spaces(List<Extent> extents) {
     return parts;
   }
 
+  /** Gives the parts of the extents that {@link #within} leaves out. */
+  List<Extent> outside(long first, long last) {
+    List<Extent> parts = new ArrayList<>();
+    if (first != 0) {
+      parts.addAll(within(0, first - 1));
+    }
+    if (last != -1) {
+      parts.addAll(within(last + 1, -1));
+    }
+    return parts;
+  }
+
   /** Takes the spaces of the positions from {@code first} to {@code last} from another table. */
   Spaces with(long first, long last, Spaces other) {
-    List<Extent> joined = new ArrayList<>();
-    if (first != 0) {
-      joined.addAll(within(0, first - 1));
-    }
+    List<Extent> joined = outside(first, last);
     joined.addAll(other.within(first, last));
-    if (last != -1) {
-      joined.addAll(within(last + 1, -1));
-    }
+    joined.sort(Comparator.comparing(Extent::first, Long::compareUnsigned));
     return new Spaces(joined);
   }
 }

@@ -1,0 +1,79 @@
+package org.raftactors.state.rows;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
+
+/**
+ * One user's way to the database. It reports the first failure of the storage to the lease, and
+ * remembers it. So the failure cannot become a result, even if the application catches it.
+ */
+final class Access implements AutoCloseable {
+
+  private final Lease lease;
+  private volatile @Nullable StorageFailure failure;
+  private volatile boolean closed;
+
+  Access(Lease lease) {
+    this.lease = lease;
+  }
+
+  Catalog catalog() {
+    return lease.catalog();
+  }
+
+  /** Runs a step that uses the database. The step must not call the application. */
+  <T extends @Nullable Object> T get(Supplier<T> step) {
+    check();
+    try {
+      return step.get();
+    } catch (StorageFailure e) {
+      throw failed(e);
+    }
+  }
+
+  /** Runs a step as {@link #get} does. */
+  void run(Runnable step) {
+    get(
+        () -> {
+          step.run();
+          return step;
+        });
+  }
+
+  /** Notes the failure of a step that could not run through {@link #get}. */
+  StorageFailure failed(StorageFailure e) {
+    if (failure == null) {
+      failure = e;
+      lease.failed(e);
+    }
+    return e;
+  }
+
+  /** Throws if the storage has failed, or if the database may be closed already. */
+  void check() {
+    StorageFailure earlier = failure;
+    if (earlier != null) {
+      throw earlier;
+    }
+    if (closed) {
+      throw new IllegalStateException("the state machine is closed");
+    }
+  }
+
+  boolean isUsable() {
+    return failure == null && !closed;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      lease.close();
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.KeySpace;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Rows;
+import org.raftactors.state.storage.Reader;
+
+/** The state as one command or query sees it, for the time of that call. */
+final class Call implements DiskState {
+
+  /** Listing keys steps over this many rows of a key before it seeks the next key. */
+  private static final int ROWS_BEFORE_SEEK = 16;
+
+  final Access access;
+  final Reader reader;
+  private final KeySpace keySpace;
+  private final Spaces spaces;
+  private final Predicate<String> owned;
+  private final @Nullable Overlay writes;
+  private long clock;
+  private @Nullable KeyNotOwnedException refusal;
+
+  /** The thread of the call, or null after the call. No other thread can find itself here. */
+  private @Nullable Thread thread;
+
+  /**
+   * Prepares a call.
+   *
+   * @param writes takes the changes of a command; null for a query
+   */
+  Call(
+      Access access,
+      Reader reader,
+      KeySpace keySpace,
+      Spaces spaces,
+      long clock,
+      Predicate<String> owned,
+      @Nullable Overlay writes) {
+    this.access = access;
+    this.reader = reader;
+    this.keySpace = keySpace;
+    this.spaces = spaces;
+    this.clock = clock;
+    this.owned = owned;
+    this.writes = writes;
+  }
+
+  /**
+   * Calls the application. A failure of the storage, and after it a wrong key, decides the outcome,
+   * whatever the application has made of those exceptions.
+   */
+  <R> R run(Function<DiskState, R> application) {
+    access.check();
+    thread = Thread.currentThread();
+    R result;
+    try {
+      result = application.apply(this);
+    } catch (Exception e) {
+      throwIfSpoiled();
+      throw e;
+    } finally {
+      thread = null;
+    }
+    throwIfSpoiled();
+    return result;
+  }
+
+  /** Gives the clock as the call has left it. */
+  long finalClock() {
+    return clock;
+  }
+
+  private void throwIfSpoiled() {
+    access.check();
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+
+  void checkOpen() {
+    if (!Thread.currentThread().equals(thread)) {
+      throw new IllegalStateException(
+          "a DiskState and its Rows are valid only during the call of apply or query that"
+              + " received them, and only on the thread of that call");
+    }
+  }
+
+  Overlay writes() {
+    checkOpen();
+    if (writes == null) {
+      throw new IllegalStateException("a query can only read: change the state with a command");
+    }
+    return writes;
+  }
+
+  @Override
+  public Rows of(String key) {
+    if (!owns(key)) {
+      KeyNotOwnedException refused = new KeyNotOwnedException(key);
+      refusal = Objects.requireNonNullElse(refusal, refused);
+      throw refused;
+    }
+    return new KeyRows(this, prefixOf(key));
+  }
+
+  @Override
+  public boolean owns(String key) {
+    checkOpen();
+    return owned.test(Objects.requireNonNull(key, "key"));
+  }
+
+  private byte[] prefixOf(String key) {
+    long position = keySpace.position(key);
+    return Layout.prefix(spaces.spaceOf(position), position, Text.encode(key));
+  }
+
+  @Override
+  public List<String> keys(int limit) {
+    return keysFrom(Layout.start(spaces.spaceOf(0), 0), limit);
+  }
+
+  @Override
+  public List<String> keysAfter(String key, int limit) {
+    return keysFrom(Layout.afterKey(prefixOf(key)), limit);
+  }
+
+  private List<String> keysFrom(byte[] start, int limit) {
+    checkOpen();
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit = " + limit + ": must be at least 1");
+    }
+    return access.get(
+        () -> {
+          List<String> keys = new ArrayList<>();
+          List<Extent> extents = spaces.within(Layout.positionOf(start), -1);
+          for (int i = 0; i < extents.size(); i++) {
+            byte[] from = i == 0 ? start : extents.get(i).start();
+            while (from != null && keys.size() < limit) {
+              from = addKeys(from, extents.get(i).end(), keys, limit);
+            }
+          }
+          return keys;
+        });
+  }
+
+  /** Adds keys until one has many rows. Gives the address after that key, or null at the end. */
+  private byte @Nullable [] addKeys(byte[] start, byte[] end, List<String> keys, int limit) {
+    byte[] nextKey = start;
+    int steps = 0;
+    try (Reader.Cursor rows = reader.cursor(start, end, false)) {
+      while (keys.size() < limit && rows.next()) {
+        byte[] address = rows.key();
+        if (!Layout.isBefore(address, nextKey)) {
+          keys.add(Layout.keyOf(address));
+          nextKey = Layout.afterKey(address);
+          steps = 0;
+        } else if (++steps == ROWS_BEFORE_SEEK) {
+          return nextKey;
+        }
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public long clock() {
+    checkOpen();
+    return clock;
+  }
+
+  @Override
+  public void raiseClock(long value) {
+    writes();
+    clock = Math.max(clock, value);
+  }
+}

@@ -1,0 +1,93 @@
+package org.raftactors.state.rows;
+
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.state.DiskMachine;
+
+/**
+ * Makes the state machines that run a {@link DiskMachine} on a node's database.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+@InternalApi
+public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C, Q, R> {
+
+  private final Leases leases;
+  private final DiskMachine<C, Q, R> machine;
+
+  /** Makes a factory, which does not touch the database before its first use. */
+  public DiskMachineFactory(Leases leases, DiskMachine<C, Q, R> machine) {
+    this.leases = Objects.requireNonNull(leases, "leases");
+    this.machine = Objects.requireNonNull(machine, "machine");
+  }
+
+  @Override
+  public StateMachine<C, Q, R> create(ReplicaContext replica) {
+    return make(replica, replica.spec().persistenceId());
+  }
+
+  /**
+   * Makes an empty state machine without a record, whose rows are deleted when it is closed. It can
+   * do all that others can, so inspection uses it, too.
+   */
+  @Override
+  public Optional<StateMachine<C, Q, R>> createTemporary(
+      ReplicaContext survivor, PartitionId source) {
+    return Optional.of(make(survivor, null));
+  }
+
+  private StateMachine<C, Q, R> make(ReplicaContext replica, @Nullable String name) {
+    int keySpace = replica.keySpace().partitions();
+    Access access = new Access(leases.acquire(replica));
+    try {
+      Catalog catalog = access.catalog();
+      ReplicaRecord found =
+          name == null
+              ? null
+              : access.<@Nullable ReplicaRecord>get(() -> catalog.claim(replica.spec(), keySpace));
+      StoredState stored = new StoredState(catalog, name, found, keySpace);
+      return new RowsMachine<>(machine, leases, replica, access, stored);
+    } catch (Throwable e) {
+      access.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void discard(ReplicaContext replica) {
+    try (Access access = new Access(leases.acquire(replica))) {
+      access.run(() -> access.catalog().discard(replica.spec()));
+    }
+  }
+
+  @Override
+  public StateMachine<C, Q, R> create(PartitionId partition) {
+    throw needsReplica("create");
+  }
+
+  @Override
+  public Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
+    throw needsReplica("createTemporary");
+  }
+
+  @Override
+  public void discard(PartitionId partition) {
+    throw needsReplica("discard");
+  }
+
+  private static UnsupportedOperationException needsReplica(String method) {
+    return new UnsupportedOperationException(
+        "the factory of a DiskMachine must know the replica, and not only the partition: call the"
+            + " method "
+            + method
+            + " that takes a ReplicaContext. A factory that wraps this factory must pass it on");
+  }
+}

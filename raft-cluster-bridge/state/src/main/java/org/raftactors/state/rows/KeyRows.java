@@ -1,0 +1,116 @@
+package org.raftactors.state.rows;
+
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Codec;
+import org.raftactors.state.Row;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.Rows;
+import org.raftactors.state.storage.Reader;
+
+/** The rows of one key during one call. */
+final class KeyRows implements Rows {
+
+  private final Call call;
+  private final byte[] prefix;
+
+  KeyRows(Call call, byte[] prefix) {
+    this.call = call;
+    this.prefix = prefix;
+  }
+
+  @Override
+  public <T> Optional<T> get(byte[] name, Codec<T> codec) {
+    call.checkOpen();
+    byte[] address = Layout.join(prefix, name);
+    byte[] value = call.access.<byte @Nullable []>get(() -> call.reader.get(address));
+    return value == null
+        ? Optional.empty()
+        : Optional.ofNullable(codec.decode(value, 0, value.length));
+  }
+
+  @Override
+  public <T> void put(byte[] name, Codec<T> codec, T value) {
+    Overlay writes = call.writes();
+    checkSize("key", prefix.length - Layout.KEY, MAX_KEY_BYTES);
+    checkSize("name", name.length, MAX_NAME_BYTES);
+    byte[] encoded = codec.encode(value);
+    checkSize("value", encoded.length, MAX_VALUE_BYTES);
+    writes.put(Layout.join(prefix, name), encoded);
+  }
+
+  private static void checkSize(String part, int bytes, int most) {
+    if (bytes > most) {
+      throw new IllegalArgumentException(
+          "the " + part + " of a row has " + bytes + " bytes: it must have at most " + most);
+    }
+  }
+
+  @Override
+  public void delete(byte[] name) {
+    call.writes().delete(Layout.join(prefix, name));
+  }
+
+  @Override
+  public void deleteRange(RowRange range) {
+    Overlay writes = call.writes();
+    byte[] start = startOf(range);
+    byte[] end = endOf(range);
+    if (Layout.isBefore(start, end)) {
+      writes.deleteRange(start, end);
+    }
+  }
+
+  @Override
+  public void scan(RowRange range, Predicate<Row> visitor) {
+    call.checkOpen();
+    Access access = call.access;
+    try (Reader.Cursor rows =
+        access.get(() -> call.reader.cursor(startOf(range), endOf(range), range.isDescending()))) {
+      Row row;
+      do {
+        row =
+            access.<@Nullable Row>get(
+                () -> rows.next() ? new Found(rows.key(), prefix.length, rows.value()) : null);
+      } while (row != null && visitor.test(row));
+    }
+  }
+
+  private byte[] startOf(RowRange range) {
+    return Layout.join(prefix, range.start());
+  }
+
+  private byte[] endOf(RowRange range) {
+    return range
+        .end()
+        .map(end -> Layout.join(prefix, end))
+        .orElseGet(() -> Layout.afterKey(prefix));
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  private record Found(byte[] address, int nameOffset, byte[] encoded) implements Row {
+
+    @Override
+    public byte[] nameBytes() {
+      return Arrays.copyOfRange(address, nameOffset, address.length);
+    }
+
+    @Override
+    public <T> T value(Codec<T> codec) {
+      return codec.decode(encoded, 0, encoded.length);
+    }
+
+    @Override
+    public int valueSize() {
+      return encoded.length;
+    }
+
+    /** Leaves out the address, which differs between replicas. */
+    @Override
+    public String toString() {
+      return "Row[" + name() + ", " + encoded.length + " bytes]";
+    }
+  }
+}

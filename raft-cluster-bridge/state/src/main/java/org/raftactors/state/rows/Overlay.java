@@ -1,0 +1,149 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of a batch, which wait on the heap until the batch ends. A changed row hides the
+ * deleted ranges, and a deleted range hides the database. The changes of the current entry can be
+ * undone.
+ */
+final class Overlay {
+
+  /**
+   * The newest change of a row.
+   *
+   * @param value null if the row is deleted
+   * @param command the number of the command that made the change, within this batch
+   * @param hash of the change
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  record Change(byte @Nullable [] value, int command, long hash) {}
+
+  private final NavigableMap<byte[], Change> rows = new TreeMap<>(Arrays::compareUnsigned);
+
+  /** The end of each deleted range by its start. The ranges neither overlap nor touch. */
+  private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
+
+  private final List<Runnable> undo = new ArrayList<>();
+  private int command;
+  private long hash;
+
+  /** Begins a command. The first command of an entry makes all earlier changes final. */
+  void begin(boolean beginsEntry) {
+    if (beginsEntry) {
+      undo.clear();
+    }
+    command++;
+    hash = 0;
+  }
+
+  /**
+   * Hashes the current command's deleted ranges, and its last change of each row. So the order in
+   * which a command writes different rows does not matter.
+   */
+  long hash() {
+    return hash;
+  }
+
+  void undoEntry() {
+    while (!undo.isEmpty()) {
+      undo.remove(undo.size() - 1).run();
+    }
+  }
+
+  void put(byte[] address, byte[] value) {
+    change(address, new Change(value, command, WriteHash.ofPut(address, value)));
+  }
+
+  void delete(byte[] address) {
+    change(address, new Change(null, command, WriteHash.ofDeletion(address)));
+  }
+
+  /** Deletes a range that is not empty. */
+  void deleteRange(byte[] start, byte[] end) {
+    hash += WriteHash.ofRange(start, end);
+    for (byte[] address : List.copyOf(rows.subMap(start, end).keySet())) {
+      change(address, null);
+    }
+    Map.Entry<byte[], byte[]> lower = ranges.floorEntry(start);
+    byte[] from =
+        lower == null || Layout.isBefore(lower.getValue(), start) ? start : lower.getKey();
+    byte[] to = end;
+    for (byte[] joined : List.copyOf(ranges.subMap(from, true, end, true).keySet())) {
+      byte[] joinedEnd = replace(ranges, joined, null);
+      if (joinedEnd != null && Layout.isBefore(to, joinedEnd)) {
+        to = joinedEnd;
+      }
+    }
+    replace(ranges, from, to);
+  }
+
+  private void change(byte[] address, @Nullable Change change) {
+    Change earlier = replace(rows, address, change);
+    if (earlier != null && earlier.command() == command) {
+      hash -= earlier.hash();
+    }
+    if (change != null) {
+      hash += change.hash();
+    }
+  }
+
+  private <V> @Nullable V replace(Map<byte[], V> map, byte[] address, @Nullable V value) {
+    V earlier = set(map, address, value);
+    undo.add(() -> set(map, address, earlier));
+    return earlier;
+  }
+
+  private static <V> @Nullable V set(Map<byte[], V> map, byte[] address, @Nullable V value) {
+    return value == null ? map.remove(address) : map.put(address, value);
+  }
+
+  @Nullable Change changeOf(byte[] address) {
+    return rows.get(address);
+  }
+
+  /** Finds the nearest changed row that lies beyond an address, or at it if that is included. */
+  Map.@Nullable Entry<byte[], Change> next(byte[] address, boolean included, boolean descending) {
+    if (descending) {
+      return included ? rows.floorEntry(address) : rows.lowerEntry(address);
+    }
+    return included ? rows.ceilingEntry(address) : rows.higherEntry(address);
+  }
+
+  /** Finds the start and the end of the deleted range that contains an address. */
+  Map.@Nullable Entry<byte[], byte[]> deletedAround(byte[] address) {
+    Map.Entry<byte[], byte[]> range = ranges.floorEntry(address);
+    return range != null && Layout.isBefore(address, range.getValue()) ? range : null;
+  }
+
+  boolean isEmpty() {
+    return rows.isEmpty() && ranges.isEmpty();
+  }
+
+  /** Gives the changes so far, for reading on another thread. */
+  Overlay copy() {
+    Overlay copy = new Overlay();
+    copy.rows.putAll(rows);
+    copy.ranges.putAll(ranges);
+    return copy;
+  }
+
+  void writeTo(Write write) {
+    ranges.forEach(write::deleteRange);
+    rows.forEach(
+        (address, change) -> {
+          byte[] value = change.value();
+          if (value == null) {
+            write.delete(address);
+          } else {
+            write.put(address, value);
+          }
+        });
+  }
+}

@@ -1,0 +1,79 @@
+package org.raftactors.state.rows;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.raftactors.KeySpace;
+import org.raftactors.StorageFailure;
+import org.raftactors.state.storage.Database;
+
+/**
+ * The rows of a snapshot, in the database. No record names them yet.
+ *
+ * @param spaces the place of the rows
+ * @param clock the partition's clock
+ * @param copied false if the rows were taken over from the parent of a split
+ */
+record Restore(Spaces spaces, long clock, boolean copied) {
+
+  private static final int BATCH_BYTES = 1 << 20;
+
+  /** Takes over or copies the rows of a snapshot. If the snapshot is bad, no rows are left. */
+  static Restore read(Catalog catalog, KeySpace keySpace, InputStream state) throws IOException {
+    SnapshotParser parser = new SnapshotParser(state);
+    SnapshotParser.Header header = parser.header();
+    boolean ordered = header.keySpace() == keySpace.partitions();
+    UUID seed = header.seed();
+    Spaces detached = seed != null && ordered ? catalog.takeOver(seed) : null;
+    if (detached != null) {
+      return new Restore(detached, header.clock(), false);
+    }
+    long space = catalog.newSpace();
+    try (Database.Load load = ordered ? catalog.database().load() : new Unordered(catalog)) {
+      parser.rows(keySpace, space, ordered, load::add);
+      load.finish();
+    } catch (StorageFailure e) {
+      throw e; // the next opening deletes the rows
+    } catch (IOException | RuntimeException e) {
+      catalog.drop(Spaces.of(space).extents());
+      throw e;
+    }
+    return new Restore(Spaces.of(space), header.clock(), true);
+  }
+
+  /** Takes rows in any order, as they come from a snapshot of another key space. */
+  private static final class Unordered implements Database.Load {
+
+    private final Catalog catalog;
+    private final List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
+    private long bytes;
+
+    Unordered(Catalog catalog) {
+      this.catalog = catalog;
+    }
+
+    @Override
+    public void add(byte[] address, byte[] value) {
+      rows.add(Map.entry(address, value));
+      bytes += address.length + value.length;
+      if (bytes >= BATCH_BYTES) {
+        finish();
+      }
+    }
+
+    @Override
+    public void finish() {
+      catalog.write(write -> rows.forEach(row -> write.put(row.getKey(), row.getValue())));
+      close();
+    }
+
+    @Override
+    public void close() {
+      rows.clear();
+      bytes = 0;
+    }
+  }
+}

@@ -1,0 +1,286 @@
+package org.raftactors.state.rows;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
+import org.raftactors.ReplicaContext;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.StorageFailure;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.storage.Reader;
+
+/**
+ * Runs a {@link DiskMachine} for one replica. Between batches it holds only its record on the heap,
+ * and no object of the database.
+ */
+final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
+
+  private final DiskMachine<C, Q, R> machine;
+  private final Leases leases;
+  private final ReplicaContext replica;
+  private final KeySpace keySpace;
+  private final Access access;
+  private final StoredState stored;
+  private @Nullable OpenBatch batch;
+
+  /** The keys that queries may read. It is null until the replica has told them. */
+  private @Nullable KeyRange owned;
+
+  RowsMachine(
+      DiskMachine<C, Q, R> machine,
+      Leases leases,
+      ReplicaContext replica,
+      Access access,
+      StoredState stored) {
+    this.machine = machine;
+    this.leases = leases;
+    this.replica = replica;
+    this.keySpace = replica.keySpace();
+    this.access = access;
+    this.stored = stored;
+  }
+
+  @Override
+  public R apply(ApplyContext context, C command) {
+    OpenBatch open = openBatch();
+    open.beginCommand(context.placeInEntry() == 0);
+    Call call = call(context::owns, open.rows);
+    R result;
+    try {
+      result = call.run(state -> machine.apply(context, command, state));
+    } catch (Throwable e) {
+      open.undoEntry();
+      throw e;
+    }
+    context.wrote(open.endCommand(call.finalClock()));
+    return result;
+  }
+
+  @Override
+  public R query(Q query) {
+    KeyRange range = owned;
+    return call(key -> range == null || range.contains(key), null)
+        .run(state -> machine.query(query, state));
+  }
+
+  private Call call(Predicate<String> owns, @Nullable Overlay writes) {
+    Reader reader =
+        new OverlayReader(access.catalog().database(), batch == null ? new Overlay() : batch.rows);
+    return new Call(access, reader, keySpace, spaces(), clock(), owns, writes);
+  }
+
+  private OpenBatch openBatch() {
+    if (batch == null) {
+      batch = new OpenBatch(stored.record());
+    }
+    return batch;
+  }
+
+  private Spaces spaces() {
+    return batch == null ? stored.record().spaces() : batch.spaces;
+  }
+
+  private long clock() {
+    return batch == null ? stored.record().clock() : batch.clock;
+  }
+
+  @Override
+  public void onKeyRange(KeyRange range) {
+    owned = range;
+  }
+
+  @Override
+  public void endBatch(long index) {
+    endBatch(index, ReplicaRecord.NO_DIGEST);
+  }
+
+  @Override
+  public void endBatch(long index, byte[] digest) {
+    OpenBatch ended = openBatch();
+    ReplicaRecord next =
+        new ReplicaRecord(keySpace.partitions(), index, ended.clock, digest, ended.spaces);
+    access.run(() -> stored.advance(next, ended.rows, ended.dropped));
+    batch = null;
+    ended.detached.forEach(access.catalog()::offer);
+  }
+
+  /**
+   * The view flushes the replica's rows before it writes them. The snapshot lets the log be cut, so
+   * a crash that lost these rows would cost a whole restore.
+   */
+  @Override
+  public SnapshotView snapshot() {
+    access.run(stored::catchUp);
+    long lastWrite = stored.isTemporary() ? 0 : stored.lastWrite();
+    FrozenRows rows = freeze(access, spaces());
+    return new SnapshotView() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        access.run(() -> access.catalog().flush(lastWrite));
+        rows.writeTo(out, null);
+      }
+
+      @Override
+      public void close() {
+        rows.close();
+      }
+    };
+  }
+
+  private FrozenRows freeze(Access user, Spaces spaces) {
+    return new FrozenRows(
+        user, batch == null ? null : batch.rows, keySpace.partitions(), clock(), spaces);
+  }
+
+  @Override
+  public void restore(SnapshotReader in) throws IOException {
+    access.check();
+    if (batch != null) {
+      throw new IllegalStateException("a state machine cannot restore a snapshot within a batch");
+    }
+    try {
+      Restore rows = Restore.read(access.catalog(), keySpace, in.state());
+      stored.advance(
+          new ReplicaRecord(
+              keySpace.partitions(),
+              in.index(),
+              rows.clock(),
+              ReplicaRecord.NO_DIGEST,
+              rows.spaces()),
+          null,
+          stored.record().spaces().extents());
+      // The child of a split does not wait for a flush: after a crash it restores its seed again.
+      if (rows.copied() && !stored.isTemporary()) {
+        access.catalog().flush(stored.lastWrite());
+      }
+    } catch (StorageFailure e) {
+      throw access.failed(e);
+    }
+  }
+
+  @Override
+  public StateMachine<C, Q, R> split(KeyRange moving) {
+    checkReshape(moving);
+    Catalog catalog = access.catalog();
+    OpenBatch open = openBatch();
+    Spaces moved = Spaces.of(catalog.newSpace()).with(moving.first(), moving.last(), open.spaces);
+    Access part = new Access(leases.acquire(replica));
+    FrozenRows rows;
+    try {
+      rows = freeze(part, moved);
+    } catch (Throwable e) {
+      part.close();
+      throw e;
+    }
+    Detached detached = new Detached(catalog.newSeedId(), moved);
+    open.detached.add(detached);
+    open.spaces = open.spaces.with(moving.first(), moving.last(), Spaces.of(catalog.newSpace()));
+    return new SplitPart<>(part, rows, detached);
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // one opening of one database
+  public void merge(StateMachine<C, Q, R> other, KeyRange range) {
+    checkReshape(range);
+    if (!(other instanceof RowsMachine<C, Q, R> source)
+        || !source.stored.isTemporary()
+        || source.batch != null
+        || source.access.catalog() != access.catalog()
+        || !source.keySpace.equals(keySpace)) {
+      throw new IllegalArgumentException(
+          "a DiskMachine merges only with an instance that createTemporary has made for the same"
+              + " replica, and whose last batch has ended. A wrapper must unwrap that instance");
+    }
+    source.access.check();
+    OpenBatch open = openBatch();
+    Spaces theirs = source.spaces();
+    // Neither side has rows in the extents that it gives up, unless a snapshot held foreign keys.
+    open.dropped.addAll(open.spaces.within(range.first(), range.last()));
+    open.dropped.addAll(theirs.outside(range.first(), range.last()));
+    open.adopted.addAll(theirs.extents());
+    open.spaces = open.spaces.with(range.first(), range.last(), theirs);
+    open.clock = Math.max(open.clock, source.clock());
+    source.stored.surrender();
+  }
+
+  private void checkReshape(KeyRange range) {
+    access.check();
+    if (!range.space().equals(keySpace)) {
+      throw new IllegalArgumentException(
+          "the key range %s belongs to a key space of %d partitions, but the rows to one of %d"
+              .formatted(range, range.space().partitions(), keySpace.partitions()));
+    }
+  }
+
+  @Override
+  public long durableIndex() {
+    return stored.record().index();
+  }
+
+  @Override
+  public byte[] durableDigest() {
+    return stored.record().digest().clone();
+  }
+
+  @Override
+  public long storedBytes() {
+    return access.get(
+        () -> {
+          long bytes = 0;
+          for (Extent extent : spaces().extents()) {
+            bytes += access.catalog().database().approximateBytes(extent.start(), extent.end());
+          }
+          return bytes;
+        });
+  }
+
+  @Override
+  public boolean hasOwnStorage() {
+    return true;
+  }
+
+  @Override
+  public boolean isRebuildable() {
+    return true;
+  }
+
+  @Override
+  public boolean supportsAtomicBatches() {
+    return true;
+  }
+
+  @Override
+  public boolean isDivisible() {
+    return true;
+  }
+
+  /** Forgets an open batch. After a failure it writes nothing, and the next opening cleans up. */
+  @Override
+  public void close() {
+    if (access.isClosed()) {
+      return;
+    }
+    List<Extent> adopted = batch == null ? List.of() : batch.adopted;
+    batch = null;
+    try (access) {
+      try {
+        if (access.isUsable()) {
+          access.run(
+              () -> {
+                access.catalog().drop(adopted);
+                stored.end();
+              });
+        }
+      } finally {
+        stored.release();
+      }
+    }
+  }
+}

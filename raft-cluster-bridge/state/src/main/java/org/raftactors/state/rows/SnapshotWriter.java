@@ -1,0 +1,109 @@
+package org.raftactors.state.rows;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes rows as a snapshot. Equal states give equal bytes, unless the snapshot is a seed. Fixed
+ * numbers are big-endian, and each length has seven bits in a byte, the lowest bits first.
+ *
+ * <pre>
+ * header: "RAFTROWS", version (1 byte), key space (4), clock (8), 0 or 1 and a seed's id (16), CRC
+ * key:    1, length, key. It stands before the key's first row
+ * row:    2, length, name, length, value
+ * end:    0, CRC
+ * </pre>
+ *
+ * <p>Each CRC is the CRC-32C of all bytes before it. Rows are ordered as in the database.
+ */
+final class SnapshotWriter {
+
+  /** The letters "RAFTROWS". */
+  static final long MAGIC = 0x52414654524f5753L;
+
+  static final int VERSION = 1;
+  static final int END = 0;
+  static final int KEY = 1;
+  static final int ROW = 2;
+
+  private final OutputStream out;
+  private final ByteBuffer buffer = ByteBuffer.allocate(16 * 1024);
+  private final CRC32C checksum = new CRC32C();
+  private byte[] afterKey = new byte[0];
+  private long space;
+
+  SnapshotWriter(OutputStream out) {
+    this.out = out;
+  }
+
+  void header(int keySpace, long clock, @Nullable UUID seed) throws IOException {
+    buffer.putLong(MAGIC).put((byte) VERSION).putInt(keySpace).putLong(clock);
+    buffer.put((byte) (seed == null ? 0 : 1));
+    if (seed != null) {
+      buffer.putLong(seed.getMostSignificantBits()).putLong(seed.getLeastSignificantBits());
+    }
+    putChecksum();
+  }
+
+  void row(byte[] address, byte[] value) throws IOException {
+    int name = Layout.nameOffset(address);
+    // Spaces follow each other in any order, so an address may be lower than the one before.
+    if (Layout.spaceOf(address) != space || Arrays.compareUnsigned(address, afterKey) >= 0) {
+      space = Layout.spaceOf(address);
+      afterKey = Layout.afterKey(address);
+      putByte(KEY);
+      putBytes(address, Layout.KEY, name);
+    }
+    putByte(ROW);
+    putBytes(address, name, address.length);
+    putBytes(value, 0, value.length);
+  }
+
+  void end() throws IOException {
+    putByte(END);
+    putChecksum();
+    drain();
+  }
+
+  private void putChecksum() throws IOException {
+    drain();
+    buffer.putInt((int) checksum.getValue());
+  }
+
+  private void putByte(int value) throws IOException {
+    if (!buffer.hasRemaining()) {
+      drain();
+    }
+    buffer.put((byte) value);
+  }
+
+  private void putBytes(byte[] bytes, int start, int end) throws IOException {
+    int length = end - start;
+    int rest = length;
+    for (; rest >= 0x80; rest >>>= 7) {
+      putByte(rest | 0x80);
+    }
+    putByte(rest);
+    if (length <= buffer.remaining()) {
+      buffer.put(bytes, start, length);
+    } else {
+      drain();
+      emit(bytes, start, length);
+    }
+  }
+
+  private void drain() throws IOException {
+    emit(buffer.array(), 0, buffer.position());
+    buffer.clear();
+  }
+
+  private void emit(byte[] bytes, int start, int length) throws IOException {
+    checksum.update(bytes, start, length);
+    out.write(bytes, start, length);
+  }
+}

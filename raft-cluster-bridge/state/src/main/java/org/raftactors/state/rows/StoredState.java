@@ -1,0 +1,116 @@
+package org.raftactors.state.rows;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state as of the end of its last batch, and the writing of its record. A temporary state has no
+ * record, so its rows do not outlive it.
+ */
+final class StoredState {
+
+  /**
+   * A batch that changes nothing is not written, since a crash only makes the replica apply it
+   * again. The stored index lags by fewer than this many entries.
+   */
+  static final int MOST_UNWRITTEN_ENTRIES = 1024;
+
+  private static final long NO_RECORD = -1;
+
+  private final Catalog catalog;
+
+  /** The persistence id, or null for a temporary state. */
+  private final @Nullable String replica;
+
+  private ReplicaRecord record;
+
+  /** The index in the database's copy of the record. */
+  private long writtenIndex;
+
+  /** The number of the last write of the database that concerns this state. */
+  private long lastWrite;
+
+  StoredState(
+      Catalog catalog, @Nullable String replica, @Nullable ReplicaRecord found, int keySpace) {
+    this.catalog = catalog;
+    this.replica = replica;
+    this.record =
+        found != null
+            ? found
+            : new ReplicaRecord(
+                keySpace, 0, 0, ReplicaRecord.NO_DIGEST, Spaces.of(catalog.newSpace()));
+    this.writtenIndex = found != null ? found.index() : NO_RECORD;
+    this.lastWrite = found != null ? catalog.lastWrite() : 0;
+  }
+
+  ReplicaRecord record() {
+    return record;
+  }
+
+  long lastWrite() {
+    return lastWrite;
+  }
+
+  boolean isTemporary() {
+    return replica == null;
+  }
+
+  /** Ends a batch. Its rows and the record reach the database in one write. */
+  void advance(ReplicaRecord next, @Nullable Overlay rows, List<Extent> dropped) {
+    if ((rows != null && !rows.isEmpty())
+        || next.clock() != record.clock()
+        || !next.spaces().equals(record.spaces())
+        || writtenIndex == NO_RECORD
+        || next.index() - writtenIndex >= MOST_UNWRITTEN_ENTRIES) {
+      write(next, rows, dropped);
+    }
+    record = next;
+  }
+
+  /** Writes the index of batches that changed nothing, before the log loses their entries. */
+  void catchUp() {
+    if (writtenIndex != NO_RECORD && writtenIndex != record.index()) {
+      write(record, null, List.of());
+    }
+  }
+
+  /** Gives the rows to another state, so that {@link #end} leaves them. */
+  void surrender() {
+    record =
+        new ReplicaRecord(
+            record.keySpace(), 0, 0, ReplicaRecord.NO_DIGEST, Spaces.of(catalog.newSpace()));
+  }
+
+  /** Makes the last write of a state whose storage has not failed. */
+  void end() {
+    if (replica == null) {
+      catalog.drop(record.spaces().extents());
+    } else {
+      catchUp();
+    }
+  }
+
+  void release() {
+    if (replica != null) {
+      catalog.release(replica);
+    }
+  }
+
+  private void write(ReplicaRecord next, @Nullable Overlay rows, List<Extent> dropped) {
+    lastWrite =
+        catalog.write(
+            write -> {
+              if (rows != null) {
+                rows.writeTo(write);
+              }
+              write.drop(dropped);
+              if (replica != null) {
+                write.put(Layout.record(replica), next.encode());
+              }
+            });
+    if (replica != null && writtenIndex == NO_RECORD) {
+      catalog.recorded(replica);
+    }
+    writtenIndex = next.index();
+  }
+}
