@@ -15,6 +15,11 @@ public record Change(long millis, List<String> tags, ByteString body) {
   /** Asks for the time of the log entry. */
   public static final long LOG_TIME = 0;
 
+  /** Gives an upper bound of its encoded size. */
+  public int size() {
+    return 20 + tags.stream().mapToInt(tag -> 3 * tag.length() + 5).sum() + body.size();
+  }
+
   static Out write(Out out, Change change) {
     return out.number(change.millis).list(change.tags, Out::text).bytes(change.body);
   }

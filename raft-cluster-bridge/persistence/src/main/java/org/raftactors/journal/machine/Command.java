@@ -60,7 +60,8 @@ public sealed interface Command {
       In.check(after >= 0 && first > after && first + events.size() > 0, "the numbers must rise");
     }
 
-    long last() {
+    /** Gives the entity's highest number after this command. */
+    public long last() {
       return first + events.size() - 1;
     }
 

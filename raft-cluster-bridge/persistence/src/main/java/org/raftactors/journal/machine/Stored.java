@@ -26,8 +26,7 @@ public record Stored(
 
   /** Estimates its bytes in an answer. */
   int size() {
-    int tags = change.tags().stream().mapToInt(tag -> 3 * tag.length() + 2).sum();
-    return 64 + 3 * id.length() + tags + change.body().size();
+    return 48 + 3 * id.length() + change.size();
   }
 
   static Out write(Out out, Stored stored) {

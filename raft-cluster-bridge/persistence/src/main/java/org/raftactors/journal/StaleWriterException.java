@@ -1,0 +1,32 @@
+package org.raftactors.journal;
+
+/**
+ * A write was not stored, because its entity has missed the writes of another instance with the
+ * same persistence id. The entity must recover again, which it does when it is restarted.
+ */
+public final class StaleWriterException extends JournalException {
+
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Makes the exception.
+   *
+   * @param persistenceId the entity
+   * @param written the sequence number or revision that the entity tried to write
+   * @param stored the highest sequence number or revision in the journal
+   */
+  public StaleWriterException(String persistenceId, long written, long stored) {
+    super(
+        ("'%s' has tried to write number %d, but the journal is at number %d, so nothing was"
+                + " stored. %s")
+            .formatted(
+                persistenceId,
+                written,
+                stored,
+                stored >= written
+                    ? "Another instance of this entity has written meanwhile"
+                    : "The entity has recovered from a snapshot of another journal, or this journal"
+                        + " was restored from a backup"),
+        null);
+  }
+}

@@ -1,0 +1,96 @@
+package org.raftactors.journal.connection;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.raftactors.KeySpace;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Slices;
+
+/** Reaches the journal through a {@link RaftClient}, and keeps a recent list of its partitions. */
+public final class ClientOfCluster implements JournalCluster {
+
+  private static final long LIST_AGAIN_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final RaftClient<Command, Query, Answer> client;
+  private final Supplier<List<ClusterPartition>> partitions;
+  private final boolean isNamed;
+  private final JournalSetup setup;
+  private List<ClusterPartition> listed = List.of();
+  private volatile List<Owner> owners = List.of();
+  private volatile long listedAt;
+
+  /**
+   * Takes the client, and what lists the journal's partitions without waiting. The partitions of a
+   * named application are listed in the order of their indexes.
+   */
+  public ClientOfCluster(
+      RaftClient<Command, Query, Answer> client,
+      Supplier<List<ClusterPartition>> partitions,
+      boolean isNamed,
+      JournalSetup setup) {
+    this.client = client;
+    this.partitions = partitions;
+    this.isNamed = isNamed;
+    this.setup = setup;
+    this.listedAt = setup.nanoTime() - LIST_AGAIN_NANOS;
+  }
+
+  @Override
+  public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
+    return client.propose(Slices.key(command.slice()), command, within);
+  }
+
+  @Override
+  public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
+    return client.read(Slices.key(query.slice()), query, level, within);
+  }
+
+  @Override
+  public List<Owner> owners() {
+    if (setup.nanoTime() - listedAt >= LIST_AGAIN_NANOS) {
+      listAgain();
+    }
+    return owners;
+  }
+
+  private synchronized void listAgain() {
+    List<ClusterPartition> now = partitions.get();
+    if (!now.equals(listed)) {
+      listed = now;
+      List<Owner> fresh = new ArrayList<>();
+      for (int i = 0; i < now.size(); i++) {
+        Predicate<String> owns = ownedBy(now, i);
+        BitSet slices = new BitSet();
+        IntStream.range(0, Slices.COUNT).filter(s -> owns.test(Slices.key(s))).forEach(slices::set);
+        if (!slices.isEmpty()) {
+          fresh.add(new Owner(now.get(i).id(), now.get(i).generation(), slices));
+        }
+      }
+      if (!fresh.equals(owners)) {
+        owners = List.copyOf(fresh);
+      }
+    }
+    listedAt = setup.nanoTime();
+  }
+
+  private Predicate<String> ownedBy(List<ClusterPartition> all, int index) {
+    if (isNamed) {
+      KeySpace space = new KeySpace(all.size());
+      return key -> space.initialPartition(space.position(key)).value() == index + 1;
+    }
+    return key -> all.get(index).range().filter(range -> range.contains(key)).isPresent();
+  }
+}

@@ -1,0 +1,104 @@
+package org.raftactors.journal.connection;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.raftactors.journal.machine.Slices;
+
+/** What the plugins of one actor system share. Making it starts the node in the mode alone. */
+public final class Connection implements Extension {
+
+  private static final int RECOVERIES_OF_A_PARTITION = 8;
+
+  private static final class Id extends ExtensionId<Connection> {
+    static final Id INSTANCE = new Id();
+
+    @Override
+    public Connection createExtension(ActorSystem<?> system) {
+      JournalSettings settings = JournalSettings.read(system.settings().config());
+      return new Connection(system, settings, Modes.connect(system, settings));
+    }
+  }
+
+  private final ActorSystem<?> system;
+  private final JournalSettings settings;
+  private final JournalCluster cluster;
+  private final Requests requests;
+  private final Bodies bodies;
+  private final JournalSetup setup;
+  private final Turns entities;
+  private final Turns recoveries;
+
+  /** Connects to the given cluster, which a test may provide. Plugins call {@link #of}. */
+  public Connection(ActorSystem<?> system, JournalSettings settings, JournalCluster cluster) {
+    this.system = system;
+    this.settings = settings;
+    this.cluster = cluster;
+    this.requests = new Requests(cluster, system, settings.deadline());
+    this.bodies = new Bodies(system);
+    this.setup = JournalSetup.of(system);
+    this.entities = new Turns(1, system.executionContext());
+    this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION, system.executionContext());
+  }
+
+  /** Gives the connection of an actor system. */
+  public static Connection of(ClassicActorSystemProvider system) {
+    return Adapter.toTyped(system.classicSystem()).registerExtension(Id.INSTANCE);
+  }
+
+  /** Gives the actor system. */
+  public ActorSystem<?> system() {
+    return system;
+  }
+
+  /** Gives the settings. */
+  public JournalSettings settings() {
+    return settings;
+  }
+
+  /** Gives the cluster, for requests that are not retried. */
+  public JournalCluster cluster() {
+    return cluster;
+  }
+
+  /** Gives what retries the requests of entities. */
+  public Requests requests() {
+    return requests;
+  }
+
+  /** Gives what serializes events and states. */
+  public Bodies bodies() {
+    return bodies;
+  }
+
+  /** Gives the clock and the source of write ids. */
+  public JournalSetup setup() {
+    return setup;
+  }
+
+  /** Runs a call after the earlier calls of this process for the same entity have ended. */
+  public <T> CompletionStage<T> inTurn(String id, Supplier<? extends CompletionStage<T>> call) {
+    return entities.take(id, call);
+  }
+
+  /**
+   * Runs a step of a recovery in its turn. Only a few steps run at once for each partition, so that
+   * a large start neither overloads the cluster nor waits for one partition without a leader.
+   */
+  public <T> CompletionStage<T> recovering(String id, Supplier<? extends CompletionStage<T>> call) {
+    return inTurn(id, () -> recoveries.take(partitionOf(Slices.of(id)), call));
+  }
+
+  private Object partitionOf(int slice) {
+    for (JournalCluster.Owner owner : cluster.owners()) {
+      if (owner.slices().get(slice)) {
+        return owner.partition();
+      }
+    }
+    return "not known yet";
+  }
+}

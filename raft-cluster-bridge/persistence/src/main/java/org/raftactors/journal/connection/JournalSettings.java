@@ -1,0 +1,62 @@
+package org.raftactors.journal.connection;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The settings of {@code raft-actors.persistence.replicated}.
+ *
+ * @param isClient true if this process holds no replica
+ * @param isNamed true if the journal is a named application of the cluster
+ * @param partitions the number of partitions of a named journal
+ * @param deadline the time in which a call must succeed
+ * @param maxCommandBytes the size of the largest command
+ */
+public record JournalSettings(
+    boolean isClient, boolean isNamed, int partitions, Duration deadline, long maxCommandBytes) {
+
+  /** The path of the settings. */
+  public static final String PATH = "raft-actors.persistence.replicated";
+
+  /** The setting that limits the size of a command. */
+  public static final String MAX_ENTRY_BYTES = "raft-actors.partition.max-entry-bytes";
+
+  /** Reads the settings, and throws a {@code ConfigException} for a wrong value. */
+  public static JournalSettings read(Config config) {
+    String mode = choice(config, "mode", List.of("alone", "beside", "client"));
+    String ofNodes = choice(config, "mode-of-nodes", List.of("alone", "beside"));
+    int partitions = config.getInt(PATH + ".partitions-beside");
+    require(partitions >= 1 && partitions <= 100, config, "partitions-beside", "from 1 to 100");
+    Duration deadline = config.getDuration(PATH + ".deadline");
+    boolean inRange = deadline.toSeconds() >= 1 && deadline.compareTo(Duration.ofMinutes(10)) <= 0;
+    require(inRange, config, "deadline", "from 1s to 10m");
+    boolean isClient = mode.equals("client");
+    return new JournalSettings(
+        isClient,
+        (isClient ? ofNodes : mode).equals("beside"),
+        partitions,
+        deadline,
+        config.getBytes(MAX_ENTRY_BYTES));
+  }
+
+  /** Gives the bytes that a command has left for the changes or the snapshot of an entity. */
+  public long roomInACommandOf(String id) {
+    return maxCommandBytes - 128 - 3L * id.length();
+  }
+
+  private static String choice(Config config, String name, List<String> choices) {
+    String value = config.getString(PATH + "." + name);
+    require(choices.contains(value), config, name, "one of " + String.join(", ", choices));
+    return value;
+  }
+
+  private static void require(boolean holds, Config config, String name, String rule) {
+    if (!holds) {
+      var value = config.getValue(PATH + "." + name);
+      throw new ConfigException.BadValue(
+          value.origin(), PATH + "." + name, "is " + value.unwrapped() + ", but must be " + rule);
+    }
+  }
+}

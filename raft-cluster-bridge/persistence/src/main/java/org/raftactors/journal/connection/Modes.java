@@ -1,0 +1,82 @@
+package org.raftactors.journal.connection;
+
+import java.util.Comparator;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RaftRemote;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.state.StateStore;
+
+/** Finds the way to the journal in each mode. */
+public final class Modes {
+
+  private static final String NAME = "pekko-journal";
+  private static final String PREFIX_OF_PARTITIONS = "raft-actors.app/" + NAME + "/";
+
+  private Modes() {}
+
+  /** Gives the journal as a named application of this node. */
+  public static NamedApplication<Command, Query, Answer> named(
+      ActorSystem<?> system, JournalSettings settings) {
+    return NamedApplication.of(NAME, settings.partitions(), application(system));
+  }
+
+  static JournalCluster connect(ActorSystem<?> system, JournalSettings settings) {
+    JournalSetup setup = JournalSetup.of(system);
+    if (settings.isClient()) {
+      return remote(RaftRemote.get(system), settings, setup);
+    }
+    RaftNode node = RaftNode.get(system);
+    if (settings.isNamed()) {
+      var named = named(system, settings);
+      return new ClientOfCluster(
+          node.client(named), () -> node.cluster().partitions().list(named), true, setup);
+    }
+    var application = application(system);
+    // The node logs a failure of its start, and ends the actor system.
+    var unused = node.start(application);
+    return new ClientOfCluster(
+        node.client(application), () -> node.cluster().partitions().list(), false, setup);
+  }
+
+  private static RaftApplication<Command, Query, Answer> application(ActorSystem<?> system) {
+    return RaftApplication.of(
+        JournalMachine.CODECS, StateStore.get(system).factory(new JournalMachine()));
+  }
+
+  private static JournalCluster remote(
+      RaftRemote remote, JournalSettings settings, JournalSetup setup) {
+    if (!settings.isNamed()) {
+      return new ClientOfCluster(
+          remote.client(JournalMachine.CODECS), remote::knownPartitions, false, setup);
+    }
+    RaftApplication<Command, Query, Answer> withoutReplicas =
+        RaftApplication.of(
+            JournalMachine.CODECS,
+            partition -> {
+              throw new IllegalStateException("a process in the mode client holds no replica");
+            });
+    var named = NamedApplication.of(NAME, settings.partitions(), withoutReplicas);
+    return new ClientOfCluster(
+        remote.client(named), () -> ofNamedJournal(remote.knownPartitions()), true, setup);
+  }
+
+  private static List<ClusterPartition> ofNamedJournal(List<ClusterPartition> all) {
+    return all.stream()
+        .filter(each -> each.name().orElse("").startsWith(PREFIX_OF_PARTITIONS))
+        .sorted(Comparator.comparingInt(Modes::indexOf))
+        .toList();
+  }
+
+  private static int indexOf(ClusterPartition partition) {
+    String rest = partition.name().orElseThrow().substring(PREFIX_OF_PARTITIONS.length());
+    return Integer.parseInt(rest.substring(0, rest.indexOf('/')));
+  }
+}

@@ -1,0 +1,119 @@
+package org.raftactors.journal.connection;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
+
+/**
+ * Retries the commands and queries of entities until the deadline. Every command of the journal is
+ * safe to retry, also after an unknown outcome.
+ */
+public final class Requests {
+
+  private static final long ATTEMPT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+
+  private final JournalCluster cluster;
+  private final ActorSystem<?> system;
+  private final JournalSetup setup;
+  private final Duration deadline;
+
+  /** Takes the cluster, and the actor system whose scheduler times the retries. */
+  public Requests(JournalCluster cluster, ActorSystem<?> system, Duration deadline) {
+    this.cluster = cluster;
+    this.system = system;
+    this.setup = JournalSetup.of(system);
+    this.deadline = deadline;
+  }
+
+  /** Gives the answer to a command, or fails with a {@link JournalException}. */
+  public CompletionStage<Answer> write(Command.OfEntity command) {
+    return new Call("write", command.id(), within -> cluster.propose(command, within)).begin();
+  }
+
+  /** Gives the answer of a linearizable read, or fails with a {@link JournalException}. */
+  public CompletionStage<Answer> read(Query.OfEntity query) {
+    return new Call(
+            "read", query.id(), within -> cluster.read(query, ReadLevel.LINEARIZABLE, within))
+        .begin();
+  }
+
+  /** One request. Its attempts follow each other, so its fields need no lock. */
+  private final class Call {
+    private final String verb;
+    private final String id;
+    private final Function<Duration, CompletionStage<?>> send;
+    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final long end = setup.nanoTime() + deadline.toNanos();
+    private long pause = FIRST_PAUSE_NANOS;
+    private boolean mayBeStored;
+
+    Call(String verb, String id, Function<Duration, CompletionStage<?>> send) {
+      this.verb = verb;
+      this.id = id;
+      this.send = send;
+    }
+
+    CompletionStage<Answer> begin() {
+      attempt();
+      return answer;
+    }
+
+    private void attempt() {
+      long left = Math.max(FIRST_PAUSE_NANOS, end - setup.nanoTime());
+      try {
+        var unused =
+            send.apply(Duration.ofNanos(Math.min(left, ATTEMPT_NANOS)))
+                .thenAccept(this::onOutcome)
+                .exceptionally(
+                    failure -> {
+                      answer.completeExceptionally(failure);
+                      return null;
+                    });
+      } catch (RuntimeException e) {
+        answer.completeExceptionally(e);
+      }
+    }
+
+    private void onOutcome(Object outcome) {
+      if (outcome instanceof ProposalResult.Committed<?> committed) {
+        answer.complete((Answer) committed.result());
+      } else if (outcome instanceof ReadResult.Answered<?> answered) {
+        answer.complete((Answer) answered.result());
+      } else if (outcome instanceof Rejection rejection) {
+        retry(rejection.reason() != RejectReason.TOO_LARGE, rejection.detail());
+      } else {
+        mayBeStored = true;
+        retry(true, "its outcome is " + outcome);
+      }
+    }
+
+    private void retry(boolean mayHelp, String problem) {
+      if (mayHelp && end - setup.nanoTime() > pause) {
+        Duration delay = Duration.ofNanos(pause);
+        pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+        system.scheduler().scheduleOnce(delay, this::attempt, system.executionContext());
+        return;
+      }
+      String limit =
+          mayHelp ? " within %s.deadline = %s".formatted(JournalSettings.PATH, deadline) : "";
+      String fate = mayBeStored ? ". The write may still be stored" : "";
+      answer.completeExceptionally(
+          new JournalException(
+              "the journal could not %s '%s'%s: %s%s".formatted(verb, id, limit, problem, fate),
+              null));
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package org.raftactors.journal.plugin;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.StaleWriterException;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Change;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Stored;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Writes, replays and deletes the events of entities. */
+final class EventCalls {
+
+  private static final int EVENTS_IN_A_PAGE = 1000;
+
+  private final Connection connection;
+
+  EventCalls(Connection connection) {
+    this.connection = connection;
+  }
+
+  /** Serializes all events first, so that nothing is stored if any of them cannot be stored. */
+  CompletionStage<Done> write(Iterable<AtomicWrite> writes) {
+    List<Command.Append> appends = appends(writes);
+    return connection.inTurn(
+        appends.get(0).id(),
+        () -> {
+          CompletionStage<Done> written = completedStage(Done.done());
+          for (Command.Append append : appends) {
+            written = written.thenCompose(done -> send(append));
+          }
+          return written;
+        });
+  }
+
+  private List<Command.Append> appends(Iterable<AtomicWrite> writes) {
+    List<Command.Append> appends = new ArrayList<>();
+    long room = 0;
+    for (AtomicWrite write : writes) {
+      String id = write.persistenceId();
+      List<Change> events =
+          CollectionConverters.asJava(write.payload()).stream().map(this::change).toList();
+      long bytes = events.stream().mapToLong(Change::size).sum();
+      long first = write.lowestSequenceNr();
+      Command.Append open = appends.isEmpty() ? null : appends.get(appends.size() - 1);
+      if (open != null && bytes <= room && open.id().equals(id) && open.last() + 1 == first) {
+        open.events().addAll(events);
+      } else {
+        room = roomFor(id, first, bytes);
+        var writeId = connection.setup().newId();
+        appends.add(new Command.Append(id, writeId, first - 1, first, new ArrayList<>(events)));
+      }
+      room -= bytes;
+    }
+    return appends;
+  }
+
+  private long roomFor(String id, long first, long bytes) {
+    long room = connection.settings().roomInACommandOf(id);
+    if (bytes > room) {
+      throw new JournalException(
+          ("nothing was stored for '%s': the events from number %d on have %d bytes, but what is"
+               + " persisted in one call may have only %d. Make the events smaller, or raise %s on"
+               + " all nodes")
+              .formatted(id, first, bytes, room, JournalSettings.MAX_ENTRY_BYTES),
+          null);
+    }
+    return room;
+  }
+
+  private Change change(PersistentRepr event) {
+    List<String> tags = List.of();
+    PersistentRepr plain = event;
+    if (event.payload() instanceof Tagged tagged) {
+      tags = CollectionConverters.asJava(tagged.tags()).stream().sorted().toList();
+      plain = event.withPayload(tagged.payload());
+    }
+    try {
+      return new Change(Change.LOG_TIME, tags, connection.bodies().ofEvent(plain));
+    } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
+      throw new JournalException(
+          "nothing was stored for '%s': event %d, of %s, cannot be serialized: %s"
+              .formatted(event.persistenceId(), event.sequenceNr(), plain.payload().getClass(), e),
+          e);
+    }
+  }
+
+  private CompletionStage<Done> send(Command.Append append) {
+    return connection
+        .requests()
+        .write(append)
+        .thenApply(
+            answer -> {
+              if (answer instanceof Answer.Fenced fenced) {
+                throw new StaleWriterException(append.id(), append.first(), fenced.stored());
+              }
+              return Done.done();
+            });
+  }
+
+  CompletionStage<Long> highest(String id) {
+    return connection.recovering(id, () -> page(id, 0, 0, 0)).thenApply(Answer.Events::highest);
+  }
+
+  CompletionStage<Done> replay(
+      String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
+    return max <= 0
+        ? completedStage(Done.done())
+        : connection.recovering(id, () -> replayFrom(id, from, to, max, true, consumer));
+  }
+
+  private CompletionStage<Done> replayFrom(
+      String id, long from, long to, long max, boolean isFirst, Consumer<PersistentRepr> consumer) {
+    return page(id, from, to, (int) Math.min(max, EVENTS_IN_A_PAGE))
+        .thenComposeAsync(
+            page -> {
+              // Without this check the entity would recover without some events, and pass the
+              // fence.
+              boolean hasNewerSnapshot = from > 1 && page.newestSnapshot() >= from;
+              if (page.deletedTo() >= from && (!isFirst || hasNewerSnapshot)) {
+                throw new JournalException(
+                    ("the replay of '%s' needs event %d, but the events up to %d have been deleted."
+                            + " Another recovery will begin with the newest snapshot")
+                        .formatted(id, from, page.deletedTo()),
+                    null);
+              }
+              List<Stored> events = page.events();
+              events.forEach(event -> consumer.accept(connection.bodies().event(event)));
+              if (!page.more() || events.size() == max) {
+                return completedStage(Done.done());
+              }
+              long next = events.get(events.size() - 1).number() + 1;
+              return replayFrom(id, next, to, max - events.size(), false, consumer);
+            },
+            connection.system().executionContext());
+  }
+
+  /** Names a number that exists, so that a late copy of the command deletes no newer event. */
+  CompletionStage<Done> delete(String id, long to) {
+    return connection
+        .inTurn(id, () -> page(id, 0, 0, 0))
+        .thenCompose(head -> deleteAll(new Command.DeleteEvents(id, Math.min(to, head.highest()))));
+  }
+
+  private CompletionStage<Done> deleteAll(Command.DeleteEvents deletion) {
+    return connection
+        .inTurn(deletion.id(), () -> connection.requests().write(deletion))
+        .thenComposeAsync(
+            answer ->
+                answer == Answer.Plain.MORE ? deleteAll(deletion) : completedStage(Done.done()),
+            connection.system().executionContext());
+  }
+
+  private CompletionStage<Answer.Events> page(String id, long from, long to, int limit) {
+    return connection
+        .requests()
+        .read(new Query.Replay(id, from, to, limit))
+        .thenApply(Answer.Events.class::cast);
+  }
+}

@@ -1,0 +1,69 @@
+package org.raftactors.journal.plugin;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.PersistentEnvelope;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.connection.Connection;
+import scala.collection.immutable.Seq;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * The journal plugin. It rejects nothing, and only fails. After a rejection, a classic actor would
+ * go on with a gap in its numbers, and could pass the fence after the events of another writer.
+ */
+public final class RaftJournal extends AsyncWriteJournal {
+
+  private record NotAdapted(Exception cause) {}
+
+  private final EventCalls calls = new EventCalls(Connection.of(context().system()));
+
+  /** Pekko makes the plugin. */
+  public RaftJournal() {}
+
+  // Pekko turns an exception of an event adapter into a rejection, so it must not see that
+  // exception.
+  @Override
+  public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
+    try {
+      return super.preparePersistentBatch(batch);
+    } catch (Exception e) {
+      AtomicWrite first = (AtomicWrite) batch.find(AtomicWrite.class::isInstance).get();
+      PersistentRepr marker = first.payload().head().withPayload(new NotAdapted(e));
+      return CollectionConverters.asScala(List.of(AtomicWrite.apply(marker))).toList();
+    }
+  }
+
+  @Override
+  public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
+    PersistentRepr first = writes.iterator().next().payload().head();
+    if (first.payload() instanceof NotAdapted failed) {
+      String text = "nothing was stored for '%s': an event adapter has thrown %s";
+      return Futures.failed(
+          new JournalException(text.formatted(first.persistenceId(), failed.cause), failed.cause));
+    }
+    return Outcomes.of(() -> calls.write(writes), done -> List.of());
+  }
+
+  @Override
+  public Future<Void> doAsyncDeleteMessagesTo(String id, long to) {
+    return Outcomes.ofNothing(() -> calls.delete(id, to));
+  }
+
+  @Override
+  public Future<Void> doAsyncReplayMessages(
+      String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
+    return Outcomes.ofNothing(() -> calls.replay(id, from, to, max, consumer));
+  }
+
+  @Override
+  public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
+    return Outcomes.of(() -> calls.highest(id), highest -> highest);
+  }
+}

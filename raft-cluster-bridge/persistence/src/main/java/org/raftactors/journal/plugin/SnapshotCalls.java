@@ -1,0 +1,156 @@
+package org.raftactors.journal.plugin;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.util.ByteString;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.connection.Bodies;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Snapshot;
+import scala.jdk.javaapi.OptionConverters;
+
+/** Saves, loads and deletes the snapshots of entities. */
+public final class SnapshotCalls {
+
+  private static final int MAX_BYTES = 64 << 20;
+  private static final int MAX_PART_BYTES = 512 << 10;
+  private static final int DELETIONS_IN_A_COMMAND = 100;
+  private static final int LOAD_ATTEMPTS = 5;
+
+  private final Connection connection;
+
+  /** Takes the connection of the actor system. */
+  public SnapshotCalls(Connection connection) {
+    this.connection = connection;
+  }
+
+  /** Saves a snapshot in parts, and publishes it with the last part. */
+  public CompletionStage<Done> save(SnapshotMetadata metadata, Object value) {
+    String id = metadata.persistenceId();
+    ByteString bytes = connection.bodies().ofValue(value, metadata.metadata());
+    if (bytes.size() > MAX_BYTES) {
+      String text = "the snapshot of '%s' has %d bytes, but a snapshot may have only 64 MiB";
+      throw new JournalException(text.formatted(id, bytes.size()), null);
+    }
+    int size =
+        (int) Math.max(1, Math.min(MAX_PART_BYTES, connection.settings().roomInACommandOf(id)));
+    int parts = (bytes.size() + size - 1) / size;
+    var writeId = connection.setup().newId();
+    Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
+    return saveFrom(0, id, snapshot, bytes, size);
+  }
+
+  private CompletionStage<Done> saveFrom(
+      int part, String id, Snapshot snapshot, ByteString rest, int size) {
+    if (part < snapshot.parts() - 1) {
+      return write(new Command.SavePart(id, snapshot.writeId(), part, rest.take(size)))
+          .thenCompose(done -> saveFrom(part + 1, id, snapshot, rest.drop(size), size));
+    }
+    return write(new Command.PublishSnapshot(id, snapshot, rest))
+        .thenApply(
+            answer -> {
+              if (answer != Answer.Plain.DONE) {
+                String text = "the snapshot of '%s' was not saved, because another overtook it";
+                throw new JournalException(text.formatted(id), null);
+              }
+              return Done.done();
+            });
+  }
+
+  /** Loads the newest snapshot that matches. */
+  public CompletionStage<Optional<SelectedSnapshot>> load(
+      String id, SnapshotSelectionCriteria criteria) {
+    return connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS));
+  }
+
+  private CompletionStage<Optional<SelectedSnapshot>> load(
+      String id, SnapshotSelectionCriteria criteria, int attempts) {
+    if (attempts == 0) {
+      String text = "each snapshot of '%s' was deleted while it was loaded; two instances may run";
+      throw new JournalException(text.formatted(id), null);
+    }
+    return find(id, criteria, 1, true)
+        .thenCompose(
+            found -> {
+              if (found.snapshots().isEmpty()) {
+                return completedStage(Optional.empty());
+              }
+              Snapshot snapshot = found.snapshots().get(0);
+              return loadFrom(1, id, snapshot, found.firstPart())
+                  .thenCompose(
+                      bytes ->
+                          bytes.isEmpty()
+                              ? load(id, criteria, attempts - 1)
+                              : completedStage(Optional.of(selected(id, snapshot, bytes.get()))));
+            });
+  }
+
+  private CompletionStage<Optional<ByteString>> loadFrom(
+      int part, String id, Snapshot snapshot, ByteString loaded) {
+    if (part == snapshot.parts()) {
+      return completedStage(Optional.of(loaded));
+    }
+    return connection
+        .requests()
+        .read(new Query.LoadPart(id, snapshot.writeId(), part))
+        .thenCompose(
+            answer ->
+                answer instanceof Answer.Part next
+                    ? loadFrom(part + 1, id, snapshot, loaded.concat(next.bytes()))
+                    : completedStage(Optional.empty()));
+  }
+
+  private SelectedSnapshot selected(String id, Snapshot snapshot, ByteString bytes) {
+    Bodies.Value value = connection.bodies().value(bytes);
+    var metadata = OptionConverters.toScala(value.metadata());
+    return new SelectedSnapshot(
+        new SnapshotMetadata(id, snapshot.sequenceNr(), snapshot.timestamp(), metadata),
+        value.value());
+  }
+
+  /** Deletes the snapshots that match now. A late copy of a command deletes nothing newer. */
+  CompletionStage<Done> delete(String id, SnapshotSelectionCriteria criteria) {
+    return find(id, criteria, DELETIONS_IN_A_COMMAND, false)
+        .thenCompose(
+            found -> {
+              List<Snapshot> snapshots = found.snapshots();
+              if (snapshots.isEmpty()) {
+                return completedStage(Done.done());
+              }
+              return write(new Command.DeleteSnapshots(id, snapshots))
+                  .thenCompose(
+                      done ->
+                          snapshots.size() < DELETIONS_IN_A_COMMAND
+                              ? completedStage(Done.done())
+                              : delete(id, criteria));
+            });
+  }
+
+  private CompletionStage<Answer.Snapshots> find(
+      String id, SnapshotSelectionCriteria criteria, int limit, boolean withFirstPart) {
+    var query =
+        new Query.FindSnapshots(
+            id,
+            criteria.minSequenceNr(),
+            criteria.maxSequenceNr(),
+            criteria.minTimestamp(),
+            criteria.maxTimestamp(),
+            limit,
+            withFirstPart);
+    return connection.requests().read(query).thenApply(Answer.Snapshots.class::cast);
+  }
+
+  private CompletionStage<Answer> write(Command.OfEntity command) {
+    return connection.requests().write(command);
+  }
+}
