@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import org.raftactors.ApplyContext;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -35,6 +36,9 @@ final class CommandCalls<C, R> {
       R result = machine.apply(context, command);
       progress.returned();
       return result;
+    } catch (KeyNotOwnedException e) {
+      progress.returned();
+      throw e; // refuses the entry, and is no failure
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(

@@ -9,6 +9,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.snapshot.WriteDigest;
 import org.raftactors.util.Hashes;
 
 /** The {@link ApplyContext} of one entry after the other. */
@@ -18,6 +19,8 @@ public final class EntryContext implements ApplyContext {
   private final long generation;
   private final Predicate<String> owned;
   private LogEntry entry;
+  private boolean reported;
+  private long written;
 
   /**
    * The context of a first entry, in a partition that owns every key.
@@ -47,7 +50,25 @@ public final class EntryContext implements ApplyContext {
 
   EntryContext at(LogEntry next) {
     entry = next;
+    reported = false;
+    written = 0;
     return this;
+  }
+
+  @Override
+  public void wrote(long hash) {
+    reported = true;
+    written = WriteDigest.mix(written, hash);
+  }
+
+  /** True if a command of this entry has reported its writes. */
+  boolean hasReported() {
+    return reported;
+  }
+
+  /** The hash over all that the commands of this entry have reported. */
+  long written() {
+    return written;
   }
 
   @Override
@@ -87,7 +108,7 @@ public final class EntryContext implements ApplyContext {
   /** The context of one command of a hosted entry. */
   public ApplyContext of(Body body, int place) {
     return new HostedContext(
-        entry, generation, owned, body, place, place == 0 ? seed() : mix(seed() ^ place));
+        entry, generation, owned, body, place, place == 0 ? seed() : mix(seed() ^ place), this);
   }
 
   private long seed() {

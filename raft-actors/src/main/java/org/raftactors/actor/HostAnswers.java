@@ -1,10 +1,13 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Read;
@@ -15,6 +18,7 @@ import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -101,6 +105,8 @@ final class HostAnswers<Q, R> {
     Object value = result;
     if (waiter instanceof HostedRequest) {
       value = ((Outcome) result).encode();
+    } else if (result instanceof NotOwned refusal) {
+      return rejection(refusal);
     } else if (!(waiter instanceof SingleCommand single) || single.propose().resultEncoded()) {
       try {
         ActorRef<?> replyTo = ((WaitingCommand) waiter).replyTo();
@@ -114,6 +120,11 @@ final class HostAnswers<Q, R> {
       }
     }
     return new ProposalResult.Committed<>(value, tokenOf(entry.position()));
+  }
+
+  private static ProposalResult.Rejected<?> rejection(NotOwned refusal) {
+    return ProposalResult.Rejected.of(
+        RejectCause.KEY_NOT_OWNED, refusal.detail(), Optional.empty(), Duration.ZERO);
   }
 
   /** Encodes a result of a hosted entry, behind so many bytes of others; null if it is lost. */
@@ -147,10 +158,15 @@ final class HostAnswers<Q, R> {
    * @param read the query
    * @param machine answers it
    * @param position of the last entry that the state machine has applied
+   * @param notOwned describes a key that the state machine has refused
    * @return a {@link ReadResult}, or a {@link org.raftactors.WrongGeneration}
    * @throws StorageFailure if the state machine does; the reader has been sent to another replica
    */
-  Object query(Read read, StateMachine<?, Q, R> machine, LogPosition position) {
+  Object query(
+      Read read,
+      StateMachine<?, Q, R> machine,
+      LogPosition position,
+      Function<KeyNotOwnedException, NotOwned> notOwned) {
     if (!fence.admits(read.generation())) {
       return Fencing.refusal(read, partition, fence, label, repeated);
     }
@@ -163,6 +179,8 @@ final class HostAnswers<Q, R> {
       Q query = queries.decode(payload.bytes(), payload.offset(), payload.length());
       decoded = true;
       return new ReadResult.Answered<>(query(machine, query, read), tokenOf(position));
+    } catch (KeyNotOwnedException e) {
+      return rejection(notOwned.apply(e)).asReadResult();
     } catch (ResultWriter.TooLarge e) {
       repeated.warn("{} cannot answer a query at {}: {}", label, position, e.getMessage());
       return Answers.refused(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);

@@ -4,14 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.snapshot.HostedProgress;
@@ -20,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies hosted entries: the table decides, and the state machine gets what it lets through.
- * Belongs to the {@link StateMachineHost}, and owns the {@link HostedState}.
+ * Belongs to the {@link StateMachineHost}, and owns the {@link HostedState}. It notes there what
+ * each command has written, or that the state machine has refused it.
  *
  * @param <C> commands
  * @param <R> results
@@ -29,6 +33,10 @@ final class HostedApplier<C, R> {
   /** Results up to this size are counted at the end of their batch, larger ones at once. */
   private static final int SMALL_RESULT_BYTES = 1 << 10;
 
+  private final ThrottledLog repeated =
+      new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class));
+  private final String label;
+  private final AlarmCounters alarms;
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
@@ -51,9 +59,9 @@ final class HostedApplier<C, R> {
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
-    this.check =
-        new CommandCheck(
-            start.blueprint(), new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class)));
+    this.label = start.blueprint().label();
+    this.alarms = AlarmCounters.get(system);
+    this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
     this.memory = ResultBudget.get(system).join();
     this.rows = TableBudget.get(system).join();
@@ -126,6 +134,45 @@ final class HostedApplier<C, R> {
     return readable;
   }
 
+  /** Applies a plain command. Returns its result, or the {@link NotOwned} of its refusal. */
+  @Nullable Object applyPlain(
+      StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, C command) {
+    try {
+      R result = calls.apply(machine, at, entry, command);
+      noteWrites(at, entry);
+      return result;
+    } catch (KeyNotOwnedException e) {
+      return refuse(entry, e, false);
+    }
+  }
+
+  private void noteWrites(EntryContext at, LogEntry entry) {
+    if (at.hasReported()) {
+      state.wrote(entry, at.written());
+    }
+  }
+
+  NotOwned notOwned(KeyNotOwnedException refusal) {
+    return state.notOwned(refusal.key(), lookup::initialRange);
+  }
+
+  private NotOwned refuse(LogEntry entry, KeyNotOwnedException refusal, boolean ofTimer) {
+    NotOwned reason = notOwned(refusal);
+    state.refused(entry, reason);
+    changed = true;
+    alarms.refused();
+    repeated
+        .about(ofTimer)
+        .warn(
+            "{} has refused {} in entry {}. {}",
+            label,
+            ofTimer ? "and dropped the command of a timer" : "the command",
+            entry.position(),
+            reason.detail(),
+            LogText.redact(refusal));
+    return reason;
+  }
+
   Outcome apply(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws Undecodable {
@@ -133,7 +180,18 @@ final class HostedApplier<C, R> {
       throw new Undecodable(entry);
     }
     changed = true;
-    Outcome outcome = state.apply(entry, hosted -> apply(machine, at, entry, hosted, waiter));
+    Outcome outcome =
+        state.apply(
+            entry,
+            hosted -> {
+              try {
+                byte[] encoded = apply(machine, at, entry, hosted, waiter);
+                noteWrites(at, entry);
+                return encoded;
+              } catch (KeyNotOwnedException e) {
+                throw new NotOwned.Refused(refuse(entry, e, hosted instanceof HostedEntry.Fire));
+              }
+            });
     byte[] result = outcome.result();
     if (result != null && result.length > SMALL_RESULT_BYTES) {
       trimResults();

@@ -18,6 +18,7 @@ import org.raftactors.core.log.LogEntry;
  * @param body its commands
  * @param placeInEntry of the command, from 0
  * @param seed of its randomness, another for each command
+ * @param ofEntry gathers what the commands of the entry have written
  */
 record HostedContext(
     LogEntry entry,
@@ -25,7 +26,8 @@ record HostedContext(
     Predicate<String> owned,
     Body body,
     int placeInEntry,
-    long seed)
+    long seed,
+    ApplyContext ofEntry)
     implements ApplyContext {
 
   @Override
@@ -56,6 +58,11 @@ record HostedContext(
   @Override
   public Optional<String> typeName() {
     return Optional.of(body.commands().get(placeInEntry).type()).filter(name -> !name.isEmpty());
+  }
+
+  @Override
+  public void wrote(long hash) {
+    ofEntry.wrote(hash);
   }
 
   @Override

@@ -96,18 +96,22 @@ final class HostedReplay<C, Q, R> {
         !durable.mayBeHosted(durable.base())
             && !mayHaveBegunHosted(own.blueprint())
             && durable.base().configuration().fence().equals(Fence.INITIAL);
+    long base = durable.base().position().index();
     if (durable.lastHostedIndex() == 0
+        && own.hosted().writes().lastRefused() <= base
         && own.origin().configuration().fence().equals(Fence.INITIAL)
         && (emptyAtBase || withinLog.stream().anyMatch(info -> !info.hosted()))) {
       // The table is empty somewhere in a log in which nothing fills or asks it.
       return new Origin(own.hosted(), goal, null);
     }
     for (SnapshotInfo info : withinLog) {
-      if (info.position().index() <= goal) {
+      if (info.position().index() <= goal
+          && own.hosted().knowsRefusalsAfter(info.position().index())) {
         try {
           HostedState state = snapshots.hostedState(info);
           boolean staysAsItIs =
               durable.lastHostedIndex() <= info.position().index()
+                  && own.hosted().writes().lastRefused() <= info.position().index()
                   && state.fence().equals(own.origin().configuration().fence())
                   && state.holdsNothing();
           return new Origin(state, staysAsItIs ? goal : info.position().index(), info);
@@ -116,7 +120,9 @@ final class HostedReplay<C, Q, R> {
         }
       }
     }
-    return emptyAtBase ? new Origin(own.hosted(), durable.base().position().index(), null) : null;
+    return emptyAtBase && own.hosted().knowsRefusalsAfter(base)
+        ? new Origin(own.hosted(), base, null)
+        : null;
   }
 
   /** The journal knows nothing of the snapshot that a founder was given before its first start. */

@@ -177,6 +177,12 @@ final class Peers {
     return peer(replica).level >= PeerMessage.HOSTED_LEVEL;
   }
 
+  /** True if a replica has answered, and runs release 0.1.0 or 0.2.0. */
+  boolean isBeforeThirdRelease(ReplicaId replica) {
+    int level = peer(replica).level;
+    return level != UNKNOWN && level < PeerMessage.THIRD_RELEASE_LEVEL;
+  }
+
   /** Names the source of what answers to heartbeats say about the {@link TableBudget} here. */
   void reportFullTablesBy(BooleanSupplier isFull) {
     ownTablesFull = isFull;

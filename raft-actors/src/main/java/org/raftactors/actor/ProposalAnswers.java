@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.Propose;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
 import org.raftactors.remoting.LargeMessages;
 
@@ -20,6 +22,9 @@ final class ProposalAnswers {
   static final int MAX_BYTES = 24 << 10;
 
   private static final int BYTES_BESIDES_RESULT = 64;
+
+  /** Each refusal has a detail of its own, and one message carries at most eight details. */
+  private static final int BYTES_OF_REFUSAL = MAX_BYTES / 8;
 
   private static final ProposalResult<byte[]> LOST =
       new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
@@ -75,6 +80,8 @@ final class ProposalAnswers {
     long size = BYTES_BESIDES_RESULT;
     if (result instanceof Committed<byte[]> committed) {
       size += committed.result().length;
+    } else if (result instanceof Rejection no && no.cause().equals(RejectCause.KEY_NOT_OWNED)) {
+      size += BYTES_OF_REFUSAL;
     }
     if (!isNext(command) || size > MAX_BYTES - bytes) {
       flush();

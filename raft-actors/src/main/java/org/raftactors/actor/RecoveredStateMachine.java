@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -182,6 +183,10 @@ record RecoveredStateMachine<C, Q, R>(
     // The first instance was closed if another one has tried to restore.
     RecoveredStateMachine<C, Q, R> without =
         outcome.damaged().isEmpty() ? own : withOwnState(blueprint, tenancy, durable);
+    if (base == 0 && without.traits.rebuildable() && !without.hosted.knowsRefusalsAfter(0)) {
+      discard(blueprint, tenancy); // only applying the log again tells which entries are refused
+      without = withOwnState(blueprint, tenancy, durable);
+    }
     // Storage of its own is of no use without the hosted state that belongs to it.
     return new Outcome<>(
         base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
@@ -246,10 +251,12 @@ record RecoveredStateMachine<C, Q, R>(
               .filter(info -> isWithin(durable, info.position()))
               .toList();
       List<UnusableSnapshotException> damaged = new ArrayList<>();
+      SnapshotSource.Origin digested = KeptDigest.orFromSnapshot(this, snapshots, within);
       HostedReplay.Origin from = HostedReplay.origin(this, durable, snapshots, within, damaged);
       if (from == null || within.stream().anyMatch(info -> isReshapedAhead(info, from))) {
         return null;
       }
+      from.state().adopt(hosted.toStore(OptionalLong.empty()));
       long timestamp =
           within.stream().mapToLong(info -> info.header().timestampMillis()).max().orElse(0);
       RecoveredStateMachine<C, Q, R> start =
@@ -258,7 +265,7 @@ record RecoveredStateMachine<C, Q, R>(
               tenancy,
               stateMachine,
               position,
-              origin.notBefore(timestamp),
+              digested.notBefore(timestamp),
               from.state(),
               traits,
               null);
@@ -441,7 +448,12 @@ record RecoveredStateMachine<C, Q, R>(
     boolean fresh = position.index() == 0;
     // The entry there is not at hand, but none is later than the last one.
     long timestamp = fresh ? 0 : durable.lastTimestampMillis();
-    AppliedDigest digest = fresh && usable ? AppliedDigest.empty() : AppliedDigest.unknown();
+    HostedState hosted =
+        HostedState.empty(blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0);
+    AppliedDigest digest = usable ? AppliedDigest.empty() : AppliedDigest.unknown();
+    if (!fresh) {
+      digest = ask(blueprint, () -> KeptDigest.fromStorage(stateMachine.durableDigest(), hosted));
+    }
     Configuration configuration =
         usable ? durable.configurations().at(claimed) : durable.base().configuration();
     return new RecoveredStateMachine<>(
@@ -450,7 +462,7 @@ record RecoveredStateMachine<C, Q, R>(
         stateMachine,
         position,
         new SnapshotSource.Origin(configuration, timestamp, digest, 0),
-        HostedState.empty(blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0),
+        hosted,
         ask(blueprint, () -> MachineTraits.of(stateMachine)),
         null);
   }

@@ -188,6 +188,7 @@ final class Reshaper<C, Q, R> {
         });
     tenancy.dismiss(other);
     hosted.absorb(entry, absorb, Objects.requireNonNull(source.hosted()));
+    hosted.tookOver(source.hosted());
     lastAbsorbed = MergeSource.of(absorb);
   }
 

@@ -26,6 +26,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
+import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
@@ -61,6 +62,7 @@ final class RunningReplica<C, Q, R> {
   private final SleepReports sleep;
   private final SnapshotCoordinator snapshots;
   private final Digests digests;
+  private final WriteChecks writeChecks;
   private final PeerMessageGate peerMessageGate;
   private final ProposalIntake proposalIntake;
   private final HostedWork hosted;
@@ -119,6 +121,7 @@ final class RunningReplica<C, Q, R> {
     this.machineWatch = new MachineWatch(blueprint, unanswered, monitor.failures());
     this.digests =
         new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
+    this.writeChecks = new WriteChecks(context, incarnation, core, peers);
     this.snapshots = new SnapshotCoordinator(context, incarnation, core, peers, logReaders);
     this.effects =
         new Effects(
@@ -176,7 +179,9 @@ final class RunningReplica<C, Q, R> {
       watch.count(Counter.PEER_MESSAGES);
     } else if (fromClient(message, now)) {
       watch.count(Counter.CLIENT_MESSAGES);
-    } else if (fromWithin(message, now) || hosted.receive(message, now)) {
+    } else if (fromWithin(message, now)
+        || hosted.receive(message, now)
+        || writeChecks.receive(message, now)) {
       watch.count(Counter.INTERNAL_MESSAGES);
     } else {
       throw new IllegalArgumentException("not a message of a replica: " + message.getClass());
@@ -209,6 +214,8 @@ final class RunningReplica<C, Q, R> {
     }
     if (message instanceof StateDigest digest) {
       digests.heard(envelope.from(), digest, core.status());
+    } else if (message instanceof WriteDigests written) {
+      writeChecks.heard(envelope.from(), written, now);
     } else if (peerMessageGate.letsThrough(message)
         && !(awaitsDiscard && message instanceof AppendRequest)) {
       core.receive(envelope.from(), message, now);
@@ -356,6 +363,7 @@ final class RunningReplica<C, Q, R> {
     firstElection.stepEnded(now);
     hosted.stepEnded(now);
     effects.execute(now);
+    writeChecks.stepEnded(now);
     logReaders.wake();
     core.expectReaders(logReaders.areThere());
     core.limitTail(tails.share());
@@ -388,6 +396,7 @@ final class RunningReplica<C, Q, R> {
     sleep.stop();
     logReaders.stop();
     hosted.stop();
+    writeChecks.stop();
     timer.cancel();
     core.stop(clock.nanos());
     effects.answerOnly(Refusal.STOPPED);

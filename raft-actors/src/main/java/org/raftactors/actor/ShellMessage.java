@@ -78,6 +78,22 @@ sealed interface ShellMessage extends RaftPartition.Command {
   record Digested(long index, long digest) implements ShellMessage {}
 
   /**
+   * From the state machine's host: the digests of what the commands have written.
+   *
+   * @param origin of the digest after the last entry
+   * @param index of the last entry
+   * @param values the digest after each of the consecutive entries up to there
+   * @param due true if the replicas are to compare their digests now
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Wrote(long origin, long index, long[] values, boolean due) implements ShellMessage {}
+
+  /** From the timer of the {@link WriteComparison}: the other replicas have had time to answer. */
+  enum ComparisonEnded implements ShellMessage {
+    INSTANCE
+  }
+
+  /**
    * From the journal's reader.
    *
    * @param fetch the request

@@ -50,6 +50,10 @@ final class SnapshotSource {
       return sizeBytes > 0;
     }
 
+    Origin with(AppliedDigest other) {
+      return new Origin(configuration, timestampMillis, other, sizeBytes);
+    }
+
     Origin notBefore(long millis) {
       return new Origin(configuration, Math.max(timestampMillis, millis), digest, sizeBytes);
     }
@@ -203,7 +207,7 @@ final class SnapshotSource {
     return digest.add(entry);
   }
 
-  /** Of all that is applied; empty if the state machine began with storage of its own. */
+  /** Of all that is applied; empty if storage of its own has not kept the digest. */
   OptionalLong digest() {
     return digest.value();
   }

@@ -85,6 +85,7 @@ final class StateMachineHost<C, Q, R> {
   private final SnapshotSource source;
   private final CommandCalls<C, R> calls;
   private final HostedApplier<C, R> hosted;
+  private final DigestReports digests;
   private final HostViews views;
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
@@ -120,6 +121,7 @@ final class StateMachineHost<C, Q, R> {
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
     this.calls = new CommandCalls<>(blueprint, progress);
     this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
+    this.digests = new DigestReports(start, shell);
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
@@ -167,6 +169,7 @@ final class StateMachineHost<C, Q, R> {
     } else if (position.index() > 0
         || source.fence().equals(Fence.INITIAL)) { // else its state is lost
       facts.tellRange(Objects.requireNonNull(stateMachine), hosted.state());
+      digests.startAt(position.index(), hosted.state().writes());
       fenceApplied();
     }
     review();
@@ -241,7 +244,7 @@ final class StateMachineHost<C, Q, R> {
         LogEntry entry = entries.get(count);
         results[count] = apply(machine, context.at(entry), entry, batch.waiters()[count]);
         count++;
-        tellDigestIfDue(entry.index());
+        digests.applied(entry.index(), source, hosted.state().writes());
       }
       if (count > 0) {
         applied(machine, batch, results, count, count == results.length ? batch.sizeBytes() : 0);
@@ -269,7 +272,7 @@ final class StateMachineHost<C, Q, R> {
     }
     hosted.state().pass(entry);
     return entry.kind() == EntryKind.COMMAND
-        ? calls.apply(machine, at, entry, command(entry, waiter))
+        ? hosted.applyPlain(machine, at, entry, command(entry, waiter))
         : null;
   }
 
@@ -336,7 +339,8 @@ final class StateMachineHost<C, Q, R> {
 
   private void reshaped(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     boolean isLast = batch.entries().size() == 1;
-    tellDigestIfDue(batch.firstIndex());
+    digests.applied(batch.firstIndex(), source, hosted.state().writes());
+    digests.compareNow();
     hosted.reshaped();
     facts.tellRange(machine, hosted.state());
     applied(machine, batch, new Object[1], 1, isLast ? batch.sizeBytes() : 0);
@@ -398,12 +402,6 @@ final class StateMachineHost<C, Q, R> {
     return calls.decode(entry, payload.bytes(), payload.offset(), payload.length());
   }
 
-  private void tellDigestIfDue(long index) {
-    if (index % blueprint.settings().compareStateEvery() == 0) {
-      source.digest().ifPresent(value -> shell.tell(new ShellMessage.Digested(index, value)));
-    }
-  }
-
   /** Ends the batch behind the entries that were applied, and answers their proposers. */
   private void applied(
       StateMachine<C, Q, R> machine,
@@ -412,8 +410,9 @@ final class StateMachineHost<C, Q, R> {
       int count,
       long bytes) {
     position = batch.entries().get(count - 1).position();
+    byte[] digest = digests.endBatch(position.index(), hosted.state());
     try {
-      machine.endBatch(position.index());
+      machine.endBatch(position.index(), digest);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
@@ -434,7 +433,7 @@ final class StateMachineHost<C, Q, R> {
       answers.tellReader(
           read, Answers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
     } else {
-      answers.tellReader(read, answers.query(read, machine, position));
+      answers.tellReader(read, answers.query(read, machine, position, hosted::notOwned));
     }
   }
 
@@ -487,6 +486,7 @@ final class StateMachineHost<C, Q, R> {
       hosted.installed(state.hosted(), position.index());
       source.restored(state.snapshot());
       facts.tellRange(state.machine(), hosted.state());
+      digests.startAt(position.index(), hosted.state().writes());
       fenceApplied();
       review();
       shell.tell(new SnapshotEvent.Installed(state.snapshot()));

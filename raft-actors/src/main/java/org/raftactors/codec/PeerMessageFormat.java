@@ -1,5 +1,6 @@
 package org.raftactors.codec;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.message.Wake;
+import org.raftactors.core.message.WriteDigests;
 
 /**
  * A {@link PeerMessage} as bytes: version, group, from, to, type, term, the sender's reference (a
@@ -71,6 +73,9 @@ final class PeerMessageFormat {
   private static final int SLEEP_REQUEST = 15;
   private static final int SLEEP_RESPONSE = 16;
   private static final int WAKE = 17;
+  private static final int WRITE_DIGESTS = 18;
+
+  private static final List<WriteDigests.Kind> DIGEST_KINDS = List.of(WriteDigests.Kind.values());
 
   private PeerMessageFormat() {}
 
@@ -205,6 +210,13 @@ final class PeerMessageFormat {
     } else if (message instanceof StateDigest digest) {
       out.putLong(digest.index());
       out.putLong(digest.digest());
+    } else if (message instanceof WriteDigests digests) {
+      out.putByte(DIGEST_KINDS.indexOf(digests.kind()));
+      out.putLong(digests.origin());
+      out.putLong(digests.from());
+      out.putLong(digests.to());
+      out.putInt(digests.values().size());
+      digests.values().forEach(out::putLong);
     } else if (message instanceof SleepRequest request) {
       out.putLong(request.lastIndex());
       out.putLong(request.round());
@@ -251,6 +263,8 @@ final class PeerMessageFormat {
       return SLEEP_RESPONSE;
     } else if (message instanceof Wake) {
       return WAKE;
+    } else if (message instanceof WriteDigests) {
+      return WRITE_DIGESTS;
     }
     throw unknown(message);
   }
@@ -365,11 +379,32 @@ final class PeerMessageFormat {
       case SLEEP_REQUEST -> new SleepRequest(term, getIndex(in), in.getLong());
       case SLEEP_RESPONSE -> new SleepResponse(term, in.getLong(), in.getBoolean());
       case WAKE -> new Wake(term);
+      case WRITE_DIGESTS -> readWriteDigests(in, term);
       default ->
           throw in.endsWithItsChecksum()
               ? new UnknownTypeException(type)
               : in.malformed("unknown type of message " + type);
     };
+  }
+
+  private static WriteDigests readWriteDigests(ByteReader in, long term) {
+    int kind = in.getByte();
+    long origin = in.getLong();
+    long from = getIndex(in);
+    long to = getIndex(in);
+    int count = in.getInt();
+    if (kind < 0 || kind >= DIGEST_KINDS.size() || count < 0 || count > WriteDigests.MAX_VALUES) {
+      throw in.malformed(count + " digests of kind " + kind);
+    }
+    List<Long> values = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      values.add(in.getLong());
+    }
+    try {
+      return new WriteDigests(term, DIGEST_KINDS.get(kind), origin, from, to, values);
+    } catch (IllegalArgumentException e) {
+      throw in.malformed(String.valueOf(e.getMessage()));
+    }
   }
 
   private static long getIndex(ByteReader in) {

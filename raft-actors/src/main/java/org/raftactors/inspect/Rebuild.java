@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.EntryContext;
@@ -150,7 +151,18 @@ final class Rebuild<C, Q, R> {
               "the codec cannot read",
               entry,
               () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
-      call("the state machine cannot apply", entry, () -> machine.apply(context, command));
+      if (!call("the state machine cannot apply", entry, () -> accepts(context, command))) {
+        return; // the state machine has undone the whole entry
+      }
+    }
+  }
+
+  private boolean accepts(ApplyContext context, C command) {
+    try {
+      machine.apply(context, command);
+      return true;
+    } catch (KeyNotOwnedException e) {
+      return false;
     }
   }
 

@@ -22,6 +22,7 @@ final class FrameReader {
   private final SnapshotStore.Content content;
   private final long size;
   private final SnapshotHeader header;
+  private final WriteDigest writes;
   private final int headerCheck;
   private final boolean hosted;
   private final MessageDigest hash = Hashes.sha256();
@@ -49,7 +50,12 @@ final class FrameReader {
     hash.update(preamble.rewind());
     hash.update(rest.duplicate());
     header = SnapshotFormat.readHeader(name, preamble, rest.limit(length));
+    writes = SnapshotFormat.readWrites(rest);
     hosted = SnapshotFormat.hasHostedState(preamble);
+  }
+
+  WriteDigest writes() {
+    return writes;
   }
 
   boolean hasHostedState() {

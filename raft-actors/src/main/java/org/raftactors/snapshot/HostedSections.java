@@ -54,7 +54,8 @@ final class HostedSections {
     if (!frames.hasHostedState()) {
       return HostedState.empty(
               header.partition(), keptResultsBytes, header.base().position().index())
-          .shaped(header.base().configuration().fence(), null);
+          .shaped(header.base().configuration().fence(), null)
+          .startingWith(frames.writes());
     }
     try {
       return new HostedSections(frames)
@@ -79,7 +80,8 @@ final class HostedSections {
     SnapshotHeader header = frames.header();
     return new HostedState(
             header.partition(), restore.finish(), indexes.getLong(0), indexes.getLong(8))
-        .shaped(header.base().configuration().fence(), range);
+        .shaped(header.base().configuration().fence(), range)
+        .startingWith(frames.writes());
   }
 
   private ByteBuffer take(int length) throws IOException {

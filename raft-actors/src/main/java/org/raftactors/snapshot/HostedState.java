@@ -2,17 +2,20 @@ package org.raftactors.snapshot;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedImage;
 import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -25,6 +28,9 @@ import org.raftactors.core.reshape.Span;
  * the log for which it knows the entries without effect. Belongs to the thread that applies.
  * Durable in snapshots only: after a crash it is made again from one, and from the entries behind
  * it.
+ *
+ * <p>It also holds the {@link WriteDigest}, which takes the same ways through snapshots, splits and
+ * merges.
  */
 @InternalApi
 public final class HostedState {
@@ -37,6 +43,8 @@ public final class HostedState {
 
   private Fence fence = Fence.INITIAL;
   private @Nullable Span range;
+  private WriteDigest writes = WriteDigest.NONE;
+  private RefusedEntries refused = new RefusedEntries(0);
 
   HostedState(PartitionId partition, HostedTable table, long knownAfter, long lastIndex) {
     this.partition = partition;
@@ -84,6 +92,65 @@ public final class HostedState {
             : initial.get().map(keys -> keys.contains(key)).orElse(true);
   }
 
+  /**
+   * Describes a key that the state machine has refused.
+   *
+   * @param initial as for {@link #ownedKeys}
+   */
+  public NotOwned notOwned(String key, Supplier<Optional<KeyRange>> initial) {
+    KeySpace space =
+        range().map(KeyRange::of).or(initial).map(KeyRange::space).orElseGet(() -> new KeySpace(1));
+    return new NotOwned(partition.value(), space.position(key));
+  }
+
+  /** Returns the digest of what the commands have written. */
+  public WriteDigest writes() {
+    return writes;
+  }
+
+  /** Notes the hash of what the commands of the present entry have written. */
+  public void wrote(LogEntry entry, long hash) {
+    writes = writes.wrote(partition.value(), entry.index(), hash);
+  }
+
+  /** Notes that the state machine has refused the present entry. */
+  public void refused(LogEntry entry, NotOwned reason) {
+    writes = writes.refused(partition.value(), entry.index());
+    refused.add(entry.index(), reason.position());
+    if (entry.kind() != EntryKind.HOSTED) { // the table has noted a hosted entry
+      table.skip(entry.index());
+    }
+  }
+
+  /** Notes that the state machine has taken over the state of a merge's source. */
+  public void tookOver(HostedState source) {
+    writes = writes.absorbed(source.writes);
+  }
+
+  /** Returns what a state machine with storage of its own keeps. It shares the refused entries. */
+  public StoredDigest toStore(OptionalLong entries) {
+    return new StoredDigest(entries, writes, refused);
+  }
+
+  /** Takes over the digest of a state machine that is ahead, before its entries are replayed. */
+  public void adopt(StoredDigest stored) {
+    writes = stored.writes();
+    refused = stored.refused();
+  }
+
+  /**
+   * Tells whether a {@link #replay} of the entries after an index would know each refused entry.
+   */
+  public boolean knowsRefusalsAfter(long index) {
+    return refused.completeAfter() <= index;
+  }
+
+  HostedState startingWith(WriteDigest first) {
+    writes = first;
+    refused = new RefusedEntries(first.lastRefused());
+    return this;
+  }
+
   /** {@return the fence at the last entry} */
   public Fence fence() {
     return fence;
@@ -117,7 +184,8 @@ public final class HostedState {
     range = split.kept();
     return new HostedState(
             new PartitionId(split.child()), moved, seedIndex, isUsed() ? seedIndex : 0)
-        .shaped(fence, split.moved());
+        .shaped(fence, split.moved())
+        .startingWith(writes.forChild());
   }
 
   /**
@@ -156,11 +224,19 @@ public final class HostedState {
    * @param entry the next entry
    */
   public void replay(LogEntry entry) {
-    if (entry.kind() == EntryKind.HOSTED) {
+    OptionalLong refusedKey = refused.positionAt(entry.index());
+    if (entry.kind() != EntryKind.HOSTED) {
+      pass(entry);
+      refusedKey.ifPresent(position -> table.skip(entry.index()));
+    } else if (refusedKey.isPresent()) {
+      apply(
+          entry,
+          hosted -> {
+            throw new NotOwned.Refused(new NotOwned(partition.value(), refusedKey.getAsLong()));
+          });
+    } else {
       lastIndex = entry.index();
       table.replay(entry);
-    } else {
-      pass(entry);
     }
   }
 
@@ -172,6 +248,7 @@ public final class HostedState {
   public void compactedTo(long index) {
     knownAfter = Math.max(knownAfter, index);
     table.forgetSkipped(index);
+    refused.forgetThrough(index);
   }
 
   /**
@@ -275,8 +352,10 @@ public final class HostedState {
   }
 
   private SnapshotView view(HostedImage image, SnapshotView machine) {
-    return image.isEmpty() && lastIndex <= knownAfter && range == null
-        ? machine
-        : new HostedView(image, knownAfter, lastIndex, range, machine);
+    SnapshotView content =
+        image.isEmpty() && lastIndex <= knownAfter && range == null
+            ? machine
+            : new HostedView(image, knownAfter, lastIndex, range, machine);
+    return writes.hasBegun() ? new DigestedView(writes, content) : content;
   }
 }

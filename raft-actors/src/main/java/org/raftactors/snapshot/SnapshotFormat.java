@@ -22,7 +22,8 @@ import org.raftactors.core.membership.ReplicaId;
  * preamble  magic (8 bytes), version (int), length of the header (int)
  * header    cluster id (int length, UTF-8), partition, index, term, timestamp (longs),
  *           flag and value of the digest (byte, long), voters and learners (int count, longs);
- *           from version 2 the whole configuration; what may follow in it is skipped
+ *           from version 2 the whole configuration; if commands have reported their writes,
+ *           the tag 1 (byte) and the WriteDigest (three longs); what may follow in it is skipped
  * check     CRC32C of preamble and header (int)
  * hosted    in version 3: kind 2 (byte), length (int), CRC32C (int), bytes of HostedSections
  * chunks    kind 1 (byte), length (int), CRC32C (int), bytes of the state
@@ -42,6 +43,9 @@ final class SnapshotFormat {
   private static final int VERSION = 1;
   private static final int VERSION_OF_MEMBERS = 2;
   private static final int VERSION_OF_HOSTED = 3;
+
+  /** Tags the write digest in the header. Releases 0.1.0 and 0.2.0 skip it. */
+  private static final byte WRITES = 1;
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;
   static final int CHECK_BYTES = 4;
@@ -72,13 +76,14 @@ final class SnapshotFormat {
   }
 
   /** Preamble, header and check. */
-  static ByteBuffer headerBytes(SnapshotHeader header, boolean hosted) {
+  static ByteBuffer headerBytes(SnapshotHeader header, WriteDigest writes, boolean hosted) {
     byte[] cluster = header.clusterId().getBytes(StandardCharsets.UTF_8);
     Configuration configuration = header.base().configuration();
     int members = configuration.voters().size() + configuration.learners().size();
     boolean plain = configuration.isPlain() && !hosted;
     byte[] more = plain ? new byte[0] : ConfigurationFormat.write(configuration);
     int length = 4 + cluster.length + 4 * 8 + 1 + 8 + 4 + 4 + 8 * members + more.length;
+    length += writes.hasBegun() ? 1 + WriteDigest.BYTES : 0;
     ByteBuffer out = allocate(PREAMBLE_BYTES + length + CHECK_BYTES);
     int version = plain ? VERSION : VERSION_OF_MEMBERS;
     out.put(MAGIC).putInt(hosted ? VERSION_OF_HOSTED : version).putInt(length);
@@ -90,6 +95,9 @@ final class SnapshotFormat {
     ConfigurationFormat.putReplicas(out, configuration.voters());
     ConfigurationFormat.putReplicas(out, configuration.learners());
     out.put(more);
+    if (writes.hasBegun()) {
+      writes.writeTo(out.put(WRITES));
+    }
     out.putInt(check(out, PREAMBLE_BYTES + length));
     return out.flip();
   }
@@ -160,6 +168,13 @@ final class SnapshotFormat {
     } catch (RuntimeException e) { // buffer underflow, or what the records refuse
       throw new UnusableSnapshotException(name, "its header makes no sense: " + e);
     }
+  }
+
+  /** Reads what {@link #readHeader} has left of the header. */
+  static WriteDigest readWrites(ByteBuffer in) {
+    return in.remaining() > WriteDigest.BYTES && in.get() == WRITES
+        ? WriteDigest.read(in)
+        : WriteDigest.NONE;
   }
 
   static boolean hasHostedState(ByteBuffer preamble) {

@@ -47,12 +47,13 @@ final class SnapshotOutput extends OutputStream {
   SnapshotOutput(
       SnapshotStore.Draft draft,
       SnapshotHeader header,
+      WriteDigest writes,
       @Nullable HostedView hosted,
       BooleanSupplier cancelled)
       throws IOException {
     this.draft = draft;
     this.cancelled = cancelled;
-    ByteBuffer bytes = SnapshotFormat.headerBytes(header, hosted != null);
+    ByteBuffer bytes = SnapshotFormat.headerBytes(header, writes, hosted != null);
     this.headerCheck = bytes.getInt(bytes.limit() - SnapshotFormat.CHECK_BYTES);
     append(bytes);
     frame.position(SnapshotFormat.FRAME_HEADER_BYTES);

@@ -252,8 +252,9 @@ public final class Snapshots implements Closeable {
       SnapshotStore.Draft draft = store.draft(name + WRITING);
       try {
         draft.truncate(0);
-        HostedView hosted = view instanceof HostedView both ? both : null;
-        SnapshotOutput out = new SnapshotOutput(draft, header, hosted, cancelled);
+        DigestedView whole = DigestedView.of(view);
+        HostedView hosted = whole.content() instanceof HostedView both ? both : null;
+        SnapshotOutput out = new SnapshotOutput(draft, header, whole.writes(), hosted, cancelled);
         view.writeTo(out);
         String hash = out.finish();
         draft.publish(name);

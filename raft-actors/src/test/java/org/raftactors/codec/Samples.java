@@ -54,6 +54,7 @@ import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.message.Wake;
+import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.core.write.DurableState;
@@ -117,7 +118,8 @@ final class Samples {
         new TimeoutNow(9),
         new SleepRequest(9, 5, 3),
         new SleepResponse(9, 3, true),
-        new Wake(9));
+        new Wake(9),
+        new WriteDigests(9, WriteDigests.Kind.SAMPLES, -3, 5, 50, List.of(-7L, 8L)));
   }
 
   static List<Object> peerMessages(ActorRef<RaftPartition.Command> direct) {

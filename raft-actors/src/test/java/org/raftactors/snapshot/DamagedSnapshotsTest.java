@@ -136,7 +136,7 @@ class DamagedSnapshotsTest {
     SnapshotInfo info = Fixtures.write(snapshots, 10, state);
     SnapshotInfo other = Fixtures.write(snapshots, 11, state);
     byte[] mixed = Files.readAllBytes(file(other));
-    int header = SnapshotFormat.headerBytes(info.header(), false).remaining();
+    int header = SnapshotFormat.headerBytes(info.header(), WriteDigest.NONE, false).remaining();
     System.arraycopy(Files.readAllBytes(file(info)), 0, mixed, 0, header);
     Files.write(file(info), mixed);
     assertThat(snapshots.list().usable()).containsExactly(other);
@@ -156,11 +156,12 @@ class DamagedSnapshotsTest {
               Fixtures.spec(Fixtures.ONE),
               elsewhere,
               0);
-      SnapshotOutput out = new SnapshotOutput(store.draft("0"), header, null, () -> false);
+      SnapshotOutput out =
+          new SnapshotOutput(store.draft("0"), header, WriteDigest.NONE, null, () -> false);
       out.write(state);
       out.finish();
       SnapshotStore.Draft draft = store.draft("1");
-      SnapshotOutput again = new SnapshotOutput(draft, header, null, () -> false);
+      SnapshotOutput again = new SnapshotOutput(draft, header, WriteDigest.NONE, null, () -> false);
       again.write(state);
       again.finish();
       Files.write(file(info), Snapshots.read(draft, 0, (int) draft.size()));

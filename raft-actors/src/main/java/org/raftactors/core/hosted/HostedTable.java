@@ -62,6 +62,7 @@ public final class HostedTable {
      * @param entry an entry with at least one command
      * @return the encoded result, which nobody changes afterwards; null if it is lost
      * @throws X if the commands are not applied; the table must then see no later entry
+     * @throws NotOwned.Refused if the commands have no effect on any replica; the table goes on
      */
     byte @Nullable [] apply(HostedEntry entry) throws X;
   }
@@ -124,9 +125,14 @@ public final class HostedTable {
     sawVersion2 |= Envelope.isVersion2(entry.payload());
     HostedEntry hosted = read.entry();
     if (hosted instanceof Plain) {
-      return hosted.body().isEmpty()
-          ? Outcome.of(Kind.ABSENT)
-          : new Step<>(entry, 0, read, machine).apply();
+      Outcome outcome =
+          hosted.body().isEmpty()
+              ? Outcome.of(Kind.ABSENT)
+              : new Step<>(entry, 0, read, machine).apply();
+      if (outcome.isRefusal()) {
+        skip(entry.index());
+      }
+      return outcome;
     }
     TableState used =
         state != null ? state : new TableState(partition, keptResultBytes, entry.timestampMillis());
@@ -134,9 +140,18 @@ public final class HostedTable {
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
     if (step.wasSkipped()) {
-      skipped = new Skipped(skipped.indexes().plus(entry.index(), entry.index()));
+      skip(entry.index());
     }
     return outcome;
+  }
+
+  /**
+   * Notes that the commands of the present entry had no effect, so that readers leave them out.
+   *
+   * @param index of that entry
+   */
+  public void skip(long index) {
+    skipped = new Skipped(skipped.indexes().plus(index, index));
   }
 
   /**

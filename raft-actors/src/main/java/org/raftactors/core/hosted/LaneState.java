@@ -43,7 +43,7 @@ final class LaneState {
     @Override
     void evicted() {
       records.remove(number);
-      if (!closed) {
+      if (!closed && !outcome().isRefusal()) { // a refused number is answered NEVER from now on
         lost = lost.plus(number, number);
       }
     }
@@ -128,7 +128,8 @@ final class LaneState {
   boolean fitsNext(long number, Outcome outcome) {
     Applied last = records.isEmpty() ? null : records.lastEntry().getValue();
     if (closed) {
-      return lost.contains(number) && (last == null || number > last.number);
+      return (lost.contains(number) || outcome.isRefusal())
+          && (last == null || number > last.number);
     }
     return number <= head
         && number > Math.max(floor, lost.highest())

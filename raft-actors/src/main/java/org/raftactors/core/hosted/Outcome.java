@@ -11,7 +11,8 @@ import org.raftactors.core.log.LogEntry;
  * The outcome of applying a {@link HostedEntry}.
  *
  * @param kind its meaning
- * @param result the encoded result with {@link Kind#RESULT}, otherwise null; not to be changed
+ * @param result the encoded result with {@link Kind#RESULT}, the encoded reason with a refusal (see
+ *     {@link Kind#ROLLED_BACK}), otherwise null; not to be changed
  * @param index index of the entry that had the effect, which may be an earlier copy; 0 if there is
  *     none, or it is not known any more
  * @param term term of that entry, or 0
@@ -39,7 +40,11 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
     OPENED(6),
     /** The lane is closed, the ticket was prepared, or the timer was set or cancelled. */
     DONE(7),
-    /** The ticket was rolled back. */
+    /**
+     * The ticket was rolled back. If the outcome has a result, the state machine has refused the
+     * commands with a {@code KeyNotOwnedException}, and has rolled their changes back. The result
+     * then holds the partition and the position of the key (big-endian longs).
+     */
     ROLLED_BACK(8),
     /** The id belongs to another request. */
     MISMATCH(9),
@@ -81,13 +86,15 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
    * Checks that the result fits the kind.
    *
    * @param kind its meaning
-   * @param result the encoded result with {@link Kind#RESULT}, otherwise null; not to be changed
+   * @param result the encoded result with {@link Kind#RESULT}, the encoded reason with a refusal
+   *     (see {@link Kind#ROLLED_BACK}), otherwise null; not to be changed
    * @param index index of the entry that had the effect, which may be an earlier copy; 0 if there
    *     is none, or it is not known any more
    * @param term term of that entry, or 0
    */
   public Outcome {
-    if ((kind == Kind.RESULT) != (result != null)) {
+    boolean refusal = kind == Kind.ROLLED_BACK && result != null && result.length == NotOwned.BYTES;
+    if (!refusal && (kind == Kind.RESULT) != (result != null)) {
       throw new IllegalArgumentException(
           kind + (result == null ? " needs a result" : " has no result"));
     }
@@ -128,7 +135,8 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
     Kind kind = Kind.of(in.get());
     long index = in.getLong();
     long term = in.getLong();
-    byte[] result = kind == Kind.RESULT ? Buffers.take(in, in.remaining()) : null;
+    boolean refusal = kind == Kind.ROLLED_BACK && in.remaining() == NotOwned.BYTES;
+    byte[] result = kind == Kind.RESULT || refusal ? Buffers.take(in, in.remaining()) : null;
     Buffers.requireEnd(in);
     return new Outcome(kind, result, index, term);
   }
@@ -142,7 +150,12 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
   }
 
   Outcome withoutResult() {
-    return result == null ? this : new Outcome(Kind.LOST, null, index, term);
+    return kind == Kind.RESULT ? new Outcome(Kind.LOST, null, index, term) : this;
+  }
+
+  /** True if the state machine has refused the commands. */
+  boolean isRefusal() {
+    return kind == Kind.ROLLED_BACK && result != null;
   }
 
   @Override

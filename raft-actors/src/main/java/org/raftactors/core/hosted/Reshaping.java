@@ -83,7 +83,9 @@ final class Reshaping {
       applied = applied.plus(open.lost().first(range), open.lost().last(range));
     }
     for (RecordRow record : open.records()) {
-      applied = applied.plus(record.number(), record.number());
+      if (!record.outcome().isRefusal()) {
+        applied = applied.plus(record.number(), record.number());
+      }
     }
     return applied;
   }

@@ -8,8 +8,8 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 
 /**
- * Indexes of the entries whose commands were not applied, such as second copies. Readers of the log
- * leave them out. Immutable, and safe for any thread.
+ * Indexes of the entries whose commands were not applied, such as second copies and refused
+ * commands. Readers of the log leave them out. Immutable, and safe for any thread.
  */
 @InternalApi
 public final class Skipped {
@@ -30,10 +30,13 @@ public final class Skipped {
    */
   public Body appliedBy(LogEntry entry) {
     Payload payload = entry.payload();
+    if (indexes.contains(entry.index())) {
+      return Body.NONE;
+    }
     if (entry.kind() == EntryKind.COMMAND) {
       return Body.of(new Command("", payload.bytes(), payload.offset(), payload.length()));
     }
-    if (entry.kind() != EntryKind.HOSTED || indexes.contains(entry.index())) {
+    if (entry.kind() != EntryKind.HOSTED) {
       return Body.NONE;
     }
     Envelope read = EntryFormat.readOrNull(payload);

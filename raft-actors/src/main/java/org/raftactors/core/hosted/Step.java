@@ -31,7 +31,12 @@ final class Step<X extends Exception> {
 
   /** Gives the entry's commands to the state machine. */
   Outcome apply() throws X {
-    byte[] result = machine.apply(hosted);
+    byte[] result;
+    try {
+      result = machine.apply(hosted);
+    } catch (NotOwned.Refused e) {
+      return e.reason().at(entry);
+    }
     applied = true;
     return result == null
         ? Outcome.at(Kind.LOST, entry)

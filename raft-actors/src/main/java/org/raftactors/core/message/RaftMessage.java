@@ -22,6 +22,7 @@ public sealed interface RaftMessage
         ReadIndexResponse,
         SnapshotRequest,
         StateDigest,
+        WriteDigests,
         SleepRequest,
         SleepResponse,
         Wake {

@@ -16,6 +16,8 @@ import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Copy;
@@ -51,6 +53,9 @@ final class HostedCalls implements Listener<HostedCall> {
   private @Nullable Token token;
   private long position;
   private boolean absent;
+
+  /** True if the last answer was to a rollback, for which a refused commit is a success. */
+  private boolean rollsBack;
 
   HostedCalls(
       Function<Listener<HostedCall>, Channel<HostedCall>> channel,
@@ -106,6 +111,7 @@ final class HostedCalls implements Listener<HostedCall> {
       obstacle = outcome.kind() == Outcome.Kind.FULL ? FULL : Rejections.NO_ANSWER;
       rejection = outcome.kind() == Outcome.Kind.MALFORMED ? MALFORMED : obstacle;
       absent = outcome.kind() == Outcome.Kind.ABSENT;
+      rollsBack = copy.entry() instanceof HostedEntry.Decide decision && !decision.commit();
       boolean settled = channel.answered(copy, outcome);
       absent = false;
       return settled;
@@ -162,7 +168,14 @@ final class HostedCalls implements Listener<HostedCall> {
       at = new Token(at.partition(), at.generation(), outcome.term(), outcome.index());
     }
     open.remove(call);
-    ends.accept(call, new HostedEnd.Answered(outcome, at, position));
+    NotOwned refusal = rollsBack ? null : NotOwned.of(outcome);
+    ends.accept(
+        call,
+        refusal == null
+            ? new HostedEnd.Answered(outcome, at, position)
+            : new HostedEnd.Unanswered(
+                Rejected.of(
+                    RejectCause.KEY_NOT_OWNED, refusal.detail(), Optional.empty(), Duration.ZERO)));
   }
 
   @Override

@@ -18,7 +18,7 @@ public sealed interface HostedEnd {
   record Answered(Outcome outcome, Token token, long position) implements HostedEnd {}
 
   /**
-   * No answer has come.
+   * No answer has come, or the state machine has refused the commands.
    *
    * @param result rejected or unknown
    */

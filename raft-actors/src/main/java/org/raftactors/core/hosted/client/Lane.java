@@ -219,7 +219,7 @@ public final class Lane<T> implements Channel<T> {
       return true;
     }
     switch (outcome.kind()) {
-      case RESULT, LOST -> {
+      case RESULT, LOST, ROLLED_BACK -> {
         remove(request);
         request.answer(listener, outcome);
       }
@@ -250,7 +250,7 @@ public final class Lane<T> implements Channel<T> {
 
   private boolean questionAnswered(Request<T> request, Outcome outcome) {
     switch (outcome.kind()) {
-      case RESULT, LOST -> {
+      case RESULT, LOST, ROLLED_BACK -> {
         remove(request);
         request.answer(listener, outcome);
       }

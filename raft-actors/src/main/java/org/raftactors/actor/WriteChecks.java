@@ -1,0 +1,152 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.RaftPartition;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.message.WriteDigests;
+
+/**
+ * Connects the {@link WriteComparison} to a running replica, and decides when a leader begins a
+ * check: after {@code compare-state-every} entries, at a split or merge, when it falls asleep, and
+ * otherwise every ten seconds while a member has not confirmed the last entry. It holds nothing for
+ * a state machine that reports no writes.
+ */
+final class WriteChecks implements WriteComparison.Shell {
+
+  private static final long CHECK_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** Bounds the time for which an outvoted replica goes on, to find the entry that differs. */
+  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
+
+  private final ActorContext<RaftPartition.Command> context;
+  private final Incarnation<?, ?, ?> incarnation;
+  private final RaftCore core;
+  private final Peers peers;
+  private @Nullable WriteComparison comparison;
+  private Cancellable timer = Cancellable.alreadyCancelled();
+  private long checkAt;
+  private boolean wasAsleep;
+  private boolean stopped;
+
+  WriteChecks(
+      ActorContext<RaftPartition.Command> context,
+      Incarnation<?, ?, ?> incarnation,
+      RaftCore core,
+      Peers peers) {
+    this.context = context;
+    this.incarnation = incarnation;
+    this.core = core;
+    this.peers = peers;
+  }
+
+  /** Handles a message of the host or the timer. Returns false for any other message. */
+  boolean receive(RaftPartition.Command message, long now) {
+    if (message instanceof ShellMessage.Wrote wrote) {
+      if (!stopped) {
+        comparison(now).applied(wrote);
+        wasAsleep = false; // a replica may apply its last entries while it sleeps
+        if (wrote.due()) {
+          check(comparison(now), now);
+        }
+      }
+    } else if (message instanceof ShellMessage.ComparisonEnded) {
+      comparison(now).timeIsUp(core.asleep() != null);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  void heard(ReplicaId from, WriteDigests message, long now) {
+    comparison(now).heard(from, message);
+  }
+
+  private WriteComparison comparison(long now) {
+    if (comparison == null) {
+      ReplicaId self = incarnation.blueprint().spec().self();
+      comparison = new WriteComparison(self, this, WriteHistory.Budget.get(context.getSystem()));
+      checkAt = now + CHECK_EVERY_NANOS;
+    }
+    return comparison;
+  }
+
+  void stepEnded(long now) {
+    WriteComparison present = comparison;
+    if (present == null) {
+      return;
+    }
+    boolean asleep = core.asleep() != null;
+    boolean fellAsleep = asleep && !wasAsleep;
+    wasAsleep = asleep;
+    if (fellAsleep || (!asleep && now - checkAt >= 0)) {
+      checkAt = now + CHECK_EVERY_NANOS;
+      if (present.isUnconfirmed() || members().members().size() == 1) {
+        check(present, now);
+      }
+    }
+    if (fellAsleep && present.holdsHistory()) {
+      startTimer();
+    }
+  }
+
+  /** Only a leader knows the releases of the members. Older releases cannot read these messages. */
+  private void check(WriteComparison present, long now) {
+    if (core.role() == Role.LEADER
+        && members().members().stream().noneMatch(peers::isBeforeThirdRelease)) {
+      checkAt = now + CHECK_EVERY_NANOS;
+      present.check();
+    }
+  }
+
+  void stop() {
+    stopped = true;
+    timer.cancel();
+    if (comparison != null) {
+      comparison.stop();
+    }
+  }
+
+  @Override
+  public Configuration members() {
+    return core.members();
+  }
+
+  @Override
+  public long term() {
+    return core.status().hardState().term();
+  }
+
+  @Override
+  public void send(ReplicaId to, WriteDigests message) {
+    peers.send(to, message, incarnation.blueprint().environment().clock().nanos());
+  }
+
+  @Override
+  public void startTimer() {
+    timer.cancel();
+    timer =
+        context.scheduleOnce(
+            ANSWERS_WITHIN, context.getSelf(), ShellMessage.ComparisonEnded.INSTANCE);
+  }
+
+  @Override
+  public void alarm(String text) {
+    String label = incarnation.blueprint().label();
+    AlarmCounters.get(context.getSystem()).writesDiffer(label + " " + text);
+    incarnation
+        .monitor()
+        .failures()
+        .about(text)
+        .error(
+            "{} {} The state machine is not deterministic, or the nodes run different versions of"
+                + " it. A replica that differs from a majority stops",
+            label,
+            text);
+  }
+}

@@ -1,0 +1,62 @@
+package org.raftactors.core.hosted;
+
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * The reason why a state machine has refused an entry or a query: it touched a key that the
+ * partition does not own. The key is named by its position, because keys are application data.
+ *
+ * @param partition the partition that has refused
+ * @param position the position of the key
+ */
+@InternalApi
+public record NotOwned(long partition, long position) {
+
+  static final int BYTES = 2 * Long.BYTES;
+
+  /** Thrown by a {@link HostedTable.Machine} that has refused its entry and undone its changes. */
+  public static final class Refused extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient NotOwned reason;
+
+    /** Carries the reason to the table. */
+    public Refused(NotOwned reason) {
+      super(null, null, false, false);
+      this.reason = reason;
+    }
+
+    NotOwned reason() {
+      return reason;
+    }
+  }
+
+  /** Returns the reason in the outcome of a refused entry, and null for any other outcome. */
+  public static @Nullable NotOwned of(Outcome outcome) {
+    byte[] bytes = outcome.result();
+    if (bytes == null || outcome.kind() != Outcome.Kind.ROLLED_BACK) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    return new NotOwned(in.getLong(), in.getLong());
+  }
+
+  Outcome at(LogEntry entry) {
+    byte[] bytes = ByteBuffer.allocate(BYTES).putLong(partition).putLong(position).array();
+    return new Outcome(Outcome.Kind.ROLLED_BACK, bytes, entry.index(), entry.term());
+  }
+
+  /** Returns the text for a rejection or a log line. */
+  public String detail() {
+    return "The request touches the key at position "
+        + HexFormat.of().toHexDigits(position)
+        + ", which partition "
+        + partition
+        + " does not own, so it had no effect. A request may touch only the keys of the partition"
+        + " that it is sent to.";
+  }
+}

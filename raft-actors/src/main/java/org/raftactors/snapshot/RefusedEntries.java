@@ -1,0 +1,82 @@
+package org.raftactors.snapshot;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest entries that a state machine has refused. Storage of its own keeps them with its
+ * digest. After a restart, the hosted state is made again from the log without the state machine,
+ * and would otherwise count these entries as applied. Belongs to the thread that applies.
+ */
+@InternalApi
+public final class RefusedEntries {
+
+  /** Keeps the stored digest within 1 KiB. */
+  public static final int MAX_ENTRIES = 60;
+
+  /** The position of the refused key by the entry's index. Null while there is none. */
+  private @Nullable NavigableMap<Long, Long> positions;
+
+  private long completeAfter;
+
+  RefusedEntries(long completeAfter) {
+    this.completeAfter = completeAfter;
+  }
+
+  /** Returns the index above which all refused entries are listed. */
+  public long completeAfter() {
+    return completeAfter;
+  }
+
+  /** Returns the position of the key for which an entry was refused, if the entry is listed. */
+  public OptionalLong positionAt(long index) {
+    Long position = positions == null ? null : positions.get(index);
+    return position == null ? OptionalLong.empty() : OptionalLong.of(position);
+  }
+
+  void add(long index, long position) {
+    if (positions == null) {
+      positions = new TreeMap<>();
+    }
+    positions.put(index, position);
+    if (positions.size() > MAX_ENTRIES) {
+      forgetThrough(positions.firstKey());
+    }
+  }
+
+  /** Drops the entries up to an index, such as those that have left the log. */
+  void forgetThrough(long index) {
+    while (positions != null && positions.firstKey() <= index) {
+      completeAfter = Objects.requireNonNull(positions.pollFirstEntry()).getKey();
+      positions = positions.isEmpty() ? null : positions;
+    }
+  }
+
+  int bytes() {
+    return Long.BYTES + (positions == null ? 0 : 2 * Long.BYTES * positions.size());
+  }
+
+  void writeTo(ByteBuffer out) {
+    out.putLong(completeAfter);
+    if (positions != null) {
+      for (Map.Entry<Long, Long> each : positions.entrySet()) {
+        out.putLong(each.getKey()).putLong(each.getValue());
+      }
+    }
+  }
+
+  /** Reads up to the end of the buffer. */
+  static RefusedEntries read(ByteBuffer in) {
+    RefusedEntries read = new RefusedEntries(in.getLong());
+    while (in.hasRemaining()) {
+      read.add(in.getLong(), in.getLong());
+    }
+    return read;
+  }
+}
