@@ -164,8 +164,8 @@ final class HostedReplay<C, Q, R> {
   }
 
   private void replay(long from, List<LogEntry> entries) {
-    if (incarnation.tenancy().isLeft()) {
-      throw new IllegalStateException("the replica has ended");
+    if (incarnation.tenancy().isLeftOrFailed()) {
+      throw new IllegalStateException("the replica has ended, or its storage has failed");
     }
     if (entries.isEmpty()) {
       throw new IllegalStateException("the journal does not have them");

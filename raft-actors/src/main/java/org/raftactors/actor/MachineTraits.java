@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 
@@ -11,7 +12,8 @@ import org.raftactors.StateMachine;
  * @param ownStorage see {@link StateMachine#hasOwnStorage()}
  * @param rebuildable see {@link StateMachine#isRebuildable()}
  */
-record MachineTraits(
+@InternalApi
+public record MachineTraits(
     boolean takesBatches, boolean divisible, boolean ownStorage, boolean rebuildable) {
 
   static MachineTraits of(StateMachine<?, ?, ?> machine) {
@@ -23,6 +25,11 @@ record MachineTraits(
                 || overrides(machine, "merge", StateMachine.class, KeyRange.class)),
         machine.hasOwnStorage(),
         machine.hasOwnStorage() && machine.isRebuildable());
+  }
+
+  /** Tells whether a state machine has any use for its key range. */
+  public static boolean takesKeyRange(StateMachine<?, ?, ?> machine) {
+    return overrides(machine, "onKeyRange", KeyRange.class);
   }
 
   /** The defaults throw, and would stop every replica at an entry that is committed. */

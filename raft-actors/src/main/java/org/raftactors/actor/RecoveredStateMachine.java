@@ -81,10 +81,12 @@ record RecoveredStateMachine<C, Q, R>(
 
     /**
      * Tells whether a rebuildable state has changed its key range after the snapshot that its
-     * hosted state comes from. It may have given away keys whose seed was never written.
+     * hosted state comes from. It may have given away keys whose seed was never written. A state
+     * that nothing here could rebuild is kept all the same.
      */
     private boolean mustReshapeAgain() {
       return start.traits.rebuildable()
+          && (newest != null || hostedIndex == 0)
           && !start.origin.configuration().fence().equals(start.hosted.fence());
     }
 

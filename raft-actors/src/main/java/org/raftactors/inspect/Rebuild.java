@@ -12,6 +12,7 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.EntryContext;
+import org.raftactors.actor.MachineTraits;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -93,6 +94,7 @@ final class Rebuild<C, Q, R> {
         position = start.get().position();
         timestampMillis = start.get().header().timestampMillis();
       }
+      tellRange();
       replica.entries(position.index() + 1, index, entry -> apply(entry, entry.index() == index));
     } catch (RestoreFailedException e) {
       throw failure(String.valueOf(e.getMessage()), e);
@@ -166,12 +168,25 @@ final class Rebuild<C, Q, R> {
     }
   }
 
+  /** The initial range may be unreadable, which must not hinder a state machine without it. */
+  private void tellRange() {
+    if (MachineTraits.takesKeyRange(machine)) {
+      machine.onKeyRange(
+          hosted
+              .range()
+              .map(KeyRange::of)
+              .or(replica::initialRange)
+              .orElseGet(() -> new KeyRange(replica.keySpace(), 0, -1)));
+    }
+  }
+
   private void reshape(LogEntry entry) {
     Attachment attachment = Attachment.of(entry);
     if (attachment instanceof Attachment.Split split) {
       hosted.split(split, Birth.SEED.index());
       try {
         machine.split(KeyRange.of(split.moved())).close();
+        tellRange();
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);
         throw new UncheckedIOException(

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
@@ -32,8 +34,24 @@ public final class ReplicaData {
   private final ReadOnlySnapshots files;
   private final List<SnapshotInfo> snapshots;
   private final Supplier<Optional<KeyRange>> initialRange;
+  private final Supplier<KeySpace> clusterSpace;
 
-  private ReplicaData(ReplicaData other, Supplier<Optional<KeyRange>> initialRange) {
+  /** Reads the key space only for a factory that asks for it. */
+  private record Context(ReplicaSpec spec, Supplier<KeySpace> space) implements ReplicaContext {
+    @Override
+    public KeySpace keySpace() {
+      return space.get();
+    }
+
+    @Override
+    public void restart(Throwable cause) {}
+  }
+
+  private ReplicaData(
+      ReplicaData other,
+      Supplier<Optional<KeyRange>> initialRange,
+      Supplier<KeySpace> clusterSpace) {
+    this.clusterSpace = clusterSpace;
     this.spec = other.spec;
     this.log = other.log;
     this.files = other.files;
@@ -43,6 +61,7 @@ public final class ReplicaData {
 
   private ReplicaData(ReplicaSpec spec, StoredLog log, ReadOnlySnapshots files) throws IOException {
     this.initialRange = Optional::empty;
+    this.clusterSpace = () -> new KeySpace(1);
     this.spec = spec;
     this.log = log;
     this.files = files;
@@ -96,7 +115,24 @@ public final class ReplicaData {
    * @return the same data with that range
    */
   public ReplicaData withInitialRange(Supplier<Optional<KeyRange>> range) {
-    return new ReplicaData(this, range);
+    return new ReplicaData(this, range, clusterSpace);
+  }
+
+  /**
+   * Names the key space of a partition without an initial range, such as the child of a split, for
+   * {@link ReplicaContext#keySpace()} in {@link #asOf}. The replicas of a node's data know it
+   * already.
+   *
+   * @param space gives what {@link org.raftactors.ReplicaLookup#keySpace} gave the replica; it is
+   *     called only if the application asks for it
+   * @return the same data with that key space
+   */
+  public ReplicaData withKeySpace(Supplier<KeySpace> space) {
+    return new ReplicaData(this, initialRange, space);
+  }
+
+  KeySpace keySpace() {
+    return initialRange().map(KeyRange::space).orElseGet(clusterSpace);
   }
 
   Optional<KeyRange> initialRange() {
@@ -276,7 +312,8 @@ public final class ReplicaData {
       throw impossible(index, "the log does not reach there");
     }
     Optional<SnapshotInfo> start = startFor(index);
-    return new Rebuild<>(this, files, commands, factory.create(partition())).run(start, index);
+    return new Rebuild<>(this, files, commands, factory.create(new Context(spec, this::keySpace)))
+        .run(start, index);
   }
 
   /** Checks the snapshot first, so that no state machine is left with half of one. */

@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.StorageFailure;
 
 /**
  * Makes the {@link Counters} of one node, in memory or with storage of their own, and watches them.
@@ -28,6 +32,8 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
   /** Stands for the partition of an instance that has no storage. */
   private static final long TEMPORARY = -1;
 
+  static final long BYTES_PER_KEY = 100;
+
   private final boolean ownStorage;
   private final Map<Long, Stored> disk = new ConcurrentHashMap<>();
 
@@ -38,6 +44,17 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
   /** Partitions whose storage stays as it is. */
   final Set<Long> unflushed = ConcurrentHashMap.newKeySet();
 
+  /** Names of the methods whose next call throws a failure of storage. */
+  final Set<String> failsOnce = ConcurrentHashMap.newKeySet();
+
+  final List<ReplicaContext> contexts = new CopyOnWriteArrayList<>();
+  final List<KeyRange> merged = new CopyOnWriteArrayList<>();
+
+  /** The last range that each partition was told. */
+  final Map<Long, KeyRange> ranges = new ConcurrentHashMap<>();
+
+  volatile boolean rebuildable;
+  volatile boolean opens = true;
   volatile boolean divisible = true;
   volatile boolean makesTemporary = true;
   volatile boolean viewsFail;
@@ -45,6 +62,37 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
   CounterMachines(boolean ownStorage) {
     this.ownStorage = ownStorage;
+  }
+
+  /** Wraps the failure, as an application may do. */
+  private void mayFail(String call) {
+    if (failsOnce.remove(call)) {
+      throw new IllegalStateException(new StorageFailure(call + " fails, says the test"));
+    }
+  }
+
+  /** The context of the last instance that was asked for. */
+  ReplicaContext context(long partition) {
+    return contexts.stream()
+        .filter(each -> each.spec().partition().value() == partition)
+        .reduce((earlier, later) -> later)
+        .orElseThrow();
+  }
+
+  @Override
+  public void discard(ReplicaContext replica) {
+    mayFail("discard");
+    disk.remove(replica.spec().partition().value());
+  }
+
+  @Override
+  public StateMachine<String, String, String> create(ReplicaContext replica) {
+    contexts.add(replica);
+    mayFail("create");
+    if (!opens) {
+      throw new StorageFailure("the storage is closed");
+    }
+    return create(replica.spec().partition());
   }
 
   @Override
@@ -56,6 +104,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
   @Override
   public Optional<StateMachine<String, String, String>> createTemporary(PartitionId source) {
+    mayFail("createTemporary");
     return ownStorage && makesTemporary
         ? Optional.of(new Machine(TEMPORARY, new Counters()))
         : Optional.empty();
@@ -80,16 +129,19 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     @Override
     public String apply(ApplyContext context, String key) {
       assertThat(closed || (ownStorage && partition == TEMPORARY)).isFalse();
+      mayFail("apply");
       return state.apply(context, key);
     }
 
     @Override
     public String query(String all) {
+      mayFail("query");
       return state.query(all);
     }
 
     @Override
     public void endBatch(long index) {
+      mayFail("endBatch");
       if (ownStorage && partition != TEMPORARY && !unflushed.contains(partition)) {
         disk.put(partition, new Stored(index, Map.copyOf(state.counts)));
       }
@@ -113,7 +165,32 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     @Override
     public Machine split(KeyRange moving) {
       assertThat(viewed).isFalse();
+      mayFail("split");
       return new Machine(TEMPORARY, state.split(moving));
+    }
+
+    @Override
+    public boolean isRebuildable() {
+      return rebuildable;
+    }
+
+    @Override
+    public long storedBytes() {
+      mayFail("storedBytes");
+      return stored().counts().size() * BYTES_PER_KEY;
+    }
+
+    @Override
+    public void onKeyRange(KeyRange range) {
+      mayFail("onKeyRange");
+      ranges.put(partition, range);
+    }
+
+    @Override
+    public void merge(StateMachine<String, String, String> other, KeyRange range) {
+      mayFail("merge");
+      merged.add(range);
+      merge(other);
     }
 
     @Override
@@ -126,6 +203,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
     @Override
     public SnapshotView snapshot() {
+      mayFail("snapshot");
       SnapshotView view = state.snapshot();
       viewed = true;
       return new SnapshotView() {
@@ -136,6 +214,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
             failedViews.incrementAndGet();
             throw new IOException("the disk is full, says the test");
           }
+          mayFail("writeTo");
           view.writeTo(out);
         }
 
@@ -148,6 +227,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
     @Override
     public void restore(SnapshotReader in) throws IOException {
+      mayFail("restore");
       restores.incrementAndGet();
       state.restore(in);
       endBatch(in.index());

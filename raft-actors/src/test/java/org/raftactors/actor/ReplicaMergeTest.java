@@ -75,7 +75,11 @@ class ReplicaMergeTest {
   @ParameterizedTest
   @MethodSource("crashes")
   void merge_losesNoKeyAndNoRequestId_afterCrash(Step step, boolean ownStorage) throws IOException {
-    try (ReshapingCluster cluster = filled(1, ownStorage)) {
+    crashAfter(step, filled(1, ownStorage));
+  }
+
+  static void crashAfter(Step step, ReshapingCluster cluster) throws IOException {
+    try (cluster) {
       ReshapingNode node = cluster.node(1);
       node.machines.inView = step == Step.SEALED ? new Gate() : null;
       seal(cluster);

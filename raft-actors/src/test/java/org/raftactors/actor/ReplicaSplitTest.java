@@ -82,7 +82,11 @@ class ReplicaSplitTest {
   @ParameterizedTest
   @MethodSource("crashes")
   void split_losesNoKeyAndNoRequestId_afterCrash(Step step, boolean ownStorage) throws IOException {
-    try (ReshapingCluster cluster = filled(1, ownStorage)) {
+    crashAfter(step, filled(1, ownStorage));
+  }
+
+  static void crashAfter(Step step, ReshapingCluster cluster) throws IOException {
+    try (cluster) {
       ReshapingNode node = cluster.node(1);
       Gate seed = new Gate();
       node.decidesOnSeeds = step != Step.APPLIED;

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.Describe;
+import org.raftactors.KeySpace;
 import org.raftactors.LogStore;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -220,6 +221,11 @@ final class ReshapingNode {
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId other) {
       return cluster.node((int) other.value()).replica(partition);
+    }
+
+    @Override
+    public KeySpace keySpace() {
+      return ReshapingCluster.SPACE;
     }
 
     @Override

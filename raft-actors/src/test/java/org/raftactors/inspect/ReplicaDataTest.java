@@ -19,11 +19,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.codec.StoredEvents;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -72,6 +76,12 @@ class ReplicaDataTest {
     private String state = "";
     private long durable;
     private int closed;
+    private final List<KeyRange> ranges = new ArrayList<>();
+
+    @Override
+    public void onKeyRange(KeyRange range) {
+      ranges.add(range);
+    }
 
     @Override
     public String apply(ApplyContext context, String command) {
@@ -203,6 +213,37 @@ class ReplicaDataTest {
     assertThat(List.of(asOf(0), asOf(1), asOf(2), asOf(3))).containsExactly("", "a", "ab", "abc");
     assertThat(replica().verify()).isEmpty();
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void factory_learnsTheReplicaAndItsKeys() throws IOException {
+    KeySpace space = new KeySpace(3);
+    KeyRange initial = new KeyRange(new KeySpace(9), 5, 6);
+    Letters machine = new Letters();
+    List<ReplicaContext> contexts = new ArrayList<>();
+    var factory =
+        new StateMachineFactory<String, String, String>() {
+          @Override
+          public Letters create(PartitionId partition) {
+            throw new AssertionError("the context is missing");
+          }
+
+          @Override
+          public Letters create(ReplicaContext replica) {
+            contexts.add(replica);
+            return machine;
+          }
+        };
+    ReplicaData data = replica().withKeySpace(() -> space);
+
+    data.asOf(0, TEXT, factory).close();
+    data.withInitialRange(() -> Optional.of(initial)).asOf(0, TEXT, factory).close();
+
+    assertThat(contexts).extracting(ReplicaContext::spec).containsOnly(SPEC);
+    assertThat(contexts)
+        .extracting(ReplicaContext::keySpace)
+        .containsExactly(space, initial.space());
+    assertThat(machine.ranges).containsExactly(new KeyRange(space, 0, -1), initial);
   }
 
   @Test

@@ -126,14 +126,23 @@ public final class NodeData implements AutoCloseable {
 
   /** The range is read only when it is needed, so that a damaged map hinders nothing else. */
   private ReplicaData withKeys(ReplicaData replica) {
-    return replica.withInitialRange(
-        () -> {
-          try {
-            return files.initialRange(replica.partition());
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return replica
+        .withInitialRange(
+            () -> {
+              try {
+                return files.initialRange(replica.partition());
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            })
+        .withKeySpace(
+            () -> {
+              try {
+                return new KeySpace(files.record().partitions());
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
   }
 
   /**
