@@ -1,0 +1,314 @@
+package org.raftactors.state.storage;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Range;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Statistics;
+import org.rocksdb.Status;
+import org.rocksdb.TickerType;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * A {@link Database} on RocksDB, with one column family and no write-ahead log. RocksDB flushes the
+ * write buffers of a column family in their order, so a crash loses only the newest batches.
+ */
+final class RocksDatabase implements Database {
+
+  /** What a change takes in a write buffer in addition to its key and value. */
+  private static final int OVERHEAD = 32;
+
+  private static final long STALL_PAUSE_NANOS = 2_000_000;
+  private static final String WRITE = "write rows";
+
+  private final Opening opening;
+  private final Statistics statistics;
+  private final Path loads;
+  private final LongSupplier free;
+  private final Room room;
+  private final Reclaimer reclaimer;
+  private final AtomicLong lastLoad = new AtomicLong();
+
+  /** Held while space is reclaimed, so that the closing waits for the end of that. */
+  private final Object reclaiming = new Object();
+
+  /** The bytes that were written since the last flush began. */
+  private final AtomicLong written = new AtomicLong();
+
+  RocksDatabase(
+      RocksSettings settings,
+      Opening opening,
+      Statistics statistics,
+      Path loads,
+      LongSupplier free) {
+    this.opening = opening;
+    this.statistics = statistics;
+    this.loads = loads;
+    this.free = free;
+    this.room = new Room(settings, this::measure, this::unflushedBytes);
+    this.reclaimer = new Reclaimer(opening, this);
+    measure();
+  }
+
+  /** Measures the free space, and tells RocksDB, which starts no compaction that does not fit. */
+  private long measure() {
+    long bytes = free.getAsLong();
+    opening.run(
+        "measure its disk",
+        rocks -> opening.files().setMaxAllowedSpaceUsage(diskBytes() + Math.max(1, bytes)));
+    return bytes;
+  }
+
+  long diskBytes() {
+    return opening.call("measure its files", rocks -> opening.files().getTotalSize());
+  }
+
+  long unflushedBytes() {
+    return property("rocksdb.cur-size-all-mem-tables");
+  }
+
+  long cacheBytes() {
+    return property("rocksdb.block-cache-usage");
+  }
+
+  private long property(String name) {
+    return opening.call("read its statistics", rocks -> rocks.getLongProperty(name));
+  }
+
+  boolean lacksRoom() {
+    return room.isShort();
+  }
+
+  boolean isFreed() {
+    return opening.isFreed();
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    RocksDB rocks = opening.enter();
+    try {
+      return rocks.get(key);
+    } catch (RocksDBException e) {
+      throw opening.failure("read a row", e);
+    } finally {
+      opening.leave();
+    }
+  }
+
+  @Override
+  public Cursor cursor(byte[] start, byte[] end, boolean descending) {
+    return cursor(null, start, end, descending);
+  }
+
+  private Cursor cursor(@Nullable Snapshot at, byte[] start, byte[] end, boolean descending) {
+    // RocksDB leaves the result undefined if the bounds are in the wrong order.
+    byte[] until = Arrays.compareUnsigned(start, end) < 0 ? end : start;
+    return new RocksCursor(opening, at, start, until, descending);
+  }
+
+  @Override
+  public Batch batch() {
+    return new RocksBatch();
+  }
+
+  @Override
+  public View view() {
+    return new RocksView();
+  }
+
+  @Override
+  public Load load() {
+    Path file = loads.resolve(lastLoad.incrementAndGet() + ".load");
+    return new RocksLoad(opening, room, this::batch, file);
+  }
+
+  @Override
+  public void flush() {
+    if (written.get() > 0) {
+      room.admitFlush();
+    }
+    long before = written.get();
+    try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+      opening.run("flush its rows", rocks -> rocks.flush(options));
+    }
+    written.compareAndSet(before, 0);
+  }
+
+  @Override
+  public long approximateBytes(byte[] start, byte[] end) {
+    if (Arrays.compareUnsigned(start, end) >= 0) {
+      return 0;
+    }
+    try (Slice from = new Slice(start);
+        Slice until = new Slice(end)) {
+      List<Range> range = List.of(new Range(from, until));
+      return opening.call(
+          "estimate a size",
+          rocks ->
+              rocks
+                  .getApproximateSizes(
+                      range,
+                      SizeApproximationFlag.INCLUDE_FILES,
+                      SizeApproximationFlag.INCLUDE_MEMTABLES)[0]);
+    }
+  }
+
+  @Override
+  public void reclaim(byte[] start, byte[] end) {
+    reclaimer.request(start, end);
+  }
+
+  boolean canReclaim() {
+    return !opening.isClosed() && reclaimer.isDue();
+  }
+
+  /** Gives back the space that was asked for. */
+  void reclaimNow() {
+    synchronized (reclaiming) {
+      reclaimer.run();
+    }
+  }
+
+  @Override
+  public void close() {
+    opening.close();
+    synchronized (reclaiming) {
+      // The closing has interrupted the reclaiming, which may have been the last user.
+      reclaimer.forget();
+    }
+  }
+
+  /**
+   * Writes a batch. RocksDB holds writers back while its compactions lag. If these have no room,
+   * that would never end, so this waits outside RocksDB, where it can give up.
+   */
+  private void write(RocksDB rocks, WriteBatch changes) throws RocksDBException {
+    try (WriteOptions options = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
+      try {
+        rocks.write(options, changes);
+        return;
+      } catch (RocksDBException e) {
+        if (!RocksErrors.is(e, Status.Code.Incomplete)) {
+          throw e;
+        }
+      }
+      long cancelled = statistics.getTickerCount(TickerType.COMPACTION_CANCELLED);
+      long errors = property("rocksdb.background-errors");
+      while (property("rocksdb.is-write-stopped") != 0) {
+        if (statistics.getTickerCount(TickerType.COMPACTION_CANCELLED) > cancelled) {
+          throw room.refusal("compact its files");
+        } else if (property("rocksdb.background-errors") > errors) {
+          break;
+        }
+        LockSupport.parkNanos(STALL_PAUSE_NANOS);
+      }
+      rocks.write(options.setNoSlowdown(false), changes);
+    }
+  }
+
+  private final class RocksBatch implements Batch {
+    private final WriteBatch changes = new WriteBatch();
+    private long bytes;
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+      try {
+        counted(key.length + (long) value.length).put(key, value);
+      } catch (RocksDBException e) {
+        throw opening.failure(WRITE, e);
+      }
+    }
+
+    @Override
+    public void delete(byte[] key) {
+      try {
+        counted(key.length).delete(key);
+      } catch (RocksDBException e) {
+        throw opening.failure(WRITE, e);
+      }
+    }
+
+    @Override
+    public void deleteRange(byte[] start, byte[] end) {
+      try {
+        if (Arrays.compareUnsigned(start, end) < 0) {
+          counted(start.length + (long) end.length).deleteRange(start, end);
+        }
+      } catch (RocksDBException e) {
+        throw opening.failure(WRITE, e);
+      }
+    }
+
+    private WriteBatch counted(long size) {
+      if (!changes.isOwningHandle()) {
+        throw new IllegalStateException("The batch is closed");
+      }
+      bytes += size + OVERHEAD;
+      return changes;
+    }
+
+    @Override
+    public void write() {
+      WriteBatch all = counted(0);
+      room.admitBatch(bytes);
+      opening.run(WRITE, rocks -> RocksDatabase.this.write(rocks, all));
+      written.addAndGet(bytes);
+    }
+
+    @Override
+    public void close() {
+      changes.close();
+    }
+  }
+
+  private final class RocksView implements View {
+    private final RocksDB rocks = opening.enter();
+    private final long number = reclaimer.beginView();
+    private final Snapshot snapshot = rocks.getSnapshot();
+    private boolean closed;
+
+    @Override
+    public synchronized byte @Nullable [] get(byte[] key) {
+      requireOpen();
+      try (ReadOptions options = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
+        return rocks.get(options, key);
+      } catch (RocksDBException e) {
+        throw opening.failure("read a row", e);
+      }
+    }
+
+    @Override
+    public synchronized Cursor cursor(byte[] start, byte[] end, boolean descending) {
+      requireOpen();
+      return RocksDatabase.this.cursor(snapshot, start, end, descending);
+    }
+
+    private void requireOpen() {
+      if (closed) {
+        throw new IllegalStateException("The view is closed");
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      if (!closed) {
+        closed = true;
+        rocks.releaseSnapshot(snapshot);
+        reclaimer.endView(number);
+        opening.leave();
+      }
+    }
+  }
+}
