@@ -1,45 +1,82 @@
 package org.raftactors.state;
 
 import java.nio.file.Path;
+import java.util.Objects;
+import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.monitoring.StateStoreSample;
+import org.raftactors.state.rows.DiskMachineFactory;
+import org.raftactors.state.store.SharedDatabase;
+import org.raftactors.state.store.Stores;
+import org.raftactors.state.store.TemporaryFactory;
 
-/** Keeps the rows of all {@link DiskMachine}s of a node in one RocksDB database. */
+/**
+ * Keeps the rows of all {@link DiskMachine}s of a node in one RocksDB database, in the folder
+ * {@code state} of the node's directory. Its settings are in {@code raft-actors.state}, and it
+ * honours a {@link org.raftactors.persistence.rocksdb.RocksDbMemorySetup}.
+ *
+ * <p>The rows are a cache of the snapshots and logs. If the database fails, the store restarts the
+ * replicas that use it, and opens it again. If a file is damaged, these replicas rebuild their rows
+ * in a new database. All methods are thread-safe.
+ */
 public final class StateStore implements Extension, AutoCloseable {
 
-  private StateStore() {}
+  private static final class Id extends AbstractExtensionId<StateStore> {
+    @Override
+    public StateStore createExtension(ExtendedActorSystem system) {
+      return new StateStore(Stores.of(system), null);
+    }
+  }
 
-  @SuppressWarnings("TypeParameterUnusedInFormals")
-  private static <T> T notYet() {
-    throw new UnsupportedOperationException();
+  private static final Id ID = new Id();
+
+  private final SharedDatabase database;
+
+  /** The key space of a temporary store, or null for the store of an actor system. */
+  private final @Nullable KeySpace temporary;
+
+  private StateStore(SharedDatabase database, @Nullable KeySpace temporary) {
+    this.database = database;
+    this.temporary = temporary;
   }
 
   /**
-   * Returns the state store of an actor system.
+   * Returns the state store of an actor system. This touches no file. The first replica that needs
+   * the database opens it, and it is flushed and closed when the actor system has terminated.
    *
    * @param system a typed or classic actor system
    * @return the same store for each call
+   * @throws IllegalArgumentException if a setting is wrong, or {@code
+   *     raft-actors.persistence.rocksdb.store.directory} is not set
    */
   public static StateStore get(ClassicActorSystemProvider system) {
-    return new StateStore();
+    return ID.get(system);
   }
 
   /**
-   * Makes an empty store without an actor system, for inspection and for unit tests.
+   * Makes an empty store without an actor system, for inspection and for unit tests. Each state
+   * machine of its factories begins empty, and loses its rows when it is closed. Unlike the
+   * factories of a node, these factories also accept a bare {@link org.raftactors.PartitionId}.
    *
-   * @param directory the store makes a folder of its own in it, which {@link #close} deletes
-   * @param keySpace the key space of the cluster
+   * @param directory the store makes a folder of its own in it, which {@link #close} deletes; it
+   *     needs room for the rows of the state machines that are open
+   * @param keySpace the key space of the cluster whose data the state machines get
    * @return a store that the caller must close
+   * @throws java.io.UncheckedIOException if the folder cannot be made
    */
   public static StateStore temporary(Path directory, KeySpace keySpace) {
-    return new StateStore();
+    Objects.requireNonNull(keySpace, "keySpace");
+    return new StateStore(Stores.temporary(directory), keySpace);
   }
 
   /**
-   * Makes the factory of the state machines that keep their rows in this store.
+   * Makes the factory of the state machines that keep their rows in this store. Several
+   * applications of a node may each have a factory of the same store.
    *
    * @param machine applies the commands and answers the queries of all replicas
    * @param <C> commands
@@ -48,15 +85,30 @@ public final class StateStore implements Extension, AutoCloseable {
    * @return the factory for the application
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> factory(DiskMachine<C, Q, R> machine) {
-    return notYet();
+    return temporary == null
+        ? new DiskMachineFactory<>(database, machine)
+        : new TemporaryFactory<>(database, machine, temporary);
   }
 
-  /** {@return the condition and the latest figures of the store} */
+  /**
+   * Returns the condition of the store, and figures about its size, cache and flushes. The metrics
+   * and {@code explain} show the same. This does no I/O.
+   *
+   * @return the state of this moment; the figures are 0 until the database has been opened
+   */
   public StateStoreSample statistics() {
-    return notYet();
+    return database.sample();
   }
 
-  /** Closes a temporary store, and deletes its files. */
+  /**
+   * Closes a temporary store, and deletes its folder. If some of its state machines are still open,
+   * that happens when the last of them is closed. On the store of an actor system this call has no
+   * effect, because that store closes with its system.
+   */
   @Override
-  public void close() {}
+  public void close() {
+    if (temporary != null) {
+      var unused = database.stop();
+    }
+  }
 }

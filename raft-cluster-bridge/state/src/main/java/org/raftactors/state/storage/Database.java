@@ -29,7 +29,10 @@ public interface Database extends Reader, AutoCloseable {
    */
   long approximateBytes(byte[] start, byte[] end);
 
-  /** Asks for the disk space of a deleted range to be given back soon. Does not block. */
+  /**
+   * Asks for the disk space of a deleted range to be given back soon. The deletion must have been
+   * written, and the range must never get entries again. Does not block.
+   */
   void reclaim(byte[] start, byte[] end);
 
   /** Closes without a flush. All batches, views, loads and cursors must be closed before. */

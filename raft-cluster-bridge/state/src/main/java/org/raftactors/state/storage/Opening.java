@@ -113,10 +113,6 @@ final class Opening {
     return RocksErrors.failure(directory, action, cause);
   }
 
-  boolean isClosed() {
-    return users.get() < 0;
-  }
-
   boolean isFreed() {
     return freed;
   }

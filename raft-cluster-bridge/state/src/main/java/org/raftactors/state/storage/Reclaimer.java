@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.raftactors.StorageFailure;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
@@ -71,7 +72,7 @@ final class Reclaimer {
     requests.clear();
   }
 
-  synchronized boolean isDue() {
+  private boolean isDue() {
     return !requests.isEmpty() && views.lower(requests.getFirst().number()) == null;
   }
 
@@ -81,6 +82,12 @@ final class Reclaimer {
       due.add(requests.removeFirst());
     }
     return due;
+  }
+
+  private synchronized void putBack(List<Request> due) {
+    for (int i = due.size() - 1; i >= 0; i--) {
+      requests.addFirst(due.get(i));
+    }
   }
 
   private synchronized long scatter(long bytes) {
@@ -98,7 +105,12 @@ final class Reclaimer {
       return;
     }
     // After a crash, a record would otherwise name rows whose files are gone.
-    database.flush();
+    try {
+      database.flush();
+    } catch (StorageFailure e) {
+      putBack(due);
+      throw e;
+    }
     opening.run(
         "give back disk space",
         rocks -> {

@@ -170,10 +170,6 @@ final class RocksDatabase implements Database {
     reclaimer.request(start, end);
   }
 
-  boolean canReclaim() {
-    return !opening.isClosed() && reclaimer.isDue();
-  }
-
   /** Gives back the space that was asked for. */
   void reclaimNow() {
     synchronized (reclaiming) {

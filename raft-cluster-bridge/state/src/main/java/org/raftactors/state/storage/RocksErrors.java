@@ -3,6 +3,7 @@ package org.raftactors.state.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.raftactors.StorageFailure;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -32,11 +33,11 @@ final class RocksErrors {
         "The state store in %s could not %s (%s)".formatted(directory, action, detail), cause);
   }
 
-  /** A database whose format this RocksDB cannot use is as useless as a damaged database. */
+  /** A database that cannot be opened counts as damaged, unless the cause lies outside it. */
   static StorageFailure opening(Path directory, RocksDBException cause) {
-    boolean foreign =
-        is(cause, Status.Code.InvalidArgument) || is(cause, Status.Code.NotSupported);
-    return failure(directory, "be opened", foreign ? Fault.DAMAGED : faultOf(cause), cause);
+    Fault fault = faultOf(cause);
+    boolean unusable = fault == Fault.OTHER && !isOfTheProcess(cause);
+    return failure(directory, "be opened", unusable ? Fault.DAMAGED : fault, cause);
   }
 
   static boolean is(RocksDBException exception, Status.Code code) {
@@ -50,11 +51,22 @@ final class RocksErrors {
     }
     String text = String.valueOf(cause.getMessage());
     // RocksDB also calls it a corruption if a limit or a permission keeps it from opening a file.
-    if (text.contains("Too many open files") || text.contains("Permission denied")) {
+    if (isOfTheProcess(cause)) {
       return Fault.OTHER;
     }
     boolean unreadable = text.contains("No such file") || text.contains("While pread");
     return is(cause, Status.Code.Corruption) || unreadable ? Fault.DAMAGED : Fault.OTHER;
+  }
+
+  private static boolean isOfTheProcess(RocksDBException cause) {
+    String text = String.valueOf(cause.getMessage());
+    return Stream.of(
+            "Too many open files",
+            "Permission denied",
+            "Read-only file system",
+            "lock file",
+            "lock hold by")
+        .anyMatch(text::contains);
   }
 
   private static boolean saysFull(Exception cause) {

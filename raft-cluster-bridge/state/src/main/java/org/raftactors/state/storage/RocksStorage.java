@@ -158,12 +158,6 @@ public final class RocksStorage implements Storage {
   }
 
   @Override
-  public boolean canReclaim() {
-    RocksDatabase current = database;
-    return current != null && current.canReclaim();
-  }
-
-  @Override
   public void reclaim() {
     RocksDatabase current = database;
     if (current != null) {

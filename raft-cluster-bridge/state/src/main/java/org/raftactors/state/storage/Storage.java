@@ -48,11 +48,6 @@ public interface Storage extends AutoCloseable {
     return false;
   }
 
-  /** Tells whether {@link #reclaim} has work. Does not block. */
-  default boolean canReclaim() {
-    return false;
-  }
-
   /**
    * Gives back the space that {@link Database#reclaim} has asked for. This may take minutes, and
    * returns early when the database is closed.

@@ -1,0 +1,53 @@
+package org.raftactors.state.store;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.rows.DiskMachineFactory;
+
+/**
+ * The factory of a temporary store. Each of its state machines begins empty, belongs to no replica,
+ * and loses its rows when it is closed.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+@InternalApi
+public final class TemporaryFactory<C, Q, R> implements StateMachineFactory<C, Q, R> {
+
+  private static final ReplicaId NOBODY = new ReplicaId(1);
+
+  private final SharedDatabase database;
+  private final DiskMachineFactory<C, Q, R> factory;
+  private final KeySpace keySpace;
+
+  /** Makes a factory whose state machines all use one key space. */
+  public TemporaryFactory(
+      SharedDatabase database, DiskMachine<C, Q, R> machine, KeySpace keySpace) {
+    this.database = database;
+    this.factory = new DiskMachineFactory<>(database, machine);
+    this.keySpace = keySpace;
+  }
+
+  @Override
+  public StateMachine<C, Q, R> create(PartitionId partition) {
+    // No timer gives back the space of the state machines that were closed.
+    database.reclaim();
+    ReplicaSpec spec = new ReplicaSpec("temporary", partition, NOBODY, List.of(NOBODY));
+    return factory.createTemporary(ReplicaContext.of(spec, keySpace), partition).orElseThrow();
+  }
+
+  @Override
+  public Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
+    return Optional.of(create(source));
+  }
+}
