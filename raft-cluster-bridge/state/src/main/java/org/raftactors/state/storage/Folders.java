@@ -44,7 +44,8 @@ record Folders(Path root) {
     if (!Files.isDirectory(root)) {
       if (isPosix()) {
         Files.createDirectories(
-            root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            root,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       } else {
         Files.createDirectories(root);
       }

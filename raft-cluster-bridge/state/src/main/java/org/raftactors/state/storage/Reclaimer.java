@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class Reclaimer {
 
   /** A deleted range. Views with a lower number may still read it. */
+  @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
   private record Request(long number, byte[] start, byte[] end) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);

@@ -29,7 +29,8 @@ final class RocksCursor implements Reader.Cursor {
     this.descending = descending;
     this.start = new Slice(start);
     this.end = new Slice(end);
-    this.options = new ReadOptions().setIterateLowerBound(this.start).setIterateUpperBound(this.end);
+    this.options =
+        new ReadOptions().setIterateLowerBound(this.start).setIterateUpperBound(this.end);
     if (snapshot != null) {
       options.setSnapshot(snapshot).setFillCache(false);
     }

@@ -53,7 +53,14 @@ public final class Stores {
             () -> Rebuilding.of(monitor.replicas().stream().map(ReplicaSample::status).toList()));
     MessageDispatcher blocking =
         system.dispatchers().lookup(system.settings().config().getString(DISPATCHER));
-    Runnable stop = simulated.isPresent() ? database::stop : () -> stop(database, blocking);
+    Runnable stop =
+        () -> {
+          if (simulated.isPresent()) {
+            var unused = database.stop();
+          } else {
+            stop(database, blocking);
+          }
+        };
     system.registerOnTermination(stop);
     repeat(system, SharedDatabase.MAINTENANCE_INTERVAL, database::maintain, blocking);
     repeat(system, RECLAIM_INTERVAL, database::reclaim, blocking);
@@ -88,8 +95,8 @@ public final class Stores {
   /** Stops on another thread, so that a disk or a state machine that hangs cannot hang this one. */
   private static void stop(SharedDatabase database, MessageDispatcher blocking) {
     try {
-      CompletableFuture.supplyAsync(database::stop, blocking)
-          .thenCompose(closed -> closed)
+      CompletableFuture.completedFuture(database)
+          .thenComposeAsync(SharedDatabase::stop, blocking)
           .get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
