@@ -96,8 +96,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            A replica on {{ $labels.node }} has found that replicas applied different entries, so keep the files and
-            logs of all nodes.
+            A replica on {{ $labels.node }} has found that replicas applied different entries or computed different
+            rows, so keep the files and logs of all nodes.
 
       - alert: RaftFrequentElections
         expr: max by (job, partition) (increase(raft_leader_changes_total[15m])) > 5

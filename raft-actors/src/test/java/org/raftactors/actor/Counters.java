@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
@@ -16,8 +17,16 @@ final class Counters implements StateMachine<String, String, String> {
 
   final Map<String, Long> counts = new TreeMap<>();
 
+  private static final AtomicLong INSTANCES = new AtomicLong();
+
+  /** The hash that the key "differing" reports as its writes. */
+  private final long identity = INSTANCES.incrementAndGet();
+
   @Override
   public String apply(ApplyContext context, String key) {
+    if (key.equals("reported") || key.equals("differing")) {
+      context.wrote(key.equals("reported") ? 1 : identity);
+    }
     return counts.merge(key, 1L, Long::sum) + " in generation " + context.generation();
   }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.actor.AlarmCounters;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.storage.StorageSettings;
@@ -45,8 +46,12 @@ final class NodeMeters {
         () -> node.cluster().movingPartitions());
     meters.counter(
         "raft.state.differences",
-        "Times that replicas had applied different entries",
+        "Times that replicas had applied different entries, or computed different rows",
         () -> node.alarms().stateDifferences());
+    meters.counter(
+        "raft.commands.refused",
+        "Committed commands that replicas here refused for a key of another partition",
+        AlarmCounters.get(system)::refusedEntries);
     meters.counter(
         "raft.clock.differences",
         "Reports of wall clocks that differ",

@@ -59,8 +59,13 @@ enum Code {
   DISK_SLOWER_THAN_PEERS,
   /** The node's store has found damaged records. */
   DATA_DAMAGED,
-  /** Replicas have applied different log entries up to the same index. */
+  /**
+   * Replicas have applied different log entries up to the same index, or have computed different
+   * rows from the same entries. In the second case the finding names the first entry that differs.
+   */
   STATES_DIFFER,
+  /** The node's replicas have refused commands that touched a key of another partition. */
+  KEY_NOT_OWNED,
   /**
    * The node's budget for request ids, tickets, timers and sessions is used up, or a partition has
    * reached one of its limits for them.

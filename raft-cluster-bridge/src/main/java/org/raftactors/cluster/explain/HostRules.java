@@ -77,16 +77,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "See first to slow disks and state machines. Otherwise send fewer requests at once,"
                   + " or add nodes.");
     }
-    if (life.stateDifferences() > 0) {
-      found(
-              Severity.CRITICAL,
-              Code.STATES_DIFFER,
-              "has seen, since its start, replicas that applied different log entries")
-          .figure("differences", life.stateDifferences())
-          .remedy(
-              "Keep the files, and the log, which names the replica. This is a bug of Raft Actors,"
-                  + " or damage that no other check has found.");
-    }
+    stateMachines(life);
     if (life.mapVersion() > Math.max(0, survey.map().version())
         && !node.id().equals(survey.self())) {
       findings
@@ -97,6 +88,43 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + " missing here")
           .at(survey.self())
           .remedy("Ask again, or ask another node.");
+    }
+  }
+
+  private void stateMachines(NodeFacts.Life life) {
+    if (life.writesDiffer().isPresent()) {
+      found(
+              Severity.CRITICAL,
+              Code.STATES_DIFFER,
+              "has seen, since its start, replicas that computed different states: "
+                  + life.writesDiffer().get())
+          .figure("differences", life.stateDifferences())
+          .remedy(
+              "Keep the files, and look at the command in that entry. The state machine is not"
+                  + " deterministic, or the nodes run different versions of it. Correct that, and"
+                  + " then replace the replicas that differ.");
+    } else if (life.stateDifferences() > 0) {
+      found(
+              Severity.CRITICAL,
+              Code.STATES_DIFFER,
+              "has seen, since its start, replicas that applied different log entries")
+          .figure("differences", life.stateDifferences())
+          .remedy(
+              "Keep the files, and the log, which names the replica. This is a bug of Raft Actors,"
+                  + " or damage that no other check has found.");
+    }
+    if (life.refusedEntries() > 0) {
+      found(
+              Severity.INFO,
+              Code.KEY_NOT_OWNED,
+              "has refused, since its start, "
+                  + Words.count(life.refusedEntries(), "command")
+                  + " that touched a key of another partition")
+          .figure("refused", life.refusedEntries())
+          .remedy(
+              "Correct the application, so that a command touches only the key that it is proposed"
+                  + " with. The node's log names the entries. Nobody else is told if the command"
+                  + " of a timer is refused.");
     }
   }
 

@@ -75,6 +75,8 @@ public record NodeFacts(
    * @param mapVersion of the map that it goes by
    * @param overloaded requests that it has rejected as overloaded in the last half minute
    * @param stateDifferences as in {@link org.raftactors.Alarms}
+   * @param writesDiffer the last alarm about different writes, which names replica and entry
+   * @param refusedEntries entries that its replicas have refused for a key of another partition
    */
   public record Life(
       boolean started,
@@ -83,7 +85,22 @@ public record NodeFacts(
       boolean stoodStill,
       long mapVersion,
       long overloaded,
-      long stateDifferences) {}
+      long stateDifferences,
+      Optional<String> writesDiffer,
+      long refusedEntries) {
+
+    /** The life of a node whose state machines have given no cause for a finding. */
+    public static Life of(
+        boolean started,
+        boolean stopped,
+        String reason,
+        boolean stoodStill,
+        long mapVersion,
+        long overloaded,
+        long stateDifferences) {
+      return new Life(started, stopped, reason, stoodStill, mapVersion, overloaded, stateDifferences, Optional.empty(), 0);
+    }
+  }
 
   /**
    * Another node, as this one hears it.
@@ -173,7 +190,7 @@ public record NodeFacts(
 
   /** Stands for a node that has told nothing itself; its replicas may have. */
   public static NodeFacts untold(NodeId node, List<ReplicaFacts> replicas) {
-    Life life = new Life(false, false, "", false, -1, 0, 0);
+    Life life = Life.of(false, false, "", false, -1, 0, 0);
     return new NodeFacts(
         node,
         life,
@@ -191,7 +208,7 @@ public record NodeFacts(
 
   /** Returns all that a node tells another cluster: who it is. */
   public static NodeFacts ofStranger(NodeId node, String cluster) {
-    Life life = new Life(false, false, "", false, -1, 0, 0);
+    Life life = Life.of(false, false, "", false, -1, 0, 0);
     Optional<Belonging> belonging = Optional.of(new Belonging(cluster, List.of()));
     return new NodeFacts(
         node,

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Alarms;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.actor.AlarmCounters;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
@@ -130,6 +130,7 @@ record OwnFacts(
 
   private NodeFacts.Life life(long overloadedBefore) {
     boolean stopped = state.stopped().isDone();
+    AlarmCounters alarms = AlarmCounters.get(system);
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
@@ -137,7 +138,9 @@ record OwnFacts(
         !state.standstill().isRuledOut(),
         state.map().version(),
         overloaded() - overloadedBefore,
-        Alarms.of(system).stateDifferences());
+        alarms.stateDifferences(),
+        Optional.of(alarms.lastWriteDifference()).filter(text -> !text.isEmpty()),
+        alarms.refusedEntries());
   }
 
   private List<NodeFacts.Peer> peers() {

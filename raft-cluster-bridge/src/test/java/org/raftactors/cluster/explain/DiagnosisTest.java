@@ -214,7 +214,7 @@ class DiagnosisTest {
 
   @Test
   void longMessage_isCutOff() {
-    n3.life = new NodeFacts.Life(true, true, "x".repeat(100_000), false, 0, 0, 0);
+    n3.life = NodeFacts.Life.of(true, true, "x".repeat(100_000), false, 0, 0, 0);
 
     assertThat(text()).hasSizeLessThan(2_100).endsWith("x...");
   }
@@ -327,7 +327,7 @@ class DiagnosisTest {
 
   @Test
   void alarmsOfANode_areNamed() {
-    n2.life = new NodeFacts.Life(true, false, "", true, 5, 0, 1);
+    n2.life = NodeFacts.Life.of(true, false, "", true, 5, 0, 1);
 
     assertThat(found())
         .containsExactly(
@@ -335,6 +335,13 @@ class DiagnosisTest {
             "WARNING node-suspended n2",
             "WARNING no-spare-voter",
             "INFO stale-map n1");
+  }
+
+  @Test
+  void differentWritesAndRefusedCommands_areNamed() {
+    n2.life = new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3);
+
+    assertThat(found()).containsExactly("CRITICAL states-differ n2", "INFO key-not-owned n2");
   }
 
   @Test

@@ -47,7 +47,7 @@ final class Scene {
     MachineCondition machine = MachineCondition.SERVING;
     String detail = "";
     Optional<Setbacks> setbacks = Optional.empty();
-    NodeFacts.Life life = new NodeFacts.Life(true, false, "", false, 0, 0, 0);
+    NodeFacts.Life life = NodeFacts.Life.of(true, false, "", false, 0, 0, 0);
     Optional<NodeFacts.Disk> disk = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;

@@ -1,0 +1,53 @@
+package org.raftactors.core.hosted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.core.hosted.TestTable.body;
+
+import org.junit.jupiter.api.Test;
+import org.raftactors.core.hosted.HostedEntry.Numbered;
+import org.raftactors.core.hosted.Outcome.Kind;
+
+/** A session's command that the state machine has refused never counts as applied. */
+class RefusedInLaneTest {
+  private static final NotOwned REASON = new NotOwned(1, 42);
+
+  private final TestTable log = new TestTable();
+  private final HostedTable table = new HostedTable(1, 1 << 20);
+  private final LaneId lane = new LaneId(1, apply(table, new HostedEntry.Open(60_000)).index());
+  private final Numbered request = new Numbered(5, lane, 1, 0, 0, body("foreign"));
+
+  private Outcome apply(HostedTable at, HostedEntry entry) {
+    return at.apply(
+        log.append(entry.encode()),
+        hosted -> {
+          throw new NotOwned.Refused(REASON);
+        });
+  }
+
+  private static HostedTable restored(HostedTable table) {
+    HostedRestore restore = new HostedRestore(1, 1 << 20);
+    table.image().writeTo(restore::section);
+    return restore.finish();
+  }
+
+  @Test
+  void copy_isAnsweredNever_whenTheRecordWasDropped() {
+    assertThat(NotOwned.of(apply(table, request))).isEqualTo(REASON);
+
+    table.trimResults(0);
+
+    assertThat(apply(table, request).kind()).isEqualTo(Kind.NEVER);
+  }
+
+  @Test
+  void copy_getsTheRefusalFromTheOwnerOfItsKey_whenThePartitionWasSplit() {
+    apply(table, request);
+
+    HostedTable child = restored(table.split(2, position -> true));
+
+    assertThat(NotOwned.of(apply(child, request))).isEqualTo(REASON);
+    assertThat(apply(table, request).kind()).isEqualTo(Kind.NEVER);
+    child.trimResults(0);
+    assertThat(apply(child, request).kind()).isEqualTo(Kind.NEVER);
+  }
+}
