@@ -24,8 +24,8 @@ final class Counters implements StateMachine<String, String, String> {
 
   @Override
   public String apply(ApplyContext context, String key) {
-    if (key.equals("reported") || key.equals("differing")) {
-      context.wrote(key.equals("reported") ? 1 : identity);
+    if (key.startsWith("reported") || key.equals("differing")) {
+      context.wrote(key.startsWith("reported") ? 1 : identity);
     }
     return counts.merge(key, 1L, Long::sum) + " in generation " + context.generation();
   }

@@ -58,7 +58,7 @@ class ReshapedWriteDigestTest {
       cluster.start(1);
       cluster.start(2);
       cluster.count(1, 1, "reported", 1);
-      cluster.count(2, 1, "reported", 1);
+      cluster.count(2, 1, "reported too", 1);
       WriteDigest own = writesIn(node.snapshot(1));
       cluster.reshape(2, 1, 2, new Attachment.Seal(1, 1));
       node.awaitHeard("p2 saved 2");
