@@ -8,7 +8,8 @@ import org.raftactors.actor.AlarmCounters;
  * value but zero; the log tells what happened.
  *
  * @param stateDifferences number of times that a replica of this actor system found that a replica,
- *     itself or another, has applied something else than others at the same index, or has reported other writes
+ *     itself or another, has applied something else than others at the same index, or has reported
+ *     other writes
  * @param clockDifferences number of times that a leader here reported that the wall clock of a
  *     replica is far from those of the others, or the time of a log from all of them: once an hour
  *     for as long as that lasts

@@ -9,6 +9,7 @@ import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
@@ -189,7 +190,7 @@ final class HostedApplier<C, R> {
                 noteWrites(at, entry);
                 return encoded;
               } catch (KeyNotOwnedException e) {
-                throw new NotOwned.Refused(refuse(entry, e, hosted instanceof HostedEntry.Fire));
+                throw new EntryRefused(refuse(entry, e, hosted instanceof HostedEntry.Fire));
               }
             });
     byte[] result = outcome.result();

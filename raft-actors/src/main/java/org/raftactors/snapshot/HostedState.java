@@ -11,6 +11,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotView;
+import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedImage;
@@ -232,7 +233,7 @@ public final class HostedState {
       apply(
           entry,
           hosted -> {
-            throw new NotOwned.Refused(new NotOwned(partition.value(), refusedKey.getAsLong()));
+            throw new EntryRefused(new NotOwned(partition.value(), refusedKey.getAsLong()));
           });
     } else {
       lastIndex = entry.index();

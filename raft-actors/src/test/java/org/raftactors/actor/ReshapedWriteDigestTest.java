@@ -28,8 +28,8 @@ class ReshapedWriteDigestTest {
   @RegisterExtension static final TestSystem kit = new TestSystem();
 
   private static Attachment split(ReshapingCluster cluster) {
- return new Attachment.Split(1, CHILD, KEPT, MOVED, cluster.ids, List.of());
-}
+    return new Attachment.Split(1, CHILD, KEPT, MOVED, cluster.ids, List.of());
+  }
 
   private static WriteDigest writesIn(SnapshotStore.Content snapshot) throws IOException {
     return ForeignSnapshot.open("newest", snapshot).hostedState(0).writes();
@@ -39,14 +39,22 @@ class ReshapedWriteDigestTest {
   void split_comparesTheParentsWrites() {
     try (ReshapingCluster cluster = new ReshapingCluster(kit, 3, false)) {
       cluster.start(1);
-      long index = cluster.send(1, 1, new HostedEntry.Once(5, new Id(1, 1), 0, HostedClient.HOUR, HostedClient.body("differing"))).index();
+      long index =
+          cluster
+              .send(
+                  1,
+                  1,
+                  new HostedEntry.Once(
+                      5, new Id(1, 1), 0, HostedClient.HOUR, HostedClient.body("differing")))
+              .index();
 
       cluster.nodes.forEach(node -> node.startsChildren = false);
       cluster.reshape(1, 1, 2, split(cluster));
 
       AlarmCounters alarms = AlarmCounters.get(kit.system());
       await(() -> !alarms.lastWriteDifference().isEmpty());
-      assertThat(alarms.lastWriteDifference()).contains("first entry that differs is " + index + ".");
+      assertThat(alarms.lastWriteDifference())
+          .contains("first entry that differs is " + index + ".");
     }
   }
 

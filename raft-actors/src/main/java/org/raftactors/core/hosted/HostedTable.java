@@ -62,7 +62,7 @@ public final class HostedTable {
      * @param entry an entry with at least one command
      * @return the encoded result, which nobody changes afterwards; null if it is lost
      * @throws X if the commands are not applied; the table must then see no later entry
-     * @throws NotOwned.Refused if the commands have no effect on any replica; the table goes on
+     * @throws EntryRefused if the commands have no effect on any replica; the table goes on
      */
     byte @Nullable [] apply(HostedEntry entry) throws X;
   }

@@ -18,23 +18,6 @@ public record NotOwned(long partition, long position) {
 
   static final int BYTES = 2 * Long.BYTES;
 
-  /** Thrown by a {@link HostedTable.Machine} that has refused its entry and undone its changes. */
-  public static final class Refused extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    private final transient NotOwned reason;
-
-    /** Carries the reason to the table. */
-    public Refused(NotOwned reason) {
-      super(null, null, false, false);
-      this.reason = reason;
-    }
-
-    NotOwned reason() {
-      return reason;
-    }
-  }
-
   /** Returns the reason in the outcome of a refused entry, and null for any other outcome. */
   public static @Nullable NotOwned of(Outcome outcome) {
     byte[] bytes = outcome.result();

@@ -34,7 +34,7 @@ final class Step<X extends Exception> {
     byte[] result;
     try {
       result = machine.apply(hosted);
-    } catch (NotOwned.Refused e) {
+    } catch (EntryRefused e) {
       return e.reason().at(entry);
     }
     applied = true;

@@ -20,7 +20,7 @@ class RefusedInLaneTest {
     return at.apply(
         log.append(entry.encode()),
         hosted -> {
-          throw new NotOwned.Refused(REASON);
+          throw new EntryRefused(REASON);
         });
   }
 

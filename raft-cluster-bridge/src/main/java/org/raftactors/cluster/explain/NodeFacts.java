@@ -98,7 +98,16 @@ public record NodeFacts(
         long mapVersion,
         long overloaded,
         long stateDifferences) {
-      return new Life(started, stopped, reason, stoodStill, mapVersion, overloaded, stateDifferences, Optional.empty(), 0);
+      return new Life(
+          started,
+          stopped,
+          reason,
+          stoodStill,
+          mapVersion,
+          overloaded,
+          stateDifferences,
+          Optional.empty(),
+          0);
     }
   }
 
