@@ -211,6 +211,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_state_store_trouble{condition="full"}', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftStateStoreFailing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_state_store_trouble{condition="damaged"}', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftStateStoreDamaged"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_snapshots_total{outcome="failed"}', values: 0x20 0+6x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

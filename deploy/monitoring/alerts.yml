@@ -215,6 +215,23 @@ groups:
             Data on {{ $labels.node }} is damaged where /raft/storage says, so check the disk and replace the node
             if it is failing.
 
+      - alert: RaftStateStoreFailing
+        expr: raft_state_store_trouble{condition=~"full|failing"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The state store of {{ $labels.node }} is {{ $labels.condition }} and its replicas apply no commands, so run
+            explain for the cause.
+
+      - alert: RaftStateStoreDamaged
+        expr: raft_state_store_trouble{condition="damaged"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The state store of {{ $labels.node }} was damaged and its replicas are rebuilding their rows, so check the
+            disk.
+
       - alert: RaftSnapshotsFailing
         expr: increase(raft_snapshots_total{outcome="failed"}[5m]) > 0
         for: 10m

@@ -92,6 +92,7 @@ class ConfigurationPageTest {
               "placement|reshaping"),
           new Job("Security", "See [security](security.md).", "security|admin"),
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
+          new Job("State on disk", "See [the state store](disks.md#the-state-store).", "state\\."),
           new Job(
               "Persistence plugins",
               "A node selects its plugins itself. See [the plugin](persistence-plugin.md) and"

@@ -68,6 +68,12 @@ class MetricsPageTest {
               "The *store* is the database that holds the logs of all replicas of a node. `wal`"
                   + " stands for write-ahead log.",
               "(wal|store|disk|snapshots?)_.*"),
+          new Section(
+              "State on disk",
+              "The [state store](disks.md#the-state-store) is the database that holds the rows of"
+                  + " all state machines on disk of a node. On a node without it, these metrics"
+                  + " are 0.",
+              "state_store_.*"),
           new Section("Security", "See [Security](security.md).", "(certificate|security)_.*"),
           new Section(
               "Leadership, replicas and nodes",
@@ -101,6 +107,8 @@ class MetricsPageTest {
       table_budget_bytes This is the node's budget for ids, tickets, timers and sessions.
       table_fullest_partition_ratio At 1, the table is full.
       table_refusals_total The partition's leader counts them, whichever node's budget was full.
+      state_store_disk_bytes This includes a damaged database while it is kept.
+      state_store_cache_bytes A cache that the application shares through `RocksDbMemorySetup` counts as a whole.
       wal_sync_in_flight_seconds A disk that hangs shows here, and not in the histogram of syncs.
       wal_refused_writes_total These writes were never begun.
       """;

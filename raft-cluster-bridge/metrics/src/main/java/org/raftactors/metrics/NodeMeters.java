@@ -25,6 +25,7 @@ final class NodeMeters {
   private final Meters meters;
   private final ProtocolMeters protocol;
   private final ReplicaMeters replicas;
+  private final StateStoreMeters stateStore;
   private final MeterFamily<Duration> peers;
 
   /** Null until the node has a store: asking for it earlier would create one. */
@@ -36,6 +37,7 @@ final class NodeMeters {
     this.meters = new Meters(registry, Tags.of("node", node.id().value()));
     this.protocol = new ProtocolMeters(meters, Monitor.get(system));
     this.replicas = new ReplicaMeters(meters, node::nodeOf);
+    this.stateStore = new StateStoreMeters(meters, Monitor.get(system));
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
     ClientMeters.register(meters, ClientCounters.get(system));
     TableMeters.register(meters, system);
@@ -90,6 +92,7 @@ final class NodeMeters {
 
   void refresh() {
     protocol.refresh();
+    stateStore.refresh();
     replicas.update(Monitor.get(system), node.partitionIds().size());
     Map<Tags, Duration> silences = new HashMap<>();
     node.cluster()

@@ -75,4 +75,9 @@ record ReportedSight(
   public long bytes(MappedPartition partition) {
     return reports.mostBytes(partition);
   }
+
+  @Override
+  public long storedBytes(MappedPartition partition) {
+    return reports.mostStoredBytes(partition);
+  }
 }

@@ -16,6 +16,7 @@ import org.raftactors.monitoring.StateSize;
  * @param measured false before it has counted requests for a whole interval
  * @param partitions those that were asked for, and the busiest and largest if these were
  * @param otherBytes upper bound of the size of all others that it leads
+ * @param otherStoredBytes upper bound of the stored bytes of these others; 0 from release 0.2.0
  */
 public record NodeReport(
     NodeId node,
@@ -23,7 +24,8 @@ public record NodeReport(
     long room,
     boolean measured,
     List<Figures> partitions,
-    long otherBytes) {
+    long otherBytes,
+    long otherStoredBytes) {
 
   /** Most partitions that a poll asks for. */
   public static final int MOST_ASKED = 96;
@@ -39,7 +41,7 @@ public record NodeReport(
 
   /** The same report with no more room than a second disk has. */
   public NodeReport withRoomUpTo(long most) {
-    return new NodeReport(node, started, Math.min(room, most), measured, partitions, otherBytes);
+    return new NodeReport(node, started, Math.min(room, most), measured, partitions, otherBytes, otherStoredBytes);
   }
 
   /**
@@ -48,7 +50,9 @@ public record NodeReport(
    * @param requests per second, of the clients on that node
    * @param quantiles positions that each stand for an equal share of these; only of the busiest
    * @param size empty unless the node leads the partition
+   * @param storedBytes the disk space of the leader's state machine, beside snapshots and log; 0
+   *     from other nodes, and from release 0.2.0
    */
   public record Figures(
-      PartitionId partition, double requests, List<Long> quantiles, Optional<StateSize> size) {}
+      PartitionId partition, double requests, List<Long> quantiles, Optional<StateSize> size, long storedBytes) {}
 }

@@ -47,13 +47,14 @@ public record Objections(ClusterMap map, Planner.Sight sight) {
   }
 
   private Optional<Objection> toMerge(MappedPartition source, MappedPartition survivor) {
-    // The source takes a snapshot. The survivor copies it, and takes a snapshot of both states.
+    // The source takes a snapshot. The survivor copies and restores it, and takes a snapshot of
+    // both states.
     ToLongFunction<NodeId> needed =
         node ->
             (source.replicaOn(node) == null ? 0 : sight.bytes(source))
                 + (survivor.replicaOn(node) == null
                     ? 0
-                    : 2 * sight.bytes(source) + sight.bytes(survivor));
+                    : 2 * sight.bytes(source) + sight.storedBytes(source) + sight.bytes(survivor));
     return lackOfRoom(
         "the merge of %s into %s".formatted(source.id(), survivor.id()),
         Stream.concat(nodesOf(survivor), nodesOf(source)),

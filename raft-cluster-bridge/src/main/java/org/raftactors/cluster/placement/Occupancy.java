@@ -82,7 +82,7 @@ final class Occupancy {
     moves++;
     if (arrives) {
       arriving.merge(youngest.node(), 1, Integer::sum);
-      arrivingBytes.merge(youngest.node(), sight.bytes(partition), Long::sum);
+      arrivingBytes.merge(youngest.node(), bytesOnDisk(partition), Long::sum);
     }
     partition.replicas().stream()
         .filter(each -> each.role() == ReplicaRole.LEAVING && isWell(partition, each))
@@ -150,7 +150,11 @@ final class Occupancy {
 
   /** Bytes that a node needs for a new replica, and for those that are on their way to it. */
   long roomNeeded(NodeId node, MappedPartition partition) {
-    return COPIES_ON_DISK * (sight.bytes(partition) + arrivingBytes.getOrDefault(node, 0L));
+    return bytesOnDisk(partition) + arrivingBytes.getOrDefault(node, 0L);
+  }
+
+  private long bytesOnDisk(MappedPartition partition) {
+    return COPIES_ON_DISK * sight.bytes(partition) + sight.storedBytes(partition);
   }
 
   /**

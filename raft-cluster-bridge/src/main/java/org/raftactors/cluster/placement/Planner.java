@@ -82,6 +82,11 @@ public final class Planner {
       return 0;
     }
 
+    /** Bytes that a replica's state machine keeps on disk, beside its snapshots and its log. */
+    default long storedBytes(MappedPartition partition) {
+      return 0;
+    }
+
     /** The time by which {@link Holds} end. */
     default Instant now() {
       return Instant.EPOCH;

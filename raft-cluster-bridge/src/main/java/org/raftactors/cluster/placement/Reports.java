@@ -67,6 +67,22 @@ public final class Reports {
                     .orElse(0));
   }
 
+  /** The disk space that a partition's state machine takes, or else an upper bound of it. */
+  public long mostStoredBytes(MappedPartition partition) {
+    if (size(partition.id()).isPresent()) {
+      return storedBytes(partition.id());
+    }
+    return partition.replicas().stream()
+        .flatMap(each -> of(each.node()).stream())
+        .mapToLong(NodeReport::otherStoredBytes)
+        .reduce(storedBytes(partition.id()), Math::max);
+  }
+
+  /** The disk space that a partition's state machine takes, or 0 if no leader has told it. */
+  long storedBytes(PartitionId partition) {
+    return figures(partition).stream().mapToLong(Figures::storedBytes).max().orElse(0);
+  }
+
   /** Tells whether the requests of all clients were counted. */
   boolean isComplete() {
     return complete;

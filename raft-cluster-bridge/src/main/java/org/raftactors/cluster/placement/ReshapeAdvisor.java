@@ -155,15 +155,18 @@ public final class ReshapeAdvisor {
     }
 
     Optional<Intent> splitBySize(MappedPartition partition) {
-      long bytes = reports.size(partition.id()).map(StateSize::snapshotBytes).orElse(0L);
+      Optional<Long> snapshot = reports.size(partition.id()).map(StateSize::snapshotBytes);
+      // Snapshots become rare as a state grows, so rows on disk show the growth sooner.
+      long stored = snapshot.isPresent() ? reports.storedBytes(partition.id()) : 0;
+      long bytes = Math.max(snapshot.orElse(0L), stored);
       if (bytes <= settings.splitBytes()) {
         return Optional.empty();
       }
       Due due =
           Due.split(
               partition,
-              "its snapshot has %s, and split-above-bytes is %s"
-                  .formatted(size(bytes), size(settings.splitBytes())));
+              "its %s has %s, and split-above-bytes is %s"
+                  .formatted(stored == bytes ? "state on disk" : "snapshot", size(bytes), size(settings.splitBytes())));
       PositionRange range = range(partition);
       double densest = 0;
       boolean known = true;
@@ -172,7 +175,8 @@ public final class ReshapeAdvisor {
         MappedPartition neighbour = map.partitions().at(beside);
         Optional<StateSize> size = reports.size(neighbour.id());
         known &= size.isPresent();
-        densest = Math.max(densest, density(size.map(StateSize::totalBytes).orElse(0L), neighbour));
+        long its = size.map(StateSize::totalBytes).orElse(0L);
+        densest = Math.max(densest, density(Math.max(its, reports.storedBytes(neighbour.id())), neighbour));
         wanted.add(neighbour.id());
       }
       if (range.first() != range.last() && density(bytes, partition) <= LUMPY * densest) {

@@ -19,6 +19,8 @@ import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateSize;
+import org.raftactors.monitoring.StateStoreSample;
+import org.raftactors.monitoring.StateStoreSample.Condition;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
@@ -89,9 +91,15 @@ final class OwnReports {
                         id,
                         traffic.requests(id),
                         busiest.contains(id) ? traffic.quantiles(id) : List.of(),
-                        size(id)))
+                        size(id),
+ storedBytes(id)))
             .toList(),
-        largest.size() > NodeReport.LARGEST ? largest.get(NodeReport.LARGEST).getValue() : 0);
+        largest.size() > NodeReport.LARGEST ? largest.get(NodeReport.LARGEST).getValue() : 0,
+        largest.stream()
+            .skip(NodeReport.LARGEST)
+            .mapToLong(each -> storedBytes(each.getKey()))
+            .max()
+            .orElse(0));
   }
 
   private List<Map.Entry<PartitionId, Long>> bySize() {
@@ -106,11 +114,21 @@ final class OwnReports {
     return monitor.leads(id) ? monitor.size(id) : Optional.empty();
   }
 
+  private long storedBytes(PartitionId id) {
+    return monitor.leads(id) ? monitor.storedBytes(id) : 0;
+  }
+
+  /** A state store that is full or fails cannot take a further replica. */
+  private boolean hasTroubledStateStore() {
+    return monitor.stateStore().map(StateStoreSample::condition).filter(each -> each == Condition.FULL || each == Condition.FAILING).isPresent();
+  }
+
   private long room() {
     RocksDbStore store = own.store().get();
     if (store == null
         || store.pressure() != StorePressure.NONE
-        || store.whyUnavailable().isPresent()) {
+        || store.whyUnavailable().isPresent()
+        || hasTroubledStateStore()) {
       return 0;
     }
     RocksDbCounters counters = store.counters();

@@ -116,6 +116,16 @@ class PlacementTest {
   }
 
   @Test
+  void disk_needsRoomForTheRowsToo() {
+    fleet.partitionBytes = 100;
+    fleet.storedBytes = 150;
+    fleet.room.put(node(4), 600L);
+    fleet.room.put(node(1), 0L);
+    assertThat(fleet.begin(LIMITS)).hasSize(1);
+    assertOnlyWaits("the disk of n4 has no room for it");
+  }
+
+  @Test
   void learner_becomesAVoter_ifNoOtherNodeIsFree() {
     fleet.assign(1, node(4), ReplicaRole.LEARNER, null);
     fleet.leave(node(1));

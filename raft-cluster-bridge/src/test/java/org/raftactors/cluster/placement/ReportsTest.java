@@ -19,8 +19,8 @@ class ReportsTest {
   private final Fleet fleet = new Fleet(2, "", "");
 
   private static NodeReport report(int node, double requests, @Nullable StateSize size) {
-    Figures first = new Figures(new PartitionId(1), requests, List.of(), Optional.ofNullable(size));
-    return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node);
+    Figures first = new Figures(new PartitionId(1), requests, List.of(), Optional.ofNullable(size), size == null ? 0 : 7);
+    return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node, 3L * node);
   }
 
   @Test
@@ -31,6 +31,8 @@ class ReportsTest {
     assertThat(all.usage(fleet.partition(1)))
         .isEqualTo(new Usage(Optional.of(12L), Optional.of(111L)));
     assertThat(all.mostBytes(fleet.partition(2))).isEqualTo(20);
+    assertThat(all.mostStoredBytes(fleet.partition(1))).isEqualTo(7);
+    assertThat(all.mostStoredBytes(fleet.partition(2))).isEqualTo(6);
     assertThat(new Reports(List.of(follower), false).usage(fleet.partition(1)))
         .isEqualTo(new Usage(Optional.empty(), Optional.empty()));
   }
@@ -48,12 +50,12 @@ class ReportsTest {
                         new PartitionId(most),
                         0.1,
                         quantiles,
-                        Optional.of(new StateSize(most, most, true))))
+                        Optional.of(new StateSize(most, most, true)), most))
             .toList();
 
     assertThat(
             CborCodec.evolving(NodeReport.class)
-                .encode(new NodeReport(node(1), true, most, true, figures, most))
+                .encode(new NodeReport(node(1), true, most, true, figures, most, most))
                 .length)
         .isLessThan(30 << 10);
   }

@@ -44,6 +44,7 @@ class ReshapeAdvisorTest {
   private List<Intent> last = List.of();
   private boolean divisible = true;
   private boolean complete = true;
+  private boolean onlyInRows;
   private long seconds;
 
   private ReshapeAdvisor advisor(String settings) {
@@ -82,9 +83,9 @@ class ReshapeAdvisorTest {
                         id,
                         traffic.requests(id),
                         traffic.quantiles(id),
-                        Optional.of(new StateSize(200 + sizes.getOrDefault(id, 0L), 0, divisible))))
+                        Optional.of(new StateSize(200 + (onlyInRows ? 0 : sizes.getOrDefault(id, 0L)), 0, divisible)), onlyInRows ? sizes.getOrDefault(id, 0L) : 0))
             .toList();
-    return new Reports(List.of(new NodeReport(node(1), true, 1, true, figures, 0)), complete);
+    return new Reports(List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0)), complete);
   }
 
   private void carryOut(Intent.Step step) {
@@ -151,6 +152,12 @@ class ReshapeAdvisorTest {
     run(40);
     assertThat(fleet.map.partitions().all()).hasSize(4);
     assertThat(last).isEmpty();
+  }
+
+  @Test
+  void largeRange_isHalved_whenOnlyItsRowsOnDiskShowTheSize() {
+    onlyInRows = true;
+    largeRange_isHalved_untilItsPartsFit();
   }
 
   @Test

@@ -27,6 +27,7 @@ public final class Fleet implements Planner.Sight {
   public final Set<NodeId> starting = new HashSet<>();
   public final Map<NodeId, Long> room = new HashMap<>();
   public long partitionBytes;
+  public long storedBytes;
   public Instant now = Instant.EPOCH;
   public ClusterMap map;
 
@@ -157,6 +158,11 @@ public final class Fleet implements Planner.Sight {
   @Override
   public long bytes(MappedPartition partition) {
     return partitionBytes;
+  }
+
+  @Override
+  public long storedBytes(MappedPartition partition) {
+    return storedBytes;
   }
 
   @Override
