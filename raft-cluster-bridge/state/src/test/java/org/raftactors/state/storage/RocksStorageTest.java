@@ -2,6 +2,7 @@ package org.raftactors.state.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
-/** Tests the storage against real RocksDB. Only the figure of the free space is simulated. */
+/** Tests the storage against real RocksDB. Most tests simulate the figure of the free space. */
 @Tag("long")
 class RocksStorageTest {
 
@@ -198,6 +199,46 @@ class RocksStorageTest {
               }
             })
         .hasMessageContaining("no room to compact its files");
+  }
+
+  @Test
+  void diskWithoutAFreeByte_isFullAndLosesNothingThatWasFlushed() throws Exception {
+    Path disk = Files.createDirectory(directory.resolve("disk"));
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", disk.toString()),
+        "no right to mount a file system");
+    try {
+      close();
+      // Without a reserve, and with a wrong figure of the free space, RocksDB itself must fail.
+      settings = new RocksSettings(disk.resolve("state"), 16L * MIB, 4L * MIB, 0, 0);
+      storage = new RocksStorage(settings, null, free::get, false);
+      database = storage.open();
+      put(1, 0, 10);
+      database.flush();
+      Path ballast = disk.resolve("ballast");
+      assertThatThrownBy(() -> Files.write(ballast, new byte[16 * MIB]))
+          .isInstanceOf(IOException.class);
+
+      assertFails(Fault.FULL, () -> put(2, 0, 20 * ROWS_IN_A_MIB));
+      assertFails(Fault.FULL, database::flush);
+      assertFails(Fault.FULL, this::reopen);
+      Files.delete(ballast);
+      database = storage.open();
+      assertThat(rows(database, 1, false)).hasSize(10);
+      assertFails(Fault.FULL, () -> load(3, 32 * ROWS_IN_A_MIB));
+    } finally {
+      close();
+      assertThat(run("umount", "-l", disk.toString())).isTrue();
+    }
+  }
+
+  private static boolean run(String... command) throws InterruptedException {
+    try {
+      ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+      return builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   @Test
