@@ -41,7 +41,8 @@ public record NodeReport(
 
   /** The same report with no more room than a second disk has. */
   public NodeReport withRoomUpTo(long most) {
-    return new NodeReport(node, started, Math.min(room, most), measured, partitions, otherBytes, otherStoredBytes);
+    return new NodeReport(
+        node, started, Math.min(room, most), measured, partitions, otherBytes, otherStoredBytes);
   }
 
   /**
@@ -54,5 +55,9 @@ public record NodeReport(
    *     from other nodes, and from release 0.2.0
    */
   public record Figures(
-      PartitionId partition, double requests, List<Long> quantiles, Optional<StateSize> size, long storedBytes) {}
+      PartitionId partition,
+      double requests,
+      List<Long> quantiles,
+      Optional<StateSize> size,
+      long storedBytes) {}
 }

@@ -166,7 +166,10 @@ public final class ReshapeAdvisor {
           Due.split(
               partition,
               "its %s has %s, and split-above-bytes is %s"
-                  .formatted(stored == bytes ? "state on disk" : "snapshot", size(bytes), size(settings.splitBytes())));
+                  .formatted(
+                      stored == bytes ? "state on disk" : "snapshot",
+                      size(bytes),
+                      size(settings.splitBytes())));
       PositionRange range = range(partition);
       double densest = 0;
       boolean known = true;
@@ -176,7 +179,9 @@ public final class ReshapeAdvisor {
         Optional<StateSize> size = reports.size(neighbour.id());
         known &= size.isPresent();
         long its = size.map(StateSize::totalBytes).orElse(0L);
-        densest = Math.max(densest, density(Math.max(its, reports.storedBytes(neighbour.id())), neighbour));
+        densest =
+            Math.max(
+                densest, density(Math.max(its, reports.storedBytes(neighbour.id())), neighbour));
         wanted.add(neighbour.id());
       }
       if (range.first() != range.last() && density(bytes, partition) <= LUMPY * densest) {

@@ -51,7 +51,8 @@ public final class Shortages {
     Map<Place, Shortage> next = new HashMap<>();
     for (MappedPartition partition : moving) {
       boolean isSystem = partition.id().equals(ClusterMap.SYSTEM);
-      long needed = isSystem ? 0 : reports.mostBytes(partition) + reports.mostStoredBytes(partition);
+      long needed =
+          isSystem ? 0 : reports.mostBytes(partition) + reports.mostStoredBytes(partition);
       for (MappedReplica replica : partition.replicas()) {
         Place place = new Place(partition.move().orElseThrow().id(), replica.node());
         Optional<NodeReport> report = reports.of(replica.node());

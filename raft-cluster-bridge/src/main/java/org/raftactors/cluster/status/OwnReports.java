@@ -92,7 +92,7 @@ final class OwnReports {
                         traffic.requests(id),
                         busiest.contains(id) ? traffic.quantiles(id) : List.of(),
                         size(id),
- storedBytes(id)))
+                        storedBytes(id)))
             .toList(),
         largest.size() > NodeReport.LARGEST ? largest.get(NodeReport.LARGEST).getValue() : 0,
         largest.stream()
@@ -120,7 +120,11 @@ final class OwnReports {
 
   /** A state store that is full or fails cannot take a further replica. */
   private boolean hasTroubledStateStore() {
-    return monitor.stateStore().map(StateStoreSample::condition).filter(each -> each == Condition.FULL || each == Condition.FAILING).isPresent();
+    return monitor
+        .stateStore()
+        .map(StateStoreSample::condition)
+        .filter(each -> each == Condition.FULL || each == Condition.FAILING)
+        .isPresent();
   }
 
   private long room() {

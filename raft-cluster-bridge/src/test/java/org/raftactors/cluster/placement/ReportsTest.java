@@ -19,7 +19,13 @@ class ReportsTest {
   private final Fleet fleet = new Fleet(2, "", "");
 
   private static NodeReport report(int node, double requests, @Nullable StateSize size) {
-    Figures first = new Figures(new PartitionId(1), requests, List.of(), Optional.ofNullable(size), size == null ? 0 : 7);
+    Figures first =
+        new Figures(
+            new PartitionId(1),
+            requests,
+            List.of(),
+            Optional.ofNullable(size),
+            size == null ? 0 : 7);
     return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node, 3L * node);
   }
 
@@ -50,7 +56,8 @@ class ReportsTest {
                         new PartitionId(most),
                         0.1,
                         quantiles,
-                        Optional.of(new StateSize(most, most, true)), most))
+                        Optional.of(new StateSize(most, most, true)),
+                        most))
             .toList();
 
     assertThat(

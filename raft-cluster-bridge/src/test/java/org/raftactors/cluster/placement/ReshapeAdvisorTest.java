@@ -83,7 +83,10 @@ class ReshapeAdvisorTest {
                         id,
                         traffic.requests(id),
                         traffic.quantiles(id),
-                        Optional.of(new StateSize(200 + (onlyInRows ? 0 : sizes.getOrDefault(id, 0L)), 0, divisible)), onlyInRows ? sizes.getOrDefault(id, 0L) : 0))
+                        Optional.of(
+                            new StateSize(
+                                200 + (onlyInRows ? 0 : sizes.getOrDefault(id, 0L)), 0, divisible)),
+                        onlyInRows ? sizes.getOrDefault(id, 0L) : 0))
             .toList();
     return new Reports(List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0)), complete);
   }
