@@ -1,7 +1,6 @@
 package org.raftactors.state.rows;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +39,6 @@ public final class Catalog {
   private final RandomGenerator random;
   private final NavigableSet<String> recorded;
   private final Set<String> inUse = new HashSet<>();
-  private final NavigableSet<String> expected = new TreeSet<>();
   private final Map<UUID, Detached> detached = new LinkedHashMap<>();
   private boolean knowsCluster;
 
@@ -101,23 +99,6 @@ public final class Catalog {
     }
   }
 
-  /** Names the replicas that have a record or are expected to get one. Reads no storage. */
-  public synchronized Set<String> replicas() {
-    Set<String> all = new TreeSet<>(recorded);
-    all.addAll(expected);
-    return all;
-  }
-
-  /** Notes the {@link #replicas} of a damaged database that this database replaces. */
-  public synchronized void expect(Collection<String> replicas) {
-    replicas.stream().filter(replica -> !recorded.contains(replica)).forEach(expected::add);
-  }
-
-  /** Tells whether each {@linkplain #expect expected} replica has a record or was discarded. */
-  public synchronized boolean isComplete() {
-    return expected.isEmpty();
-  }
-
   Database database() {
     return database;
   }
@@ -158,14 +139,10 @@ public final class Catalog {
    */
   synchronized @Nullable ReplicaRecord claim(ReplicaSpec spec, int keySpace) {
     String replica = spec.persistenceId();
-    if (inUse.contains(replica)) {
-      throw new IllegalStateException(
-          "the rows of replica " + replica + " are in use: close its state machine first");
-    }
+    requireUnused(replica);
     if (!knowsCluster) {
       String cluster = spec.clusterId() + "|";
       delete(recorded.stream().filter(other -> !other.startsWith(cluster)).toList());
-      expected.removeIf(other -> !other.startsWith(cluster));
       knowsCluster = true;
     }
     ReplicaRecord record = recorded.contains(replica) ? read(replica) : null;
@@ -180,7 +157,6 @@ public final class Catalog {
   /** Notes that a replica has written its first record. */
   synchronized void recorded(String replica) {
     recorded.add(replica);
-    expected.remove(replica);
   }
 
   synchronized void release(String replica) {
@@ -190,16 +166,22 @@ public final class Catalog {
   /** Durably deletes the records and rows of a partition's replicas that have no state machine. */
   void discard(ReplicaSpec spec) {
     String partition = spec.clusterId() + "|" + spec.partition().value() + "|";
-    String end = partition + Character.MAX_VALUE;
     List<String> ended;
     synchronized (this) {
-      ended = new ArrayList<>(recorded.subSet(partition, end));
+      requireUnused(spec.persistenceId());
+      ended = new ArrayList<>(recorded.subSet(partition, partition + Character.MAX_VALUE));
       ended.removeIf(inUse::contains);
       delete(ended);
-      expected.subSet(partition, end).clear();
     }
     if (!ended.isEmpty()) {
       flush();
+    }
+  }
+
+  private void requireUnused(String replica) {
+    if (inUse.contains(replica)) {
+      throw new IllegalStateException(
+          "the rows of replica " + replica + " are in use: close its state machine first");
     }
   }
 

@@ -34,10 +34,7 @@ final class SnapshotParser {
 
   Header header() throws IOException {
     if (!hasMagic()) {
-      throw new IOException(
-          "the snapshot was not written by a DiskMachine, but by another kind of state machine."
-              + " A partition cannot change its kind: start the node with the state machine that"
-              + " wrote its data");
+      throw new SnapshotOfAnotherKindException();
     }
     try {
       int version = in.readUnsignedByte();

@@ -45,7 +45,8 @@ final class Write implements AutoCloseable {
       }
     }
     if (found.size() > MOST_SINGLE_DELETIONS) {
-      batch.deleteRange(start, end);
+      // Beginning at the first row keeps the tombstones of a queue from overlapping each other.
+      batch.deleteRange(found.get(0), end);
     } else {
       found.forEach(batch::delete);
     }

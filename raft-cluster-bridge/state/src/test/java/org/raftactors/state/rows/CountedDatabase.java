@@ -1,0 +1,137 @@
+package org.raftactors.state.rows;
+
+import org.jspecify.annotations.Nullable;
+import org.raftactors.state.storage.Database;
+
+/** Counts the work that the adapter gives to a database. */
+final class CountedDatabase implements Database {
+
+  private final Database database;
+  int steps;
+  int writes;
+  int puts;
+  int tombstones;
+  int loaded;
+  int flushes;
+  int reclaims;
+
+  CountedDatabase(Database database) {
+    this.database = database;
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return database.get(key);
+  }
+
+  @Override
+  public Cursor cursor(byte[] start, byte[] end, boolean descending) {
+    Cursor cursor = database.cursor(start, end, descending);
+    return new Cursor() {
+      @Override
+      public boolean next() {
+        steps++;
+        return cursor.next();
+      }
+
+      @Override
+      public byte[] key() {
+        return cursor.key();
+      }
+
+      @Override
+      public byte[] value() {
+        return cursor.value();
+      }
+
+      @Override
+      public void close() {
+        cursor.close();
+      }
+    };
+  }
+
+  @Override
+  public Batch batch() {
+    Batch batch = database.batch();
+    return new Batch() {
+      @Override
+      public void put(byte[] key, byte[] value) {
+        puts++;
+        batch.put(key, value);
+      }
+
+      @Override
+      public void delete(byte[] key) {
+        batch.delete(key);
+      }
+
+      @Override
+      public void deleteRange(byte[] start, byte[] end) {
+        tombstones++;
+        batch.deleteRange(start, end);
+      }
+
+      @Override
+      public void write() {
+        writes++;
+        batch.write();
+      }
+
+      @Override
+      public void close() {
+        batch.close();
+      }
+    };
+  }
+
+  @Override
+  public View view() {
+    return database.view();
+  }
+
+  @Override
+  public Load load() {
+    Load load = database.load();
+    return new Load() {
+      @Override
+      public void add(byte[] key, byte[] value) {
+        loaded++;
+        load.add(key, value);
+      }
+
+      @Override
+      public void finish() {
+        load.finish();
+      }
+
+      @Override
+      public void close() {
+        load.close();
+      }
+    };
+  }
+
+  @Override
+  public void flush() {
+    flushes++;
+    database.flush();
+  }
+
+  @Override
+  public long approximateBytes(byte[] start, byte[] end) {
+    return database.approximateBytes(start, end);
+  }
+
+  @Override
+  public void reclaim(byte[] start, byte[] end) {
+    reclaims++;
+    database.reclaim(start, end);
+  }
+
+  /** Fails if a batch, view, load or cursor is still open. */
+  @Override
+  public void close() {
+    database.close();
+  }
+}

@@ -1,0 +1,118 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.StorageFailure;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.storage.MemoryDisk;
+
+/** The adapter on a simulated disk, with a state machine whose requests are functions. */
+final class TestNode implements Leases {
+
+  /** A command or a query. */
+  interface Step extends Function<DiskState, Object> {}
+
+  static final KeySpace KEYS = new KeySpace(1);
+
+  final MemoryDisk disk = new MemoryDisk(1);
+  final List<StorageFailure> failures = new ArrayList<>();
+  final DiskMachineFactory<Step, Step, Object> factory =
+      new DiskMachineFactory<>(this, new Steps());
+  private final SplittableRandom random;
+  CountedDatabase database;
+  Catalog catalog;
+  long nanos;
+  int leases;
+
+  TestNode() {
+    this(1);
+  }
+
+  TestNode(long seed) {
+    random = new SplittableRandom(seed);
+    database = new CountedDatabase(disk.open());
+    catalog = Catalog.open(database, () -> nanos, random.split());
+  }
+
+  /** Keeps the given number of unflushed writes, and opens the database again. */
+  void crash(int kept) {
+    disk.crash(kept);
+    leases = 0;
+    database = new CountedDatabase(disk.open());
+    catalog = Catalog.open(database, () -> nanos, random.split());
+  }
+
+  static ReplicaContext context(String cluster, long partition, int replica, KeySpace keys) {
+    ReplicaId self = new ReplicaId(replica);
+    return ReplicaContext.of(
+        new ReplicaSpec(cluster, new PartitionId(partition), self, List.of(self)), keys);
+  }
+
+  static ReplicaContext context(long partition) {
+    return context("c", partition, 1, KEYS);
+  }
+
+  TestReplica start(long partition) {
+    return start(context(partition));
+  }
+
+  TestReplica start(ReplicaContext context) {
+    return new TestReplica(factory.create(context));
+  }
+
+  TestReplica temporary() {
+    return new TestReplica(factory.createTemporary(context(1), new PartitionId(9)).orElseThrow());
+  }
+
+  /** Counts the rows in the database, whoever they belong to. */
+  int rows() {
+    return disk.entries().tailMap(Layout.rowsStart()).size();
+  }
+
+  int records() {
+    return disk.entries().headMap(Layout.rowsStart()).size();
+  }
+
+  @Override
+  public Lease acquire(ReplicaContext replica) {
+    Catalog opening = catalog;
+    leases++;
+    return new Lease() {
+      @Override
+      public Catalog catalog() {
+        return opening;
+      }
+
+      @Override
+      public void failed(StorageFailure failure) {
+        failures.add(failure);
+      }
+
+      @Override
+      public void close() {
+        leases--;
+      }
+    };
+  }
+
+  private static final class Steps implements DiskMachine<Step, Step, Object> {
+    @Override
+    public Object apply(ApplyContext context, Step command, DiskState state) {
+      return command.apply(state);
+    }
+
+    @Override
+    public Object query(Step query, DiskState state) {
+      return query.apply(state);
+    }
+  }
+}
