@@ -96,8 +96,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            A replica on {{ $labels.node }} has found that replicas applied different entries, so keep the files and
-            logs of all nodes.
+            A replica on {{ $labels.node }} has found that replicas applied different entries or computed different
+            rows, so keep the files and logs of all nodes.
 
       - alert: RaftFrequentElections
         expr: max by (job, partition) (increase(raft_leader_changes_total[15m])) > 5
@@ -214,6 +214,23 @@ groups:
           summary: >-
             Data on {{ $labels.node }} is damaged where /raft/storage says, so check the disk and replace the node
             if it is failing.
+
+      - alert: RaftStateStoreFailing
+        expr: raft_state_store_trouble{condition=~"full|failing"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The state store of {{ $labels.node }} is {{ $labels.condition }} and its replicas apply no commands, so run
+            explain for the cause.
+
+      - alert: RaftStateStoreDamaged
+        expr: raft_state_store_trouble{condition="damaged"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The state store of {{ $labels.node }} was damaged and its replicas are rebuilding their rows, so check the
+            disk.
 
       - alert: RaftSnapshotsFailing
         expr: increase(raft_snapshots_total{outcome="failed"}[5m]) > 0

@@ -8,9 +8,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.EntryContext;
+import org.raftactors.actor.MachineTraits;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -92,6 +94,7 @@ final class Rebuild<C, Q, R> {
         position = start.get().position();
         timestampMillis = start.get().header().timestampMillis();
       }
+      tellRange();
       replica.entries(position.index() + 1, index, entry -> apply(entry, entry.index() == index));
     } catch (RestoreFailedException e) {
       throw failure(String.valueOf(e.getMessage()), e);
@@ -150,7 +153,30 @@ final class Rebuild<C, Q, R> {
               "the codec cannot read",
               entry,
               () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
-      call("the state machine cannot apply", entry, () -> machine.apply(context, command));
+      if (!call("the state machine cannot apply", entry, () -> accepts(context, command))) {
+        return; // the state machine has undone the whole entry
+      }
+    }
+  }
+
+  private boolean accepts(ApplyContext context, C command) {
+    try {
+      machine.apply(context, command);
+      return true;
+    } catch (KeyNotOwnedException e) {
+      return false;
+    }
+  }
+
+  /** The initial range may be unreadable, which must not hinder a state machine without it. */
+  private void tellRange() {
+    if (MachineTraits.takesKeyRange(machine)) {
+      machine.onKeyRange(
+          hosted
+              .range()
+              .map(KeyRange::of)
+              .or(replica::initialRange)
+              .orElseGet(() -> new KeyRange(replica.keySpace(), 0, -1)));
     }
   }
 
@@ -160,6 +186,7 @@ final class Rebuild<C, Q, R> {
       hosted.split(split, Birth.SEED.index());
       try {
         machine.split(KeyRange.of(split.moved())).close();
+        tellRange();
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);
         throw new UncheckedIOException(

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.actor.AlarmCounters;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.storage.StorageSettings;
@@ -24,6 +25,7 @@ final class NodeMeters {
   private final Meters meters;
   private final ProtocolMeters protocol;
   private final ReplicaMeters replicas;
+  private final StateStoreMeters stateStore;
   private final MeterFamily<Duration> peers;
 
   /** Null until the node has a store: asking for it earlier would create one. */
@@ -35,6 +37,7 @@ final class NodeMeters {
     this.meters = new Meters(registry, Tags.of("node", node.id().value()));
     this.protocol = new ProtocolMeters(meters, Monitor.get(system));
     this.replicas = new ReplicaMeters(meters, node::nodeOf);
+    this.stateStore = new StateStoreMeters(meters, Monitor.get(system));
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
     ClientMeters.register(meters, ClientCounters.get(system));
     TableMeters.register(meters, system);
@@ -45,8 +48,12 @@ final class NodeMeters {
         () -> node.cluster().movingPartitions());
     meters.counter(
         "raft.state.differences",
-        "Times that replicas had applied different entries",
+        "Times that replicas had applied different entries, or computed different rows",
         () -> node.alarms().stateDifferences());
+    meters.counter(
+        "raft.commands.refused",
+        "Committed commands that replicas here refused for a key of another partition",
+        AlarmCounters.get(system)::refusedEntries);
     meters.counter(
         "raft.clock.differences",
         "Reports of wall clocks that differ",
@@ -85,6 +92,7 @@ final class NodeMeters {
 
   void refresh() {
     protocol.refresh();
+    stateStore.refresh();
     replicas.update(Monitor.get(system), node.partitionIds().size());
     Map<Tags, Duration> silences = new HashMap<>();
     node.cluster()
