@@ -93,8 +93,8 @@ public interface Rows {
   /**
    * Deletes all rows of a range. The time of the call does not grow with their number.
    *
-   * <p>Deleted rows slow down the scans and deletions that pass over them, until the database has
-   * compacted its files. So let the ranges of a queue begin at its head, and not at its first name.
+   * <p>Deleted rows slow down the scans that pass over them, until the database has compacted its
+   * files. So begin the scan of a queue at its head, and not at its first name.
    *
    * @param range the names of the rows
    */

@@ -29,6 +29,7 @@ public final class Catalog {
   private final Database database;
   private final LongSupplier nanoTime;
   private final AtomicLong nextSpace;
+  private final EmptyRanges emptyRanges = new EmptyRanges();
 
   /** Numbers the writes, so that a flush can be left out if an earlier flush included them. */
   private final AtomicLong writes = new AtomicLong();
@@ -118,7 +119,7 @@ public final class Catalog {
 
   /** Makes changes visible all at once, and gives the number of that write. */
   long write(Consumer<Write> changes) {
-    try (Write write = new Write(database)) {
+    try (Write write = new Write(database, emptyRanges)) {
       changes.accept(write);
       write.commit();
     }

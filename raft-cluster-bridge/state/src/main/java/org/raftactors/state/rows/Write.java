@@ -2,6 +2,7 @@ package org.raftactors.state.rows;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
 
@@ -18,26 +19,36 @@ final class Write implements AutoCloseable {
   private final Database database;
   private final Database.Batch batch;
   private final List<Extent> freed = new ArrayList<>(0);
+  private final EmptyRanges empty;
+  private final List<Map.Entry<byte[], byte[]>> cleared = new ArrayList<>(0);
+  private final List<byte[]> written = new ArrayList<>();
 
-  Write(Database database) {
+  Write(Database database, EmptyRanges empty) {
+    this.empty = empty;
     this.database = database;
     this.batch = database.batch();
   }
 
   void put(byte[] address, byte[] value) {
     batch.put(address, value);
+    written.add(address);
   }
 
   void delete(byte[] address) {
     batch.delete(address);
   }
 
-  /**
-   * Deletes the rows that the database has in a range, which nobody else may write meanwhile.
-   *
-   * @return false if the range has no rows
-   */
-  boolean deleteRange(byte[] start, byte[] end) {
+  /** Deletes the rows that the database has in a range, which nobody else may write meanwhile. */
+  void deleteRange(byte[] start, byte[] end) {
+    byte[] from = empty.skip(start);
+    if (Layout.isBefore(from, end)) {
+      deleteRows(from, end);
+      cleared.add(Map.entry(start, end));
+    }
+  }
+
+  /** Returns false if the range has no rows. */
+  private boolean deleteRows(byte[] start, byte[] end) {
     List<byte[]> found = new ArrayList<>();
     try (Reader.Cursor rows = database.cursor(start, end, false)) {
       while (found.size() <= MOST_SINGLE_DELETIONS && rows.next()) {
@@ -56,7 +67,7 @@ final class Write implements AutoCloseable {
   /** Deletes extents for good, and has their disk space given back after the write. */
   void drop(List<Extent> extents) {
     for (Extent extent : extents) {
-      if (deleteRange(extent.start(), extent.end())) {
+      if (deleteRows(extent.start(), extent.end())) {
         freed.add(extent);
       }
     }
@@ -64,6 +75,7 @@ final class Write implements AutoCloseable {
 
   void commit() {
     batch.write();
+    empty.written(cleared, written);
     for (Extent extent : freed) {
       database.reclaim(extent.start(), extent.end());
     }

@@ -74,6 +74,19 @@ class CommandsTest {
   }
 
   @Test
+  void deleteRange_skipsWhatItHasDeletedBefore_untilARowIsWrittenThere() {
+    replica.put("q", "1", "v").put("q", "2", "v").put("q", "3", "v").end();
+    replica.apply(state -> state.of("q").deleteRange(RowRange.all().before("2"))).end();
+
+    replica.apply(state -> state.of("q").deleteRange(RowRange.all().before("3"))).end();
+    assertThat(node.database.lastStart).endsWith('q', '2');
+
+    replica.put("q", "0", "v").end();
+    replica.apply(state -> state.of("q").deleteRange(RowRange.all().before("3"))).end();
+    assertThat(replica.content()).containsOnlyKeys("q/3");
+  }
+
+  @Test
   void keys_skipsTheRowsOfAKey() {
     apply1000RowsTo("a");
     apply1000RowsTo("b");

@@ -14,6 +14,7 @@ final class CountedDatabase implements Database {
   int loaded;
   int flushes;
   int reclaims;
+  byte[] lastStart = {};
 
   CountedDatabase(Database database) {
     this.database = database;
@@ -26,6 +27,7 @@ final class CountedDatabase implements Database {
 
   @Override
   public Cursor cursor(byte[] start, byte[] end, boolean descending) {
+    lastStart = start;
     Cursor cursor = database.cursor(start, end, descending);
     return new Cursor() {
       @Override
