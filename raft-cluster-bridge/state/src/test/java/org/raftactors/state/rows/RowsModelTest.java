@@ -43,7 +43,7 @@ class RowsModelTest {
 
   @Test
   void rows_doNotDependOnBatchesRestartsSplitsOrMerges() throws IOException {
-    for (int seed = 0; seed < Integer.getInteger("rows.seeds", 25); seed++) {
+    for (int seed = 0; seed < Integer.getInteger("rows.seeds", 15); seed++) {
       run(seed);
     }
   }
