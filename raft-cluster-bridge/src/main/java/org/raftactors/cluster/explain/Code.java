@@ -50,6 +50,18 @@ enum Code {
   DISK_FULL,
   /** The node's store cannot be opened or written. */
   DISK_FAILING,
+  /**
+   * The state store, which holds the rows of the node's state machines on disk, has failed for lack
+   * of room. The replicas that have rows on that node apply no commands.
+   */
+  STATE_STORE_FULL,
+  /** The node's state store has failed for another reason, and is opened again after a pause. */
+  STATE_STORE_FAILING,
+  /**
+   * A file of the node's state store was damaged. The replicas on that node are rebuilding their
+   * rows from their snapshots and logs.
+   */
+  STATE_STORE_DAMAGED,
   /** Recent disk syncs took 100 ms or more on average, or a sync has not returned for 1 s. */
   DISK_SLOW,
   /**

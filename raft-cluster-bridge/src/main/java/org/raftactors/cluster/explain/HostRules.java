@@ -32,6 +32,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
     } else if (answer.kind() == NodeAnswer.Kind.TOLD) {
       life(answer.facts().life());
       answer.facts().disk().ifPresent(this::disk);
+      answer.facts().stateStore().ifPresent(new StateStoreRules(node.id(), findings)::apply);
       tls(answer.facts().tls());
       answer.facts().formation().ifPresent(this::formation);
       clock(answer.clockAheadMillis());

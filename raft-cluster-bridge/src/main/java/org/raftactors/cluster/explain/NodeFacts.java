@@ -21,6 +21,7 @@ import org.raftactors.cluster.NodeId;
  * @param belonging empty from release 0.2.0
  * @param formation empty from release 0.2.0
  * @param steering empty from release 0.2.0, and if the node does not balance leaders
+ * @param stateStore empty unless the node has a state store that is in trouble
  */
 public record NodeFacts(
     NodeId node,
@@ -34,7 +35,16 @@ public record NodeFacts(
     Optional<PlacementFacts> placement,
     Optional<Belonging> belonging,
     Optional<Formation> formation,
-    Optional<SteeringFacts> steering) {
+    Optional<SteeringFacts> steering,
+    Optional<StateStore> stateStore) {
+
+  /**
+   * The trouble of the database that holds the rows of the node's state machines.
+   *
+   * @param condition the name of a {@code StateStoreSample.Condition}, perhaps of a later release
+   * @param problem the latest failure
+   */
+  public record StateStore(String directory, String condition, String problem) {}
 
   /**
    * The node's place in its Pekko cluster.
@@ -212,6 +222,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -230,6 +241,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

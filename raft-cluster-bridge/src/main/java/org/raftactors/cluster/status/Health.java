@@ -2,7 +2,9 @@ package org.raftactors.cluster.status;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /** Tells whether a replica keeps its node from being ready, and why. */
@@ -62,6 +65,24 @@ public final class Health {
       problems.add(MissedEnd.text(store));
     }
     return List.copyOf(problems);
+  }
+
+  /** Returns the sample of the node's state store, if there is one and it is not healthy. */
+  static Optional<StateStoreSample> troubledStateStore(ActorSystem<?> system) {
+    return Monitor.get(system)
+        .stateStore()
+        .filter(sample -> sample.condition() != StateStoreSample.Condition.HEALTHY);
+  }
+
+  /** Puts the trouble of the state store before other problems, since it is often their cause. */
+  public static List<String> withStateStore(ActorSystem<?> system, List<String> problems) {
+    Optional<String> trouble =
+        troubledStateStore(system)
+            .map(
+                sample ->
+                    "the node's state store is %s: %s"
+                        .formatted(sample.condition().name().toLowerCase(Locale.ROOT), sample.problem()));
+    return Stream.concat(trouble.stream(), problems.stream()).toList();
   }
 
   /** The reason why the replicas have not started; empty if it is just a matter of time. */

@@ -96,7 +96,9 @@ record OwnFacts(
                         new NodeFacts.Formation(
                             HostCluster.signsOfAnotherCluster(system.settings().config()),
                             state.apart())),
-                    state.steering().own()));
+                    state.steering().own(),
+                    Health.troubledStateStore(system)
+                        .map(each -> new NodeFacts.StateStore(each.directory(), each.condition().name(), each.problem()))));
   }
 
   /**

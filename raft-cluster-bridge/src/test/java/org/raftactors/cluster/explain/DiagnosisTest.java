@@ -279,6 +279,20 @@ class DiagnosisTest {
   }
 
   @Test
+  void troubledStateStores_areNamedWithTheirCause() {
+    n1.stateStore = Optional.of(new NodeFacts.StateStore("/d/state", "FULL", "no room"));
+    n2.stateStore = Optional.of(new NodeFacts.StateStore("/d/state", "DAMAGED", "bad checksum"));
+    n3.stateStore = Optional.of(new NodeFacts.StateStore("/d/state", "FAILING", "locked"));
+
+    assertThat(found())
+        .containsExactly(
+            "WARNING state-store-full n1",
+            "WARNING state-store-failing n3",
+            "WARNING state-store-damaged n2");
+    assertThat(text()).contains("no room", "bad checksum", "locked");
+  }
+
+  @Test
   void troubledDisks_areNamed() {
     n1.disk =
         Optional.of(

@@ -49,6 +49,7 @@ final class Scene {
     Optional<Setbacks> setbacks = Optional.empty();
     NodeFacts.Life life = NodeFacts.Life.of(true, false, "", false, 0, 0, 0);
     Optional<NodeFacts.Disk> disk = Optional.empty();
+    Optional<NodeFacts.StateStore> stateStore = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;
     Optional<NodeFacts.Tables> tables = Optional.empty();
@@ -128,7 +129,8 @@ final class Scene {
             node.placement,
             Optional.of(new NodeFacts.Belonging("c", node.ignored)),
             node.formation,
-            Optional.empty()),
+            Optional.empty(),
+            node.stateStore),
         node.clockAheadMillis);
   }
 
