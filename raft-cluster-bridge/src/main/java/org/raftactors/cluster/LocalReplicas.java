@@ -67,7 +67,8 @@ record LocalReplicas(
                           ApplicationHealth.counted(statuses, state.map(), Monitor.get(system)),
                           StartProgress.of(system),
                           lifecycle.partitionSettings().snapshots().directory(),
-                          Health.withStateStore(system, Health.byTheMap(state, placement::nextChange)),
+                          Health.withStateStore(
+                              system, Health.byTheMap(state, placement::nextChange)),
                           lifecycle.store())
                       : List.of("a replica did not say how it is: " + failure);
               return new NodeHealth(true, problems.isEmpty(), problems);

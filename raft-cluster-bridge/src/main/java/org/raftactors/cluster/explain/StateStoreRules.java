@@ -13,7 +13,8 @@ record StateStoreRules(NodeId node, Findings findings) {
                   "Enlarge the disk or delete other files. Of the node's files, delete only the"
                       + " folder \"damaged\" in "
                       + store.directory()
-                      + ", if it exists and other nodes have the partitions. No restart is needed.");
+                      + ", if it exists and other nodes have the partitions. No restart is"
+                      + " needed.");
       case "DAMAGED" ->
           found(Code.STATE_STORE_DAMAGED, "is rebuilding its rows after damage", store)
               .remedy(

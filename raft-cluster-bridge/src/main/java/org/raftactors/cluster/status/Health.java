@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -81,7 +81,8 @@ public final class Health {
             .map(
                 sample ->
                     "the node's state store is %s: %s"
-                        .formatted(sample.condition().name().toLowerCase(Locale.ROOT), sample.problem()));
+                        .formatted(
+                            sample.condition().name().toLowerCase(Locale.ROOT), sample.problem()));
     return Stream.concat(trouble.stream(), problems.stream()).toList();
   }
 

@@ -98,7 +98,10 @@ record OwnFacts(
                             state.apart())),
                     state.steering().own(),
                     Health.troubledStateStore(system)
-                        .map(each -> new NodeFacts.StateStore(each.directory(), each.condition().name(), each.problem()))));
+                        .map(
+                            each ->
+                                new NodeFacts.StateStore(
+                                    each.directory(), each.condition().name(), each.problem()))));
   }
 
   /**

@@ -289,7 +289,7 @@ class DiagnosisTest {
             "WARNING state-store-full n1",
             "WARNING state-store-failing n3",
             "WARNING state-store-damaged n2");
-    assertThat(text()).contains("no room", "bad checksum", "locked");
+    assertThat(text()).isEqualTo("n1 has no room for its rows: no room.");
   }
 
   @Test

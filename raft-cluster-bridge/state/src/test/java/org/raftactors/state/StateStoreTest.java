@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +62,27 @@ class StateStoreTest {
     } finally {
       terminate(second);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 7", "raft-actors.node.node-id = n1, 0"})
+  void rowsOfAnotherClusterId_areDeletedOnlyOnANode(String setting, long kept) throws Exception {
+    ReplicaContext other =
+        ReplicaContext.of(new ReplicaSpec("d", PARTITION, SELF, List.of(SELF)), new KeySpace(1));
+    List<Long> found = new ArrayList<>();
+    for (ReplicaContext replica : List.of(REPLICA, other, REPLICA)) {
+      ActorSystem system = system(setting);
+      try {
+        var machine = StateStore.get(system).factory(new Echo()).create(replica);
+        found.add(machine.durableIndex());
+        machine.endBatch(machine.durableIndex() + 7);
+        machine.close();
+      } finally {
+        terminate(system);
+      }
+    }
+
+    assertThat(found).containsExactly(0L, 0L, kept);
   }
 
   @Test

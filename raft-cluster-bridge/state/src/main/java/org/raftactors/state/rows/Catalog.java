@@ -72,6 +72,11 @@ public final class Catalog {
     return catalog;
   }
 
+  /** Keeps the records of all cluster ids. Call it before the first state machine is made. */
+  public synchronized void keepOtherClusters() {
+    knowsCluster = true;
+  }
+
   /** Deletes the detached rows that no partition has taken over in time. Call it each minute. */
   public void tidy() {
     long now = nanoTime.getAsLong();

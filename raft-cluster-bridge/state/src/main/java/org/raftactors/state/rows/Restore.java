@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.KeySpace;
 import org.raftactors.StorageFailure;
 import org.raftactors.state.storage.Database;
@@ -15,11 +16,21 @@ import org.raftactors.state.storage.Database;
  *
  * @param spaces the place of the rows
  * @param clock the partition's clock
- * @param copied false if the rows were taken over from the parent of a split
+ * @param copiedBytes the size of the rows, or 0 if they were taken over from the parent of a split
  */
-record Restore(Spaces spaces, long clock, boolean copied) {
+record Restore(Spaces spaces, long clock, long copiedBytes) {
 
   private static final int BATCH_BYTES = 1 << 20;
+
+  private static final int LEAST_FLUSHED_BYTES = 1 << 20;
+
+  /**
+   * Tells whether repeating this restore after a crash would cost more than a flush. Each flush
+   * makes a file, so thousands of small partitions leave their rows to the next regular flush.
+   */
+  boolean isWorthAFlush() {
+    return copiedBytes >= LEAST_FLUSHED_BYTES;
+  }
 
   /** Takes over or copies the rows of a snapshot. If the snapshot is bad, no rows are left. */
   static Restore read(Catalog catalog, KeySpace keySpace, InputStream state) throws IOException {
@@ -29,11 +40,19 @@ record Restore(Spaces spaces, long clock, boolean copied) {
     UUID seed = header.seed();
     Spaces detached = seed != null && ordered ? catalog.takeOver(seed) : null;
     if (detached != null) {
-      return new Restore(detached, header.clock(), false);
+      return new Restore(detached, header.clock(), 0);
     }
     long space = catalog.newSpace();
+    AtomicLong copied = new AtomicLong();
     try (Database.Load load = ordered ? catalog.database().load() : new Unordered(catalog)) {
-      parser.rows(keySpace, space, ordered, load::add);
+      parser.rows(
+          keySpace,
+          space,
+          ordered,
+          (address, value) -> {
+            copied.addAndGet((long) address.length + value.length);
+            load.add(address, value);
+          });
       load.finish();
     } catch (StorageFailure e) {
       throw e; // the next opening deletes the rows
@@ -41,7 +60,7 @@ record Restore(Spaces spaces, long clock, boolean copied) {
       catalog.drop(Spaces.of(space).extents());
       throw e;
     }
-    return new Restore(Spaces.of(space), header.clock(), true);
+    return new Restore(Spaces.of(space), header.clock(), copied.get());
   }
 
   /** Takes rows in any order, as they come from a snapshot of another key space. */

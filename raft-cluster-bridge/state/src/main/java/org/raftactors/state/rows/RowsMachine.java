@@ -157,7 +157,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
           null,
           stored.record().spaces().extents());
       // The child of a split does not wait for a flush: after a crash it restores its seed again.
-      if (rows.copied() && !stored.isTemporary()) {
+      if (rows.isWorthAFlush() && !stored.isTemporary()) {
         access.catalog().flush(stored.lastWrite());
       }
     } catch (StorageFailure e) {

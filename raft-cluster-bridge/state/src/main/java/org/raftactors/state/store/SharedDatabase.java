@@ -79,6 +79,7 @@ public final class SharedDatabase implements Leases {
   private @Nullable Use current;
   private boolean mustSetAside;
   private boolean stopped;
+  private boolean severalClusters;
 
   /**
    * Makes a shared database that is not yet open.
@@ -96,6 +97,14 @@ public final class SharedDatabase implements Leases {
     this.nanoTime = nanoTime;
     this.random = random;
     this.rebuilding = rebuilding;
+  }
+
+  /**
+   * Keeps the rows of all cluster ids, for an actor system without a node. Each of its groups has
+   * an id of its own, whereas another id on a node is what a recovery has left.
+   */
+  synchronized void serveSeveralClusters() {
+    severalClusters = true;
   }
 
   @Override
@@ -173,6 +182,9 @@ public final class SharedDatabase implements Leases {
       throw e;
     }
     synchronized (this) {
+      if (severalClusters) {
+        opened.catalog.keepOtherClusters();
+      }
       current = opened;
       health.opened(opened.keepsDamaged, storage.location());
     }

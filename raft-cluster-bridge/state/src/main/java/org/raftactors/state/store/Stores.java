@@ -1,5 +1,6 @@
 package org.raftactors.state.store;
 
+import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class Stores {
 
   private static final Logger LOG = LoggerFactory.getLogger(Stores.class);
 
+  private static final String NODE_ID = "raft-actors.node.node-id";
   private static final String DISPATCHER = "raft-actors.snapshots.dispatcher";
   private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
 
@@ -51,8 +53,11 @@ public final class Stores {
             setup.nanoTime,
             setup.random,
             () -> Rebuilding.of(monitor.replicas().stream().map(ReplicaSample::status).toList()));
-    MessageDispatcher blocking =
-        system.dispatchers().lookup(system.settings().config().getString(DISPATCHER));
+    Config config = system.settings().config();
+    if (!config.hasPath(NODE_ID) || config.getString(NODE_ID).isBlank()) {
+      database.serveSeveralClusters();
+    }
+    MessageDispatcher blocking = system.dispatchers().lookup(config.getString(DISPATCHER));
     Runnable stop =
         () -> {
           if (simulated.isPresent()) {

@@ -84,8 +84,21 @@ class RestartsTest {
   }
 
   @Test
+  void smallRestore_waitsForTheNextFlush() throws IOException {
+    node.start(1).restore(77, new TestNode().start(1).fill(50).snapshot());
+
+    assertThat(node.rows()).isEqualTo(50);
+    assertThat(node.database.flushes).isZero();
+  }
+
+  private static byte[] largeSnapshot(int keys) {
+    String mebibyte = "v".repeat(1 << 20);
+    return new TestNode().start(1).fill(keys - 1).put("large", "n", mebibyte).end().snapshot();
+  }
+
+  @Test
   void restore_isDurableAndReplacesTheOldRows() throws IOException {
-    byte[] snapshot = new TestNode().start(1).fill(50).snapshot();
+    byte[] snapshot = largeSnapshot(50);
     node.start(1).put("old", "n", "v").end().close();
 
     node.start(1).restore(77, snapshot);
@@ -101,7 +114,7 @@ class RestartsTest {
 
   @Test
   void restore_leavesTheOldOrTheNewState_whenAnyWriteFails() throws IOException {
-    byte[] snapshot = new TestNode().start(1).fill(60).snapshot();
+    byte[] snapshot = largeSnapshot(60);
     int failed = 0;
     for (int writes = 0; writes < 12; writes++) {
       for (boolean keepsAll : new boolean[] {false, true}) {
