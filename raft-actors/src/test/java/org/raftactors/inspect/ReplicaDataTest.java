@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -85,6 +86,9 @@ class ReplicaDataTest {
 
     @Override
     public String apply(ApplyContext context, String command) {
+      if (command.equals("!")) {
+        throw new KeyNotOwnedException(command);
+      }
       state += command;
       return state;
     }
@@ -336,6 +340,22 @@ class ReplicaDataTest {
         .hasMessageContaining("storage of its own");
     assertThat(machine.state).isEmpty();
     assertThat(machine.closed).isOne();
+  }
+
+  @Test
+  void state_leavesOutTheRestOfARefusedEntry() throws IOException {
+    Body body = Body.listOf(List.of(Command.of(new byte[] {'!'}), Command.of(new byte[] {'e'})));
+    Payload batch = Payload.of(new HostedEntry.Plain(5, body).encode());
+    add(
+        new Written(
+            new HardState(2, SELF),
+            new SnapshotBase(base, MEMBERS),
+            new LogPosition(4, 2),
+            List.of(new LogEntry(5, 2, 5000, EntryKind.HOSTED, batch)),
+            5));
+    append(new LogPosition(5, 2), 2, "!f", 7);
+
+    assertThat(asOf(7)).isEqualTo("abcdf");
   }
 
   @Test
