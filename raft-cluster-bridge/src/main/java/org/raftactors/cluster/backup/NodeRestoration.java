@@ -30,6 +30,7 @@ import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
@@ -71,7 +72,7 @@ public final class NodeRestoration implements Restoration {
   private final Supplier<PartitionSettings> partitionSettings;
   private final NodeDirectory directory;
   private final RestoreArea area;
-  private final String origin;
+  private final Optional<BackupLabel> label;
   private final String problem;
   private final OptionalInt partitions;
   private final BooleanSupplier stopping;
@@ -82,7 +83,7 @@ public final class NodeRestoration implements Restoration {
       Supplier<PartitionSettings> partitionSettings,
       NodeDirectory directory,
       RestoreArea area,
-      String origin,
+      Optional<BackupLabel> label,
       OptionalInt partitions,
       String problem,
       BooleanSupplier stopping) {
@@ -91,7 +92,7 @@ public final class NodeRestoration implements Restoration {
     this.partitionSettings = partitionSettings;
     this.directory = directory;
     this.area = area;
-    this.origin = origin;
+    this.label = label;
     this.partitions = partitions;
     this.problem = problem;
     this.stopping = stopping;
@@ -116,7 +117,7 @@ public final class NodeRestoration implements Restoration {
     NodeDirectory directory = new NodeDirectory(store);
     RestoreArea area = directory.restored();
     OptionalInt partitions = OptionalInt.empty();
-    String origin = "";
+    Optional<BackupLabel> found = Optional.empty();
     String problem = "";
     try {
       area = area(directory);
@@ -127,7 +128,7 @@ public final class NodeRestoration implements Restoration {
                 BackupSnapshots.layout(area.file())
                     .map(BackupLayout::initialPartitions)
                     .orElse(label.partitions()));
-        origin = label.id();
+        found = Optional.of(requireKind(settings.clusterKind(), label, area));
       } else if (area.isUnfinished()) {
         throw new NodeStartException(
             area.unfinished()
@@ -153,10 +154,18 @@ public final class NodeRestoration implements Restoration {
         partitionSettings,
         directory,
         area,
-        origin,
+        found,
         partitions,
         problem,
         stopping);
+  }
+
+  private static BackupLabel requireKind(ClusterKind kind, BackupLabel label, RestoreArea area) {
+    if (!kind.accepts(label.clusterId())) {
+      throw new NodeStartException(
+          kind.refusal("the restored backup " + area.file() + " is from", label.clusterId()));
+    }
+    return label;
   }
 
   /** The place that has something; of two backups, nobody can tell which one is meant. */
@@ -189,7 +198,12 @@ public final class NodeRestoration implements Restoration {
 
   @Override
   public String origin() {
-    return origin;
+    return label.map(BackupLabel::id).orElse("");
+  }
+
+  @Override
+  public Optional<ClusterKind> kind() {
+    return label.map(BackupLabel::clusterId).map(ClusterKind::of);
   }
 
   @Override
@@ -301,7 +315,7 @@ public final class NodeRestoration implements Restoration {
 
   @Override
   public void remove() {
-    if (!origin.isEmpty() || !problem.isEmpty()) {
+    if (label.isPresent() || !problem.isEmpty()) {
       Executor blocking = SnapshotLimits.get(system).blocking();
       blocking.execute(
           () -> {

@@ -1,11 +1,13 @@
 package org.raftactors.cluster.backup;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.process.Stages;
 
 /** The backup that was restored beside the store of a node, if any. */
@@ -17,6 +19,11 @@ public interface Restoration {
   /** Number of its partitions, which the new cluster has, too; empty if there is no backup. */
   default OptionalInt partitions() {
     return OptionalInt.empty();
+  }
+
+  /** The kind of its cluster, which the new cluster has, too; empty if there is no backup. */
+  default Optional<ClusterKind> kind() {
+    return Optional.empty();
   }
 
   /** The reason why it cannot be read, and what to do; empty if it can, or if there is none. */

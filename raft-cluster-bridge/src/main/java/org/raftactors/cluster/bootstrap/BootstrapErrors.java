@@ -2,6 +2,7 @@ package org.raftactors.cluster.bootstrap;
 
 import java.util.Map;
 import java.util.Set;
+import org.raftactors.cluster.settings.ClusterKind;
 
 /** The words for what can be wrong: what was found, what was expected, where, and what to do. */
 final class BootstrapErrors {
@@ -34,7 +35,27 @@ final class BootstrapErrors {
               record.clusterId(),
               record.stores().get(own.node()));
     }
-    return "";
+    return kindProblem(own, record);
+  }
+
+  private static String kindProblem(NodeIdentity own, NodeRecord record) {
+    ClusterKind kind = own.expected().kind();
+    return kind.accepts(record.clusterId())
+        ? ""
+        : kind.refusal("the data in " + own.place() + " is that of", record.clusterId());
+  }
+
+  static String joinsOtherKind(NodeIdentity own, NodeRecord cluster) {
+    return own.expected().kind().refusal("the other nodes belong to", cluster.clusterId());
+  }
+
+  static String otherKind(NodeIdentity own, Greeting greeting) {
+    return "node %s would create a cluster of the kind \"%s\", but node %s would create a cluster of the kind \"%s\": raft-actors.node.cluster-kind must be the same on all initial nodes. No cluster was created"
+        .formatted(
+            own.node(),
+            own.expected().kind().ofNewCluster().setting(),
+            greeting.from(),
+            greeting.kind().orElse(""));
   }
 
   /** The fault of the backup beside the store, or its absence; or an empty text. */
@@ -70,7 +91,7 @@ final class BootstrapErrors {
           .formatted(own.expected().id(), own.place(), own.node(), cluster);
     }
     return joined.store().equals(own.store())
-        ? ""
+        ? kindProblem(own, joined.record())
         : "the store in %s has the id %s, but its record says that node %s has joined cluster %s with store %s: the directory holds a mixture of stores; restore the original one"
             .formatted(own.place(), own.store(), own.node(), cluster, joined.store());
   }

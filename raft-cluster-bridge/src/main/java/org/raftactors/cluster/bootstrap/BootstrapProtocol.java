@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.settings.ClusterKind;
 
 /**
  * Union of the initial nodes in one cluster, once: a state machine without I/O, clock or threads.
@@ -216,7 +217,13 @@ public final class BootstrapProtocol implements ClusterEntry {
         Optional.ofNullable(record),
         state == State.ACTIVE,
         confirmed,
-        own.origin());
+        own.origin(),
+        record == null ? newKind().toSend() : Optional.empty());
+  }
+
+  /** A backup brings its own kind, which each node has checked before it came here. */
+  private ClusterKind newKind() {
+    return own.origin().isEmpty() ? own.expected().kind().ofNewCluster() : ClusterKind.NONE;
   }
 
   @Override
@@ -281,10 +288,12 @@ public final class BootstrapProtocol implements ClusterEntry {
     if (record == null) {
       if (!greeting.origin().equals(own.origin())) {
         refuse(BootstrapErrors.partlyRestored(own, greeting));
-      } else if (isSameSetup(greeting)) {
-        heard.put(greeting.from(), new Heard(greeting, now));
-      } else {
+      } else if (!isSameSetup(greeting)) {
         warn(greeting.from(), BootstrapErrors.otherSetup(own, greeting));
+      } else if (!ClusterKind.from(greeting.kind()).equals(newKind())) {
+        refuse(BootstrapErrors.otherKind(own, greeting));
+      } else {
+        heard.put(greeting.from(), new Heard(greeting, now));
       }
     } else if (!greeting.store().equals(record.stores().get(greeting.from()))) {
       warn(greeting.from(), BootstrapErrors.refusedStore(own, greeting, record, isActive()));
@@ -336,6 +345,8 @@ public final class BootstrapProtocol implements ClusterEntry {
       refuse(BootstrapErrors.lostRecord(own, greeting, shown));
     } else if (!shown.origin().equals(own.origin())) {
       refuse(BootstrapErrors.otherOrigin(own, greeting, shown));
+    } else if (!own.expected().kind().accepts(shown.clusterId())) {
+      refuse(BootstrapErrors.joinsOtherKind(own, shown));
     } else {
       prepare(shown);
     }
@@ -371,7 +382,7 @@ public final class BootstrapProtocol implements ClusterEntry {
 
   private void prepare(NodeRecord taken) {
     int version = taken.origin().isEmpty() ? RecordEvent.VERSION : RecordEvent.WITH_ORIGIN;
-    persist(new RecordEvent.Prepared(version, own.node(), taken));
+    persist(new RecordEvent.Prepared(RecordEvent.versionFor(taken, version), own.node(), taken));
   }
 
   /**

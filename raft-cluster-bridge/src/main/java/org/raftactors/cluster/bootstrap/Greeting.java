@@ -1,5 +1,6 @@
 package org.raftactors.cluster.bootstrap;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param activated true if that cluster is active there
  * @param confirmed true if a majority of nodes has shown it the same record since it started
  * @param origin the id of the backup that was restored beside its store, empty if none was
+ * @param kind the kind of the cluster that it would create, while it has no record and no backup
  */
 public record Greeting(
     String from,
@@ -23,10 +25,24 @@ public record Greeting(
     Optional<NodeRecord> record,
     boolean activated,
     boolean confirmed,
-    String origin) {
+    String origin,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> kind) {
+
+  /** Makes a greeting that names no kind. */
+  public Greeting(
+      String from,
+      String store,
+      List<String> nodes,
+      int partitions,
+      Optional<NodeRecord> record,
+      boolean activated,
+      boolean confirmed,
+      String origin) {
+    this(from, store, nodes, partitions, record, activated, confirmed, origin, Optional.empty());
+  }
 
   /** Returns this greeting without its claim of a majority. */
   public Greeting unconfirmed() {
-    return new Greeting(from, store, nodes, partitions, record, activated, false, origin);
+    return new Greeting(from, store, nodes, partitions, record, activated, false, origin, kind);
   }
 }

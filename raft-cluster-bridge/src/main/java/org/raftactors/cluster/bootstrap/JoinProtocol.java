@@ -86,12 +86,14 @@ public final class JoinProtocol implements ClusterEntry {
   public List<BootstrapOutput> admitted(NodeRecord cluster) {
     if (!isSeeking() || writing != null) {
       return List.of();
+    } else if (!own.expected().kind().accepts(cluster.clusterId())) {
+      return refuse(BootstrapErrors.joinsOtherKind(own, cluster));
     }
     String expected = own.expected().id();
     return expected.isEmpty() || cluster.lineage().contains(expected)
         ? persist(
             new RecordEvent.Joined(
-                cluster.wasRecovered() ? RecordEvent.WITH_RECOVERY : RecordEvent.WITH_JOINED,
+                RecordEvent.versionFor(cluster, cluster.wasRecovered() ? RecordEvent.WITH_RECOVERY : RecordEvent.WITH_JOINED),
                 own.node(),
                 own.store(),
                 cluster))

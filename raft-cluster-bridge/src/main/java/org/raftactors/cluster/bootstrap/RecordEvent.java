@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.raftactors.cluster.settings.ClusterKind;
 
 /**
  * Events that a node writes down about itself. An initial node has two in the life of its store,
@@ -43,8 +44,16 @@ public sealed interface RecordEvent extends NodeMessage {
   /** The version for a cluster that begins reshaped: other programs would go by the initial map. */
   int WITH_MAP = 5;
 
+  /** The version for a cluster with a kind: other programs would run the wrong state machine. */
+  int WITH_KIND = 6;
+
   /** The latest version that this program reads. */
-  int NEWEST = WITH_MAP;
+  int NEWEST = WITH_KIND;
+
+  /** Returns the version of the event that makes a node a member of a cluster. */
+  static int versionFor(NodeRecord cluster, int withoutKind) {
+    return ClusterKind.NONE.accepts(cluster.clusterId()) ? withoutKind : WITH_KIND;
+  }
 
   /** Returns the cluster that a node with these events belongs to; empty if it has none. */
   static Optional<NodeRecord> latestRecord(List<RecordEvent> events) {

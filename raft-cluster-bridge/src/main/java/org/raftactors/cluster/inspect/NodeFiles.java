@@ -28,6 +28,7 @@ import org.raftactors.cluster.rollback.LostJournals;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.NotesActor;
 import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
@@ -53,7 +54,7 @@ import org.raftactors.snapshot.ReadOnlySnapshots;
 public final class NodeFiles implements AutoCloseable {
 
   private static final Pattern CLUSTER_ID =
-      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|recovered-[0-9a-f]{16}");
+      Pattern.compile("([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|recovered-[0-9a-f]{16})" + ClusterKind.ENDING);
 
   private final NodeDirectory directory;
   private final Optional<Path> snapshotDirectory;

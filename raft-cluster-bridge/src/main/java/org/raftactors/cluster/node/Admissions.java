@@ -11,6 +11,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.explain.NodeFacts.Ignored;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.IgnoredNodes;
 import org.raftactors.cluster.state.NodeCommand;
@@ -84,7 +85,10 @@ final class Admissions {
     String present = isPresent(request);
     Optional<String> older =
         setup.state().releases().gate().keepsOut(request.node(), request.level());
-    if (older.isPresent()) {
+    ClusterKind kind = ClusterKind.from(request.kind());
+    if (!kind.accepts(cluster.clusterId())) {
+      keepOut(request, JoinRefusal.OTHER, kind.refusal("it asks to join", cluster.clusterId()));
+    } else if (older.isPresent()) {
       keepOut(request, JoinRefusal.OLDER_RELEASE, older.get());
     } else if (!present.isEmpty()) {
       keepOut(request, null, present);

@@ -23,6 +23,7 @@ import org.raftactors.cluster.bootstrap.RecoveryFence;
 import org.raftactors.cluster.bootstrap.Strangers;
 import org.raftactors.cluster.rollback.KnownMark;
 import org.raftactors.cluster.rollback.StoreNews;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.NodeCommand;
@@ -85,11 +86,12 @@ final class Entering {
     this.foundingDelay = NodeSettings.foundingDelay(context.getSystem().settings().config());
     this.presence = presence;
     this.fence = new RecoveryFence(identity);
+    ClusterKind kind = setup.restoration().kind().orElse(settings.clusterKind().ofNewCluster());
     this.entry =
         new BootstrapProtocol(
             identity,
             presence,
-            () -> ProcessEnvironment.of(context.getSystem()).randomUuid().toString());
+            () -> kind.endOf(ProcessEnvironment.of(context.getSystem()).randomUuid().toString()));
     ActorRef<NodeCommand> self = context.getSelf();
     this.record =
         context.spawn(
@@ -306,7 +308,8 @@ final class Entering {
             ClusterMap.NEWEST_LEVEL,
             entry.isSeeking() ? settings.join().replaces() : "",
             entry.greeting().record().map(NodeRecord::clusterId),
-            Optional.of(settings.zone()).filter(zone -> !zone.isEmpty())));
+            Optional.of(settings.zone()).filter(zone -> !zone.isEmpty()),
+ settings.clusterKind().toSend()));
   }
 
   /** The cluster has taken the node in. */

@@ -146,7 +146,7 @@ public final class ClusterRecovery {
     String id =
         Plan.PREFIX
             + HexFormat.of().toHexDigits(ProcessEnvironment.ofCaller().secureRandom().nextLong());
-    return new RecoveryPlan(planner.plan(id, acceptedLosses));
+    return new RecoveryPlan(planner.plan(planner.kind().endOf(id), acceptedLosses));
   }
 
   /**

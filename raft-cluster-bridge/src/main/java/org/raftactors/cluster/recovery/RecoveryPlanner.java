@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.recovery.LogChoice.Candidate;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
@@ -172,6 +173,11 @@ final class RecoveryPlanner {
   }
 
   /** Lists the clusters to be fenced: also those of plans that are given up for this one. */
+  /** Returns the kind of the old cluster, which the recovered cluster keeps. */
+  ClusterKind kind() {
+    return ClusterKind.of(newest.cluster());
+  }
+
   private List<String> superseded() {
     return Stream.concat(
             newest.lineage().stream(), survivors.stream().flatMap(each -> each.applied().stream()))

@@ -5,8 +5,14 @@ package org.raftactors.cluster.settings;
  *
  * @param mayBeNew true if the node may take part in creating one
  * @param id the only one that it may belong to, empty if any
+ * @param kind the kind that the cluster must have
  */
-public record ExpectedCluster(boolean mayBeNew, String id) {
+public record ExpectedCluster(boolean mayBeNew, String id, ClusterKind kind) {
+
+  /** Expects a cluster without a kind. */
+  public ExpectedCluster(boolean mayBeNew, String id) {
+    this(mayBeNew, id, ClusterKind.NONE);
+  }
 
   /** Tells whether a node without data may start. */
   public boolean allowsEmpty() {

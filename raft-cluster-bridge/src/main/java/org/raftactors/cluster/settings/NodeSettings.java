@@ -15,6 +15,7 @@ import org.raftactors.settings.SettingsReader;
  * @param backgroundStartsPerSecond pace at which replicas start that nothing has needed
  * @param bootstrap true if this node may take part in creating a cluster
  * @param clusterId the cluster that this node belongs to, empty if any
+ * @param clusterKind the kind that its cluster must have
  * @param helloInterval between two hellos to each other node
  * @param join of a node that joins a cluster that exists
  * @param repairAfter time for which a node may be silent until others take over what it holds
@@ -36,6 +37,7 @@ public record NodeSettings(
     int backgroundStartsPerSecond,
     boolean bootstrap,
     String clusterId,
+    ClusterKind clusterKind,
     Duration helloInterval,
     JoinSettings join,
     Duration repairAfter,
@@ -67,6 +69,7 @@ public record NodeSettings(
     "bootstrap",
     "founding-delay",
     "cluster-id",
+    "cluster-kind",
     "join",
     "replaces",
     "join-timeout",
@@ -121,6 +124,7 @@ public record NodeSettings(
         reader.number("background-starts-per-second", 1, 100_000),
         reader.flag("bootstrap"),
         reader.text("cluster-id"),
+        ClusterKind.parse(reader.path("cluster-kind"), reader.text("cluster-kind")),
         reader.duration("hello-interval", tenMillis, minute),
         join,
         reader.duration("repair-after", Duration.ofSeconds(1), Duration.ofDays(100)),
@@ -182,6 +186,6 @@ public record NodeSettings(
 
   /** The cluster that this node may belong to. */
   public ExpectedCluster expected() {
-    return new ExpectedCluster(bootstrap, clusterId);
+    return new ExpectedCluster(bootstrap, clusterId, clusterKind);
   }
 }

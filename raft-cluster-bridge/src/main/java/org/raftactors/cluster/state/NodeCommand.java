@@ -1,5 +1,6 @@
 package org.raftactors.cluster.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,6 +112,7 @@ public sealed interface NodeCommand {
    * @param cluster id of the cluster that it belongs to already, if it only asks where the others
    *     are
    * @param zone of the node, if it has one
+   * @param kind the node's setting for the kind of its cluster, if that is not empty
    */
   record JoinRequest(
       int version,
@@ -121,8 +123,15 @@ public sealed interface NodeCommand {
       int level,
       String replaces,
       Optional<String> cluster,
-      Optional<String> zone)
-      implements NodeCommand, NodeMessage {}
+      Optional<String> zone,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> kind)
+      implements NodeCommand, NodeMessage {
+
+    /** Makes the request of a node that expects a cluster without a kind. */
+    public JoinRequest(int version, String node, String store, String host, int port, int level, String replaces, Optional<String> cluster, Optional<String> zone) {
+      this(version, node, store, host, port, level, replaces, cluster, zone, Optional.empty());
+    }
+  }
 
   /**
    * The cluster has decided about a node that wants to join, or nobody has answered.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.ExpectedCluster;
 
 /** Nodes with disks and a network, all in the hands of a test. Each action is one step. */
@@ -29,6 +30,9 @@ final class World {
 
     /** The reason why that cannot be read. */
     String originProblem = "";
+
+    /** The setting of the node that is started with it. */
+    ClusterKind kind = ClusterKind.NONE;
 
     Disk(String store) {
       this.store = store;
@@ -98,9 +102,9 @@ final class World {
             "/data/" + id,
             disk.origin,
             disk.originProblem,
-            new ExpectedCluster(true, ""));
+            new ExpectedCluster(true, "", disk.kind));
     Node node =
-        new Node(id, disk, new BootstrapProtocol(identity, PRESENCE, () -> "cluster-" + ++minted));
+        new Node(id, disk, new BootstrapProtocol(identity, PRESENCE, () -> disk.kind.ofNewCluster().endOf("cluster-" + ++minted)));
     nodes.put(id, node);
     execute(node, node.protocol.start(List.copyOf(disk.events)));
     return node;
