@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -54,7 +55,7 @@ import org.raftactors.core.Role;
  */
 public final class TestCluster implements AutoCloseable {
 
-  private final Function<NodeId, RaftApplication<?, ?, ?>> applications;
+  private final BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications;
   private final Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named;
   private final Waiting waiting;
   private final Path root;
@@ -66,7 +67,7 @@ public final class TestCluster implements AutoCloseable {
   private boolean closed;
 
   TestCluster(
-      Function<NodeId, RaftApplication<?, ?, ?>> applications,
+      BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications,
       Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
       Duration timeout,
       @Nullable Path parent) {
@@ -126,7 +127,21 @@ public final class TestCluster implements AutoCloseable {
    */
   public static TestClusterBuilder builderPerNode(
       Function<NodeId, RaftApplication<?, ?, ?>> applications) {
-    return new TestClusterBuilder(Objects.requireNonNull(applications, "applications"));
+    Objects.requireNonNull(applications, "applications");
+    return new TestClusterBuilder((node, system) -> applications.apply(node));
+  }
+
+  /**
+   * Begins a cluster whose application needs the actor system of its node, as a state machine on
+   * disk does for its state store.
+   *
+   * @param applications supplies the application at each start of a node
+   * @return a builder with the default options
+   */
+  public static TestClusterBuilder builderPerSystem(
+      Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> applications) {
+    Objects.requireNonNull(applications, "applications");
+    return new TestClusterBuilder((node, system) -> applications.apply(system));
   }
 
   /** {@return the ids of all nodes in the order of their numbers, whether they run or not} */
@@ -243,7 +258,7 @@ public final class TestCluster implements AutoCloseable {
     }
     kill(node); // A node that has shut itself down may still hold its port and its store.
     starting.start(
-        applications.apply(node),
+        system -> applications.apply(node, system),
         named.apply(node),
         () -> nodes().stream().filter(id -> isCut(node, id)).forEach(id -> block(node, id, true)));
   }

@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
@@ -19,7 +21,7 @@ import org.raftactors.cluster.RaftApplication;
  * cluster.
  */
 public final class TestClusterBuilder {
-  private final Function<NodeId, RaftApplication<?, ?, ?>> applications;
+  private final BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications;
   private final Map<NodeId, Config> nodeSettings = new LinkedHashMap<>();
   private Config settings = ConfigFactory.empty();
   private Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named =
@@ -28,7 +30,7 @@ public final class TestClusterBuilder {
   private Duration timeout = Duration.ofMinutes(1);
   private @Nullable Path directory;
 
-  TestClusterBuilder(Function<NodeId, RaftApplication<?, ?, ?>> applications) {
+  TestClusterBuilder(BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications) {
     this.applications = applications;
   }
 

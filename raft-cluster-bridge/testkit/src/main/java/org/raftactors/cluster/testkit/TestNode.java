@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -113,11 +114,12 @@ final class TestNode {
 
   /** Starts a run. The action runs when remoting is up, but before the node sends anything. */
   void start(
-      RaftApplication<?, ?, ?> application,
+      Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> applications,
       List<? extends NamedApplication<?, ?, ?>> named,
       Runnable beforeFirstMessage) {
     ActorSystem<Void> created = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
     system = created;
+    RaftApplication<?, ?, ?> application = applications.apply(created);
     RaftNode node = RaftNode.get(created);
     run = new Run(created, node);
     beforeFirstMessage.run();
