@@ -1,10 +1,14 @@
 package org.raftactors.examples.kv;
 
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.state.StateStore;
 
 /** The command {@code kv-admin}: the operators' command line, for the nodes of this service. */
 public final class KvAdmin {
@@ -21,15 +25,28 @@ public final class KvAdmin {
    */
   public static void main(String[] arguments) throws InterruptedException {
     String nodes = System.getenv().getOrDefault("KV_NODES", DEFAULT_NODES);
-    System.exit(tool(nodes).run(List.of(arguments), System.out, System.err));
+    System.exit(run(nodes, List.of(arguments), System.out, System.err));
   }
 
-  static AdminTool tool(String nodes) {
-    return new AdminTool("kv-admin", "KV_NODES", nodes)
-        .withGet(
-            RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine()),
-            KvQuery.Get::new,
-            KvAdmin::describe);
+  /** Runs one command. For a cluster on disk, get rebuilds the rows among the temporary files. */
+  static int run(String nodes, List<String> arguments, PrintStream out, PrintStream err)
+      throws InterruptedException {
+    List<StateStore> stores = new ArrayList<>();
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    KvMachines machines =
+        new KvMachines(
+            replica -> {
+              StateStore store = StateStore.temporary(temporary, replica.keySpace());
+              stores.add(store);
+              return store;
+            });
+    try {
+      return new AdminTool("kv-admin", "KV_NODES", nodes)
+          .withGet(RaftApplication.of(KvCodecs.ALL, machines), KvQuery.Get::new, KvAdmin::describe)
+          .run(arguments, out, err);
+    } finally {
+      stores.forEach(StateStore::close);
+    }
   }
 
   private static Map<String, Object> describe(KvResult result) {

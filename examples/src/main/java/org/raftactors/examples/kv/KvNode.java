@@ -33,9 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvNode {
 
-  static final RaftApplication<KvCommand, KvQuery, KvResult> APPLICATION =
-      RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine());
-
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
 
   /** Longest time for a clean stop; after it the process just ends. */
@@ -124,7 +121,8 @@ public final class KvNode {
       Backends backends)
       throws ExecutionException, InterruptedException {
 
-    RaftClient<KvCommand, KvQuery, KvResult> client = node.client(APPLICATION);
+    RaftApplication<KvCommand, KvQuery, KvResult> application = KvMachines.application(system);
+    RaftClient<KvCommand, KvQuery, KvResult> client = node.client(application);
     KvBackend backend = backends.create(system, node, client, limits.requestTimeout());
     // HTTP comes first: a node that waits for others can say so.
     KvServer server =
@@ -142,7 +140,7 @@ public final class KvNode {
         server.scheme(),
         arguments.host(),
         arguments.httpPort());
-    node.start(APPLICATION).toCompletableFuture().get();
+    node.start(application).toCompletableFuture().get();
     system.getWhenTerminated().toCompletableFuture().get();
   }
 
@@ -171,7 +169,7 @@ public final class KvNode {
     CoordinatedShutdown.get(system)
         .getShutdownReason()
         .flatMap(KvNode::why)
-        .ifPresent(why -> System.err.println("kv-node: " + why));
+        .ifPresent(why -> System.err.println("kv-node: " + KvMachines.explained(why)));
     return CompletableFuture.completedStage(Done.getInstance());
   }
 
@@ -198,7 +196,7 @@ public final class KvNode {
   }
 
   private static void fail(int status, String reason) {
-    System.err.println("kv-node: " + reason.replaceAll("\\s*\\R\\s*", " "));
+    System.err.println("kv-node: " + KvMachines.explained(reason).replaceAll("\\s*\\R\\s*", " "));
     System.err.flush();
     System.exit(status);
   }

@@ -63,14 +63,15 @@ sealed interface KvResult {
 
   /**
    * A summary of a partition's state. Two replicas with the same generation and {@code index} must
-   * agree in all of it.
+   * agree in all of it. On disk, the commands are counted with their keys, so a split takes part of
+   * {@code commands} and {@code history} to the child, and may lower {@code index}.
    *
    * @param index the log index of the last command that was applied
    * @param commands number of commands that were applied, here or in partitions that were merged
    *     into this one
    * @param keys number of keys
    * @param history a hash over all commands in the order applied, with their indexes
-   * @param content a hash over all keys and values in key order
+   * @param content a hash over all keys and values
    */
   record Digest(long index, long commands, long keys, long history, long content)
       implements KvResult {}

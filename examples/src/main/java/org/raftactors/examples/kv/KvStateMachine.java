@@ -6,31 +6,25 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.FrozenMap;
 import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.examples.kv.KvRules.Stored;
 
 /**
  * One partition's keys and values, in memory. Nothing here is durable: after a restart the newest
  * snapshot is restored and the log after it applied again.
- *
- * <p>Deterministic: sorted keys, no clock, no randomness; a compare-and-set is decided here, when
- * it is applied, and so every replica decides it alike.
  */
-final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult> {
-
-  private record Stored(ByteString value, long index, long version) {}
+final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>, KvRules.Store {
 
   private static final int SNAPSHOT_VERSION = 1;
 
   private final FrozenMap<String, Stored> store = FrozenMap.create();
-  private final CRC32C crc = new CRC32C();
   private long lastIndex;
   private long commands;
   private long history;
@@ -39,86 +33,38 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
   public KvResult apply(ApplyContext context, KvCommand command) {
     lastIndex = context.index();
     commands++;
-    if (command instanceof KvCommand.Put put) {
-      remember('P', put.key(), put.value());
-      return new KvResult.Written(write(put.key(), put.value()));
-    }
-    if (command instanceof KvCommand.Delete delete) {
-      remember('D', delete.key(), ByteString.emptyByteString());
-      return new KvResult.Deleted(store.remove(delete.key()) != null);
-    }
-    if (command instanceof KvCommand.Add add) {
-      remember('A', add.key(), Decimal.format(add.by()));
-      return add(add.key(), add.by());
-    }
-    return compareAndSet((KvCommand.CompareAndSet) command);
+    return KvRules.apply(command, this);
   }
 
-  private KvResult add(String key, long by) {
-    Stored stored = store.get(key);
-    OptionalLong actual = stored == null ? OptionalLong.of(0) : Decimal.parse(stored.value());
-    if (actual.isEmpty()) {
-      return new KvResult.NotANumber();
-    }
-    long sum;
-    try {
-      sum = Math.addExact(actual.getAsLong(), by);
-    } catch (ArithmeticException overflow) {
-      return new KvResult.Overflow(actual.getAsLong());
-    }
-    return new KvResult.Added(sum, write(key, Decimal.format(sum)));
+  @Override
+  public @Nullable Stored get(String key) {
+    return store.get(key);
   }
 
-  private KvResult compareAndSet(KvCommand.CompareAndSet command) {
-    ByteString update = ByteString.fromString(command.update(), StandardCharsets.UTF_8);
-    Stored stored = store.get(command.key());
-    if (stored == null) {
-      boolean swapped = command.expect() == null;
-      if (swapped) {
-        write(command.key(), update);
-      }
-      remember(swapped ? 'C' : 'c', command.key(), update);
-      return new KvResult.Compared(swapped, null);
-    }
-    String actual = Utf8.decode(stored.value());
-    if (actual == null) {
-      remember('c', command.key(), update);
-      return new KvResult.NotText();
-    }
-    boolean swapped = actual.equals(command.expect());
-    if (swapped) {
-      write(command.key(), update);
-    }
-    remember(swapped ? 'C' : 'c', command.key(), update);
-    return new KvResult.Compared(swapped, actual);
+  @Override
+  public boolean remove(String key) {
+    return store.remove(key) != null;
   }
 
-  private long write(String key, ByteString value) {
+  @Override
+  public long write(String key, ByteString value) {
     return store
         .update(
-            key, before -> new Stored(value, lastIndex, before == null ? 1 : before.version() + 1))
+            key, before -> Stored.after(before, value, lastIndex))
         .version();
   }
 
   @Override
   public KvResult query(KvQuery query) {
     if (query instanceof KvQuery.Get get) {
-      Stored stored = store.get(get.key());
-      return stored == null
-          ? new KvResult.Absent()
-          : new KvResult.Found(stored.value(), stored.index(), stored.version());
+      return KvRules.found(store.get(get.key()));
     }
     return digest();
   }
 
   private KvResult.Digest digest() {
     long[] content = {0};
-    store.forEach(
-        (key, stored) -> {
-          long sum = content[0] * 31 + hash('V', key, stored.value());
-          sum = sum * 31 + stored.index();
-          content[0] = sum * 31 + stored.version();
-        });
+    store.forEach((key, stored) -> content[0] = KvRules.content(content[0], key, stored));
     return new KvResult.Digest(lastIndex, commands, store.size(), history, content[0]);
   }
 
@@ -202,18 +148,8 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
     return bytes;
   }
 
-  private void remember(char kind, String key, ByteString value) {
-    history = (history * 31 + hash(kind, key, value)) * 31 + lastIndex;
-  }
-
-  private long hash(char kind, String key, ByteString value) {
-    byte[] text = key.getBytes(StandardCharsets.UTF_8);
-    crc.reset();
-    crc.update(kind);
-    crc.update(text);
-    // The length keeps the key and the value apart.
-    crc.update(text.length);
-    crc.update(value.toArrayUnsafe());
-    return crc.getValue();
+  @Override
+  public void remember(long hash) {
+    history = (history * 31 + hash) * 31 + lastIndex;
   }
 }

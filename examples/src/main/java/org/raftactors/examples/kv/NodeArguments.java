@@ -59,6 +59,7 @@ record NodeArguments(
           "--replaces ID",
           "--data-dir DIR",
           "--partitions N",
+          "--state heap|disk",
           "--zone NAME",
           "--bind ADDRESS",
           "--bootstrap on|off",
@@ -164,6 +165,9 @@ record NodeArguments(
       }
       settings.put("raft-actors.replication-link.port", link);
     }
+    if (given.containsKey("--state")) {
+      settings.put(KvMachines.KIND, KvMachines.kindOf(given.get("--state")));
+    }
     if (given.containsKey("--zone")) {
       String zone = given.get("--zone").strip();
       if (!zone.matches("\\P{Cc}{0,255}")) {
@@ -213,6 +217,7 @@ record NodeArguments(
 
   private Map<String, Object> more() {
     Map<String, Object> more = new HashMap<>(settings);
+    more.putIfAbsent(KvMachines.KIND, "auto");
     // Only remoting has connections of Pekko here. On its threads, they cost fewer thread switches.
     more.put("pekko.io.tcp.worker-dispatcher", "pekko.remote.default-remote-dispatcher");
     more.put("pekko.io.tcp.management-dispatcher", "pekko.remote.default-remote-dispatcher");

@@ -210,7 +210,7 @@ class ElasticServiceTest {
             () -> {
               bytes.reset();
               int ended =
-                  KvAdmin.tool(String.join(",", addresses)).run(List.of(line.split(" ")), out, out);
+                  KvAdmin.run(String.join(",", addresses), List.of(line.split(" ")), out, out);
               assertThat(ended).as("%s", bytes.toString(StandardCharsets.UTF_8)).isEqualTo(status);
             });
     return bytes.toString(StandardCharsets.UTF_8).strip();

@@ -141,7 +141,7 @@ class OperatorRoutesTest {
     for (String[] arguments : Released.commandLines("kv-admin")) {
       String line =
           String.join(" ", arguments).replace("NODE", node).replace("DIR", directory.toString());
-      assertThat(KvAdmin.tool("").run(List.of(line.split(" ", -1)), stream(out), stream(err)))
+      assertThat(KvAdmin.run("", List.of(line.split(" ", -1)), stream(out), stream(err)))
           .as(line + "\n" + err.toString(StandardCharsets.UTF_8))
           .isZero();
     }

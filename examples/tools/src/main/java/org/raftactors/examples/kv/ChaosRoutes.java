@@ -80,7 +80,7 @@ final class ChaosRoutes extends AllDirectives {
     this.client = client;
     this.session = client.renewingSession();
     this.floodSession = client.renewingSession();
-    this.streams = node.streams(KvNode.APPLICATION);
+    this.streams = node.streams(KvMachines.application(system));
   }
 
   Route create() {

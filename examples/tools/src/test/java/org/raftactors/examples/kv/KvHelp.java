@@ -16,7 +16,6 @@ public final class KvHelp {
 
   /** Runs {@code kv-admin} with a command, which may be empty, and {@code --help}. */
   public static void admin(String command) throws InterruptedException {
-    KvAdmin.tool(KvAdmin.DEFAULT_NODES)
-        .run(List.of((command + " --help").strip().split(" ")), System.out, System.err);
+    KvAdmin.run(KvAdmin.DEFAULT_NODES, List.of((command + " --help").strip().split(" ")), System.out, System.err);
   }
 }
