@@ -318,7 +318,7 @@ class BootstrapProtocolTest {
   void recordOfALaterFormat_isRefusedNamingBothVersions() {
     NodeRecord record = new NodeRecord("c", 4, Map.of("n1", world.disk("n1").store), "");
     world.disk("n1").events.add(new RecordEvent.Prepared(7, "n1", record));
-    assertThat(world.up("n1").refused).contains("version 7", "versions 1 to 5");
+    assertThat(world.up("n1").refused).contains("version 7", "versions 1 to 6");
   }
 
   private void restored(String... origins) {

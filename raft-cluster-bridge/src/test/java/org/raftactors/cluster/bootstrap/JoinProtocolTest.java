@@ -175,7 +175,7 @@ class JoinProtocolTest {
   @Test
   void recordOfALaterRelease_isRefused() {
     disk.add(new RecordEvent.Joined(RecordEvent.NEWEST + 1, "n4", "s4", CLUSTER));
-    assertRefused(start(), "format version 6", "a later one");
+    assertRefused(start(), "format version 7", "a later one");
   }
 
   /** Such a backup would be lost: the cluster has its own data. */
