@@ -48,10 +48,7 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
 
   @Override
   public long write(String key, ByteString value) {
-    return store
-        .update(
-            key, before -> Stored.after(before, value, lastIndex))
-        .version();
+    return store.update(key, before -> Stored.after(before, value, lastIndex)).version();
   }
 
   @Override

@@ -97,7 +97,7 @@ class DiskServiceTest {
   }
 
   @Test
-  void rows_followSplitsMovesAndMerges_andEndWithTheirReplica() throws Exception {
+  void rows_followSplitsMovesAndMergesAndEndWithTheirReplica() throws Exception {
     try (KvNodes nodes = new KvNodes(directory)) {
       Run first = nodes.founder(1, 1, DISK);
       done(first.started());
@@ -133,7 +133,7 @@ class DiskServiceTest {
   }
 
   @Test
-  void foundersThatDisagree_createNoCluster_andAClusterOnTheHeapRefusesDisk() throws Exception {
+  void foundersThatDisagree_createNoClusterAndTheHeapRefusesDisk() throws Exception {
     try (KvNodes nodes = new KvNodes(directory)) {
       List<Run> both = List.of(nodes.founder(1, 2, DISK), nodes.founder(2, 2));
       List<CompletableFuture<?>> starts =

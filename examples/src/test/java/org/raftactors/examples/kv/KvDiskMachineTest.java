@@ -30,7 +30,8 @@ class KvDiskMachineTest {
   private int keysWithRows;
 
   @Test
-  void randomCommands_giveTheSameResultsAndCounts_andDeletedKeysLeaveNoRows(@TempDir Path folder) throws Exception {
+  void randomCommands_giveTheSameResultsAndCountsAndLeaveNoRowsOfDeletedKeys(@TempDir Path folder)
+      throws Exception {
     KeySpace keys = new KeySpace(1);
     ReplicaSpec spec = new ReplicaSpec("c", P1, new ReplicaId(1), List.of(new ReplicaId(1)));
     KvStateMachine heap = new KvStateMachine();

@@ -25,7 +25,7 @@ class CartsTest {
   private static final PartitionId P1 = new PartitionId(1);
 
   @Test
-  void cart_hasEachChangeOnce_andKeepsItsRules_despiteAKilledLeader() {
+  void cart_hasEachChangeOnceAndKeepsItsRules_despiteAKilledLeader() {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(Carts::application)
             .settings(Faults.PATIENT_CLIENTS)

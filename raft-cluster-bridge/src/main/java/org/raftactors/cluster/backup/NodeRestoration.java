@@ -149,15 +149,7 @@ public final class NodeRestoration implements Restoration {
       }
     }
     return new NodeRestoration(
-        system,
-        settings,
-        partitionSettings,
-        directory,
-        area,
-        found,
-        partitions,
-        problem,
-        stopping);
+        system, settings, partitionSettings, directory, area, found, partitions, problem, stopping);
   }
 
   private static BackupLabel requireKind(ClusterKind kind, BackupLabel label, RestoreArea area) {

@@ -93,7 +93,9 @@ public final class JoinProtocol implements ClusterEntry {
     return expected.isEmpty() || cluster.lineage().contains(expected)
         ? persist(
             new RecordEvent.Joined(
-                RecordEvent.versionFor(cluster, cluster.wasRecovered() ? RecordEvent.WITH_RECOVERY : RecordEvent.WITH_JOINED),
+                RecordEvent.versionFor(
+                    cluster,
+                    cluster.wasRecovered() ? RecordEvent.WITH_RECOVERY : RecordEvent.WITH_JOINED),
                 own.node(),
                 own.store(),
                 cluster))

@@ -54,7 +54,9 @@ import org.raftactors.snapshot.ReadOnlySnapshots;
 public final class NodeFiles implements AutoCloseable {
 
   private static final Pattern CLUSTER_ID =
-      Pattern.compile("([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|recovered-[0-9a-f]{16})" + ClusterKind.ENDING);
+      Pattern.compile(
+          "([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|recovered-[0-9a-f]{16})"
+              + ClusterKind.ENDING);
 
   private final NodeDirectory directory;
   private final Optional<Path> snapshotDirectory;

@@ -309,7 +309,7 @@ final class Entering {
             entry.isSeeking() ? settings.join().replaces() : "",
             entry.greeting().record().map(NodeRecord::clusterId),
             Optional.of(settings.zone()).filter(zone -> !zone.isEmpty()),
- settings.clusterKind().toSend()));
+            settings.clusterKind().toSend()));
   }
 
   /** The cluster has taken the node in. */

@@ -149,7 +149,8 @@ final class PlanApplication {
       store.append(
           RecordActor.PERSISTENCE_ID,
           new RecordEvent.Recovered(
-              RecordEvent.versionFor(record, founders().isEmpty() ? RecordEvent.WITH_MAP : RecordEvent.WITH_RECOVERY),
+              RecordEvent.versionFor(
+                  record, founders().isEmpty() ? RecordEvent.WITH_MAP : RecordEvent.WITH_RECOVERY),
               node,
               record,
               founders()));

@@ -128,7 +128,16 @@ public sealed interface NodeCommand {
       implements NodeCommand, NodeMessage {
 
     /** Makes the request of a node that expects a cluster without a kind. */
-    public JoinRequest(int version, String node, String store, String host, int port, int level, String replaces, Optional<String> cluster, Optional<String> zone) {
+    public JoinRequest(
+        int version,
+        String node,
+        String store,
+        String host,
+        int port,
+        int level,
+        String replaces,
+        Optional<String> cluster,
+        Optional<String> zone) {
       this(version, node, store, host, port, level, replaces, cluster, zone, Optional.empty());
     }
   }

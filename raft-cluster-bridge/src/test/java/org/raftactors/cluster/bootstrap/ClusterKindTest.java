@@ -24,7 +24,7 @@ class ClusterKindTest {
   }
 
   @Test
-  void foundersThatDisagree_writeNothing_andCanStartAgain() {
+  void foundersThatDisagree_writeNothingAndCanStartAgain() {
     start("disk", "disk", "auto");
 
     assertThat(world.everHeld).isEmpty();
@@ -35,7 +35,7 @@ class ClusterKindTest {
   }
 
   @Test
-  void restart_isRefusedWithAnotherKind_andAcceptedWithAuto() {
+  void restart_isRefusedWithAnotherKindAndAcceptedWithAuto() {
     start("disk", "disk", "disk");
     start("", "other", "auto");
 
@@ -46,7 +46,7 @@ class ClusterKindTest {
   }
 
   @Test
-  void record_isUnreadableForEarlierReleases_onlyWithAKind() {
+  void record_isUnreadableForEarlierReleasesOnlyWithAKind() {
     start("disk", "disk", "disk");
     assertThat(world.disk("n2").events.get(0).version()).isEqualTo(RecordEvent.WITH_KIND);
 
@@ -56,7 +56,7 @@ class ClusterKindTest {
   }
 
   @Test
-  void joiner_refusesAClusterOfAnotherKind_thatAnEarlierReleaseHasAdmittedItTo() {
+  void joiner_refusesAClusterOfAnotherKind_whenAnEarlierReleaseHasAdmittedIt() {
     ExpectedCluster expected = new ExpectedCluster(true, "", new ClusterKind("disk"));
     JoinProtocol joiner =
         new JoinProtocol(new NodeIdentity("n4", List.of("n1"), 4, "s4", "/data", "", "", expected));

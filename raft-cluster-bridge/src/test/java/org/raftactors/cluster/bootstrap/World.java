@@ -104,7 +104,11 @@ final class World {
             disk.originProblem,
             new ExpectedCluster(true, "", disk.kind));
     Node node =
-        new Node(id, disk, new BootstrapProtocol(identity, PRESENCE, () -> disk.kind.ofNewCluster().endOf("cluster-" + ++minted)));
+        new Node(
+            id,
+            disk,
+            new BootstrapProtocol(
+                identity, PRESENCE, () -> disk.kind.ofNewCluster().endOf("cluster-" + ++minted)));
     nodes.put(id, node);
     execute(node, node.protocol.start(List.copyOf(disk.events)));
     return node;

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.raftactors.examples.process.Folders;
 
@@ -13,6 +14,9 @@ import org.raftactors.examples.process.Folders;
 public final class Benchmark {
 
   private static final String DATA = "raft-actors-benchmark-";
+
+  /** One round: its measurement, and the action that ends its nodes. */
+  private record Run(Callable<Boolean> measurement, Runnable end) {}
 
   private Benchmark() {}
 
@@ -68,21 +72,30 @@ public final class Benchmark {
             ? Files.createTempDirectory(DATA)
             : Files.createTempDirectory(Files.createDirectories(options.dataDir()), DATA);
     AtomicBoolean keep = new AtomicBoolean(options.keep());
-    BenchmarkCluster cluster = new BenchmarkCluster(options, root);
+    Run run = prepare(options, root, results);
     // A hook, so that Ctrl-C cleans up as well.
-    Thread cleaning = new Thread(() -> cleanUp(cluster, root, keep.get()));
+    Thread cleaning = new Thread(() -> cleanUp(run, root, keep.get()));
     Runtime.getRuntime().addShutdownHook(cleaning);
     boolean good = false;
     try {
-      good = measure(options, cluster, results);
+      good = run.measurement().call();
     } catch (IllegalStateException | UncheckedIOException e) {
       System.err.println("benchmark: " + e.getMessage());
     }
     keep.set(options.keep() || !good);
     if (isStillWanted(cleaning)) {
-      cleanUp(cluster, root, keep.get());
+      cleanUp(run, root, keep.get());
     }
     return good;
+  }
+
+  private static Run prepare(Options options, Path root, Results results) throws Exception {
+    if (options.scenario() == Scenario.STATE) {
+      StateNodes nodes = new StateNodes(options, root);
+      return new Run(new StateScenario(options, nodes, results)::run, nodes::kill);
+    }
+    BenchmarkCluster cluster = new BenchmarkCluster(options, root);
+    return new Run(() -> measure(options, cluster, results), cluster::close);
   }
 
   /** Takes back a hook; false if the program is being ended, and the hook is at work. */
@@ -107,11 +120,12 @@ public final class Benchmark {
       case SPLIT -> new ElasticScenario(options, cluster, results).split();
       case JOIN -> new ElasticScenario(options, cluster, results).join();
       case IDLE -> new IdleScenario(options, cluster, results).run();
+      case STATE -> throw new IllegalArgumentException("the scenario state starts its own nodes");
     };
   }
 
-  private static void cleanUp(BenchmarkCluster cluster, Path root, boolean keep) {
-    cluster.close();
+  private static void cleanUp(Run run, Path root, boolean keep) {
+    run.end().run();
     if (keep) {
       System.err.println("The data and logs of the nodes are in " + root);
       return;

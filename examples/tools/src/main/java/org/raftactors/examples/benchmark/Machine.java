@@ -78,6 +78,12 @@ final class Machine {
     return kib < 0 ? -1 : kib / 1024;
   }
 
+  /** The most memory that a process has had, in MiB. */
+  static long peakResidentMib(long pid) throws IOException {
+    long kib = number(Path.of("/proc/" + pid + "/status"), "VmHWM:");
+    return kib < 0 ? -1 : kib / 1024;
+  }
+
   /** Threads of a process, those of libraries included. */
   static long threads(long pid) throws IOException {
     return number(Path.of("/proc/" + pid + "/status"), "Threads:");

@@ -62,6 +62,18 @@ final class OptionRules {
           Scenario.IDLE,
           Set.of("--warm", "--measure"));
 
+  private static final Set<String> OF_STATE =
+      Set.of(
+          "--cases",
+          "--cells",
+          "--large-mebibytes",
+          "--value-bytes",
+          "--mebibytes",
+          "--rate",
+          "--prewarm",
+          "--warm",
+          "--measure");
+
   private OptionRules() {}
 
   /** Refuses options of other scenarios, naming those that have them. */
@@ -81,7 +93,8 @@ final class OptionRules {
   }
 
   private static boolean has(Scenario scenario, String name) {
-    return OWN.getOrDefault(scenario, Set.of()).contains(name);
+    return (scenario == Scenario.STATE ? OF_STATE : OWN.getOrDefault(scenario, Set.of()))
+        .contains(name);
   }
 
   /** Refuses combinations without effect, or that cannot work. */
@@ -90,6 +103,7 @@ final class OptionRules {
         options.scenario() != Scenario.LOAD
             && options.scenario() != Scenario.REQUESTS
             && options.scenario() != Scenario.CLIENTS
+            && options.scenario() != Scenario.STATE
             && options.cells().size() > 1,
         "--cells may name one cell only with --scenario " + wordOf(options.scenario()));
     refuse(
@@ -108,6 +122,9 @@ final class OptionRules {
     refuse(
         options.scenario().isElastic() && options.partitions() < 2,
         "--scenario " + wordOf(options.scenario()) + " needs two --partitions at least");
+    refuse(
+        options.scenario() == Scenario.STATE && (options.tls() || options.rate() == 0),
+        "--scenario state needs a --rate above 0, and has no --tls");
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),

@@ -19,6 +19,7 @@ import java.util.List;
  *     measurement
  * @param entries length of the log before a restart, in entries
  * @param mebibytes size of the state that is split, or of all that a new node gets its share of
+ * @param state the cases and sizes of the scenario {@code state}
  * @param classArchive true if restarted nodes load their classes from an archive
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
@@ -46,6 +47,7 @@ record Options(
     boolean absence,
     long entries,
     int mebibytes,
+    StateOptions state,
     boolean classArchive,
     boolean tls,
     boolean sync,

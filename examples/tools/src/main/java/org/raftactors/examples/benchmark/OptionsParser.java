@@ -64,6 +64,17 @@ final class OptionsParser {
   @Range(min = 1, max = 1_000_000)
   int mebibytes;
 
+  @Option(names = "--cases", paramLabel = "LIST")
+  String cases = "rates,split,sleep,large";
+
+  @Option(names = "--large-mebibytes", paramLabel = "N")
+  @Range(min = 10, max = 1_000_000)
+  int largeMebibytes = 10_240;
+
+  @Option(names = "--value-bytes", paramLabel = "N")
+  @Range(min = 16, max = 65_536)
+  int valueBytes = 4_096;
+
   @Option(names = "--class-archive")
   boolean classArchive;
 
@@ -127,6 +138,8 @@ final class OptionsParser {
     OptionRules.check(scenario, given);
     if (scenario.isElastic()) {
       elasticDefaults();
+    } else if (scenario == Scenario.STATE) {
+      stateDefaults();
     }
     Options options = build();
     OptionRules.check(options, given);
@@ -146,6 +159,19 @@ final class OptionsParser {
     }
     if (joins) { // the small log of the ballast must not take the place of its snapshots
       jvm.add(0, "-Draft-actors.partition.log-kept-entries=1");
+    }
+  }
+
+  /** The scenario has many measurements, so each is short. */
+  private void stateDefaults() {
+    partitions = given.contains("--partitions") ? partitions : 10_000;
+    mebibytes = given.contains("--mebibytes") ? mebibytes : 100;
+    rate = given.contains("--rate") ? rate : 500;
+    prewarm = given.contains("--prewarm") ? prewarm : 20;
+    warm = given.contains("--warm") ? warm : 2;
+    measure = given.contains("--measure") ? measure : 6;
+    if (jvm.stream().noneMatch(option -> option.matches("-XX:\\+Use.*GC"))) {
+      jvm.add("-XX:+UseParallelGC"); // as kv-node does
     }
   }
 
@@ -184,6 +210,7 @@ final class OptionsParser {
         absence,
         entries,
         mebibytes,
+        new StateOptions(StateOptions.cases(cases), largeMebibytes, valueBytes),
         classArchive,
         tls,
         sync == Switch.ON,

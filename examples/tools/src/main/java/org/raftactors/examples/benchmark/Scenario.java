@@ -30,7 +30,10 @@ enum Scenario {
   SPLIT("256:1"),
 
   /** Time until a fourth node has its share of the replicas. */
-  JOIN("256:1");
+  JOIN("256:1"),
+
+  /** The key-value service with its state on disk, beside the same service on the heap. */
+  STATE("256:1,256:256");
 
   private final String cells;
 

@@ -187,7 +187,7 @@ public final class Chaos {
       findings.doubts(load.problems());
       findings.doubts(strikes.problems());
       findings.doubts(members.problems());
-      readLogs();
+      judgeFiles(once.figures());
       once.judgeSessions(recording.strikes());
       reshapes.count(once.figures());
       return judge(recording, commands, once.figures().put("sleeps", sleeps(watch)));
@@ -248,11 +248,19 @@ public final class Chaos {
     }
   }
 
-  private void readLogs() throws IOException {
+  /** Judges the nodes' state stores and logs. */
+  private void judgeFiles(ObjectNode figures) throws IOException, InterruptedException {
+    if (options.onDisk()) {
+      figures.put("valuesOnDisk", new RowJudge(cluster, waiting, findings).judge());
+    }
     for (ChaosNode node : cluster.nodes()) {
       for (NodeProcess process : node.processes()) {
         findings.violations(
-            NodeLogs.alarms(process.id(), NodeLogs.lines(process), node.soundLines()));
+            NodeLogs.alarms(
+                process.id(),
+                NodeLogs.lines(process),
+                node.soundLines(),
+                options.strikesStateStores()));
       }
     }
     if (options.snapshots() == ChaosOptions.Snapshots.EAGER && cluster.snapshots() == 0) {

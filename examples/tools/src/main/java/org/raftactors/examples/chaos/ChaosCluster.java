@@ -238,7 +238,7 @@ final class ChaosCluster implements AutoCloseable {
         continue;
       }
       replicas++;
-      Reply reply = client.get(node.process(), "/kv-digest?partition=" + partition);
+      Reply reply = digest(node, partition);
       digests.add(reply.status() == 200 ? reply.json() : refusal(node, reply));
     }
     long damaged = nodes.stream().filter(ChaosNode::isDamaged).count();
@@ -246,6 +246,10 @@ final class ChaosCluster implements AutoCloseable {
       digests.add(TextNode.valueOf("there are " + replicas + " replicas"));
     }
     return digests;
+  }
+
+  Reply digest(ChaosNode node, int partition) {
+    return client.get(node.process(), "/kv-digest?partition=" + partition);
   }
 
   private boolean holds(ChaosNode node, int partition) {

@@ -1,6 +1,7 @@
 package org.raftactors.examples.chaos;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -109,14 +110,25 @@ final class ChaosNode {
     return Strike.Effect.full(ending.id() + " ended with " + status);
   }
 
-  /** SIGKILL, and then damage; what came of it. */
+  /** The database of its state store, which exists only with {@code --state disk}. */
+  Path stateDatabase() {
+    return home.resolve("data").resolve("state").resolve("current");
+  }
+
+  /**
+   * SIGKILL, and then damage; what came of it. Rows are a cache, so damage that strikes only the
+   * state store excuses no failed replica and no lost node.
+   */
   synchronized Strike.Effect damage(Random random) throws IOException, InterruptedException {
     String killed = kill().text();
-    List<String> done = Damage.strike(home, random);
+    boolean onlyState = Files.isDirectory(stateDatabase()) && random.nextBoolean();
+    List<String> done =
+        onlyState ? Damage.strikeState(stateDatabase(), random) : Damage.strike(home, random);
     if (done.isEmpty()) {
       return Strike.Effect.none(killed + ", there was nothing to damage");
+    } else if (!onlyState) {
+      soundLines = Math.min(soundLines, NodeLogs.lines(process()).size());
     }
-    soundLines = Math.min(soundLines, NodeLogs.lines(process()).size());
     return Strike.Effect.full(killed + ", " + String.join(", ", done));
   }
 

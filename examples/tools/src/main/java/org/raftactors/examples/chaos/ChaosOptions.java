@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
  * @param nodes 3 or 5, in the beginning
  * @param seconds seconds of load and faults
  * @param faults kinds of faults that may strike the nodes
+ * @param state where the nodes keep their keys and values
  * @param snapshots settings for the frequency of snapshots and the length of the log behind them
  * @param load amount of writes beside those of the clients
  * @param increments number of increments of the counter; 0 for as many as the time allows
@@ -33,6 +34,7 @@ record ChaosOptions(
     int nodes,
     int seconds,
     Set<Fault.Kind> faults,
+    State state,
     Snapshots snapshots,
     Amount load,
     int increments,
@@ -48,6 +50,12 @@ record ChaosOptions(
   static final Path NONE = Path.of("");
 
   private static final int MOST_NODES = 5;
+
+  /** The option {@code --state} of the nodes. */
+  enum State {
+    HEAP,
+    DISK
+  }
 
   /** Amount of load. */
   enum Amount {
@@ -102,6 +110,16 @@ record ChaosOptions(
     }
   }
 
+  /** True if the nodes keep their state in rows on disk. */
+  boolean onDisk() {
+    return state == State.DISK;
+  }
+
+  /** True if a fault of the run can make the state store of a node fail. */
+  boolean strikesStateStores() {
+    return onDisk() && (faults.contains(Fault.Kind.DAMAGE) || faults.contains(Fault.Kind.FULL));
+  }
+
   /** True if nodes join and leave. */
   boolean membersChange() {
     return faults.contains(Fault.Kind.MEMBERS);
@@ -147,6 +165,7 @@ record ChaosOptions(
         builder.nodes,
         builder.seconds,
         builder.faults == null ? Fault.Kind.usual() : Builder.faults(builder.faults),
+        builder.state,
         builder.snapshots,
         builder.load,
         builder.increments,
@@ -176,6 +195,9 @@ record ChaosOptions(
 
     @Option(names = "--faults", paramLabel = "LIST")
     @Nullable String faults;
+
+    @Option(names = "--state", paramLabel = "heap|disk")
+    State state = State.HEAP;
 
     @Option(names = "--snapshots", paramLabel = "usual|eager")
     Snapshots snapshots = Snapshots.USUAL;

@@ -17,6 +17,10 @@ import java.util.stream.Stream;
 final class Damage {
 
   private static final List<String> KINDS = List.of(".log", ".sst", ".snapshot");
+
+  /** The database of a state store has no log. Its manifest lists its data files. */
+  private static final List<String> KINDS_OF_STATE = List.of(".sst", "MANIFEST-");
+
   private static final int AT_MOST = 3;
 
   private Damage() {}
@@ -30,11 +34,21 @@ final class Damage {
    * @throws IOException if that fails
    */
   static List<String> strike(Path directory, Random random) throws IOException {
+    return strike(directory, KINDS, random);
+  }
+
+  /** Does the same to the files of the database in a state store. */
+  static List<String> strikeState(Path database, Random random) throws IOException {
+    return strike(database, KINDS_OF_STATE, random).stream().map(text -> "state: " + text).toList();
+  }
+
+  private static List<String> strike(Path directory, List<String> kinds, Random random)
+      throws IOException {
     List<String> done = new ArrayList<>();
     int count = 1 + random.nextInt(AT_MOST);
     for (int i = 0; i < count; i++) {
-      List<Path> files = files(directory, List.of(KINDS.get(random.nextInt(KINDS.size()))));
-      files = files.isEmpty() ? files(directory, KINDS) : files;
+      List<Path> files = files(directory, List.of(kinds.get(random.nextInt(kinds.size()))));
+      files = files.isEmpty() ? files(directory, kinds) : files;
       int which = random.nextInt(Integer.MAX_VALUE);
       boolean cut = random.nextInt(3) == 0;
       double where = random.nextDouble();
@@ -65,7 +79,9 @@ final class Damage {
     List<Path> found = new ArrayList<>();
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
-        if (kinds.stream().anyMatch(file.toString()::endsWith) && Files.size(file) > 0) {
+        String name = String.valueOf(file.getFileName());
+        if (kinds.stream().anyMatch(kind -> name.endsWith(kind) || name.startsWith(kind))
+            && Files.size(file) > 0) {
           found.add(file);
         }
       }

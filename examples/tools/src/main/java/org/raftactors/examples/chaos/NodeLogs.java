@@ -68,12 +68,19 @@ final class NodeLogs {
    * @param sound number of lines that it had written before its files were damaged
    */
   static List<String> alarms(String node, List<String> lines, int sound) {
+    return alarms(node, lines, sound, false);
+  }
+
+  /** The same. A replica is meant to restart when a fault makes its state store fail. */
+  static List<String> alarms(String node, List<String> lines, int sound, boolean stateIsStruck) {
     List<String> alarms = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       String cause = i + 1 < lines.size() ? lines.get(i + 1) : "";
       boolean crashed =
-          line.contains(CRASHED) && EXPECTED_CAUSES.stream().noneMatch(cause::contains);
+          line.contains(CRASHED)
+              && EXPECTED_CAUSES.stream().noneMatch(cause::contains)
+              && !(stateIsStruck && cause.contains("StorageFailure"));
       boolean failed = line.contains(FAILED) && (i < sound || !line.contains(DAMAGED));
       if (failed || crashed) {
         alarms.add("the log of " + node + " has: " + line + " / " + cause);

@@ -52,6 +52,9 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     arguments.addAll(List.of("--port", Integer.toString(port)));
     arguments.addAll(List.of("--http-port", Integer.toString(httpPort)));
     arguments.addAll(List.of("--data-dir", home().resolve("data").toString()));
+    if (options.onDisk()) {
+      arguments.addAll(List.of("--state", "disk"));
+    }
     arguments.addAll(cluster);
     return new NodeProcess(
         options.script(),

@@ -23,7 +23,8 @@ final class SmallDisk implements AutoCloseable {
           "raft-actors.persistence.rocksdb.store.write-buffer-budget=8MiB",
           "raft-actors.persistence.rocksdb.store.write-buffer-size=4MiB",
           "raft-actors.persistence.rocksdb.store.block-cache-size=16MiB",
-          "raft-actors.persistence.rocksdb.store.max-wal-size=16MiB");
+          "raft-actors.persistence.rocksdb.store.max-wal-size=16MiB",
+          "raft-actors.state.write-buffer-size=4MiB");
 
   private final Path root;
   private final Path ballast;

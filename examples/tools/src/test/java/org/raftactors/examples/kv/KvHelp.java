@@ -16,6 +16,10 @@ public final class KvHelp {
 
   /** Runs {@code kv-admin} with a command, which may be empty, and {@code --help}. */
   public static void admin(String command) throws InterruptedException {
-    KvAdmin.run(KvAdmin.DEFAULT_NODES, List.of((command + " --help").strip().split(" ")), System.out, System.err);
+    KvAdmin.run(
+        KvAdmin.DEFAULT_NODES,
+        List.of((command + " --help").strip().split(" ")),
+        System.out,
+        System.err);
   }
 }

@@ -1,0 +1,105 @@
+package org.raftactors.examples.benchmark;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.raftactors.examples.process.Folders;
+import org.raftactors.examples.process.FreePorts;
+
+/** The processes of the scenario {@code state}: one cluster of {@link StateServer}s at a time. */
+final class StateNodes {
+
+  private static final int PATIENCE_SECONDS = 3_600;
+
+  private final Options options;
+  private final Path root;
+  private final List<ServerProcess> processes = new CopyOnWriteArrayList<>();
+  private List<Integer> ports = List.of();
+  private List<String> jvm = List.of();
+  private int partitions;
+  private Path home;
+
+  StateNodes(Options options, Path root) {
+    this.options = options;
+    this.root = root;
+    this.home = root;
+  }
+
+  /**
+   * Replaces the present cluster by a new cluster, and waits until that is ready.
+   *
+   * @param more options of the JVMs, which win over the options of the command line
+   */
+  void create(boolean onDisk, int nodes, int partitionCount, String... more) throws Exception {
+    kill();
+    if (!home.equals(root) && !options.keep()) {
+      Folders.delete(home);
+    }
+    home = Files.createTempDirectory(root, onDisk ? "disk-" : "heap-");
+    ports = FreePorts.find(nodes);
+    partitions = partitionCount;
+    jvm = new ArrayList<>(options.jvm());
+    jvm.add("-Draft-actors.node.cluster-kind=" + (onDisk ? "disk" : ""));
+    jvm.addAll(List.of(more));
+    start();
+  }
+
+  private void start() throws IOException, InterruptedException {
+    String seeds =
+        IntStream.range(0, ports.size())
+            .mapToObj(i -> "n%d@127.0.0.1:%d".formatted(i + 1, ports.get(i)))
+            .collect(Collectors.joining(","));
+    for (int i = 1; i <= ports.size(); i++) {
+      String id = "n" + i;
+      List<String> arguments = List.of(id, seeds, "" + home.resolve(id), "" + partitions);
+      processes.add(
+          ServerProcess.java(id, home.resolve(id + ".log"), jvm, StateServer.class, arguments));
+    }
+    for (ServerProcess process : processes) {
+      process.await("ready", PATIENCE_SECONDS);
+    }
+  }
+
+  /** Stops the only node cleanly, and returns the milliseconds until it answers again. */
+  long restart() throws IOException, InterruptedException {
+    ask("stop");
+    kill();
+    long launched = System.nanoTime();
+    start();
+    ask("answer");
+    return (System.nanoTime() - launched) / 1_000_000;
+  }
+
+  /** Has the first node obey a command of {@link StateServer}, and returns its figures. */
+  ObjectNode ask(Object... words) throws IOException, InterruptedException {
+    String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
+    String answer = processes.get(0).ask(line, "done", PATIENCE_SECONDS).get(1);
+    return (ObjectNode) new ObjectMapper().readTree(answer);
+  }
+
+  long peakResidentMib() throws IOException {
+    return Machine.peakResidentMib(processes.get(0).pid());
+  }
+
+  /** The size of a folder of the first node, or of all its files for an empty name. */
+  long diskMib(String folder) throws IOException {
+    return Machine.diskMib(home.resolve("n1").resolve(folder));
+  }
+
+  long freeMib() throws IOException {
+    return Files.getFileStore(root).getUsableSpace() >> 20;
+  }
+
+  void kill() {
+    processes.forEach(ServerProcess::stop);
+    processes.clear();
+  }
+}
