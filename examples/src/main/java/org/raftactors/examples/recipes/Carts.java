@@ -2,6 +2,8 @@ package org.raftactors.examples.recipes;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,6 +27,11 @@ import org.raftactors.state.StateStore;
 public final class Carts implements DiskMachine<Carts.Command, String, Carts.Result> {
 
   /** A command for one cart. */
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes({
+    @JsonSubTypes.Type(value = Change.class, name = "change"),
+    @JsonSubTypes.Type(value = CheckOut.class, name = "check-out")
+  })
   public sealed interface Command {
     /** Returns the id of the cart, which is its key. */
     String cart();

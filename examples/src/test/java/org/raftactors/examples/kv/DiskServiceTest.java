@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
@@ -72,7 +73,7 @@ class DiskServiceTest {
       assertThat(get("sum", nodes.directory(2))).contains("\"value\":\"111\"", "\"version\":3");
       Run again = nodes.founder(2, 2);
       done(again.started());
-      assertThat(addOnce(again)).isEqualTo(added(11, 2));
+      retryAddition(again, added(11, 2));
       assertThat(done(session.propose("sum", add(1))).resultOrThrow()).isEqualTo(added(112, 4));
       eventually().untilAsserted(() -> assertThat(digest(again, P1)).isEqualTo(digest(n1, P1)));
       change(n1, partitions -> partitions.split(P1));
@@ -87,7 +88,7 @@ class DiskServiceTest {
       nodes.founder(1, 2, HEAP).assertRefused("recovered-");
       Run survivor = nodes.founder(1, 2);
       assertWholeOnDisk(survivor);
-      assertThat(addOnce(survivor)).isEqualTo(added(11, 2));
+      retryAddition(survivor, added(11, 2));
     }
     try (KvNodes nodes = new KvNodes(directory.resolve("restored"))) {
       Restore.restore(backup, nodes.directory(1));
@@ -119,7 +120,7 @@ class DiskServiceTest {
       PartitionId child = n1.node().cluster().partitions().list().get(1).id();
       assertFilled(n2);
       change(n1, partitions -> partitions.merge(P1, child));
-      assertThat(addOnce(n2)).isEqualTo(added(10, 1));
+      retryAddition(n2, added(10, 1));
       change(n1, partitions -> partitions.replicate(P1, 1));
       if (n1.node().cluster().partitions().list().get(0).replicas().stream()
           .anyMatch(replica -> replica.node().equals(n1.node().id()))) {
@@ -168,6 +169,21 @@ class DiskServiceTest {
 
   private static KvResult addOnce(Run run) {
     return done(run.client().propose("sum", add(10), ID)).resultOrThrow();
+  }
+
+  /**
+   * A retry has no second effect. A replica that has started from its rows did not apply the
+   * command again, so it knows the result only if a snapshot has it.
+   */
+  private static void retryAddition(Run run, KvResult first) {
+    KvResult.Found before = read(run, "sum");
+    ProposalResult<KvResult> outcome = done(run.client().propose("sum", add(10), ID));
+    if (outcome instanceof ProposalResult.Unknown<KvResult> unknown) {
+      assertThat(unknown.reason().name()).isEqualTo("RESULT_LOST");
+    } else {
+      assertThat(outcome.resultOrThrow()).isEqualTo(first);
+    }
+    assertThat(read(run, "sum")).isEqualTo(before);
   }
 
   private static ByteString valueOf(String key) {

@@ -95,9 +95,12 @@ final class StateServer {
   /** Asks again while an earlier change is being finished. */
   private void change(Supplier<CompletionStage<PartitionChange>> request) {
     long start = System.nanoTime();
-    PartitionChange end;
-    while (!((end = request.get().thenCompose(partitions::whenDone).toCompletableFuture().join())
-        instanceof PartitionChange.Done)) {
+    while (true) {
+      PartitionChange end =
+          request.get().thenCompose(partitions::whenDone).toCompletableFuture().join();
+      if (end instanceof PartitionChange.Done) {
+        return;
+      }
       pause(start, end.toString());
     }
   }
