@@ -19,7 +19,10 @@ public enum Fault {
    * and one may never return until its process starts again.
    */
   PAUSES,
-  /** A write fails, and what it wrote is there or not; so does a read now and then. */
+  /**
+   * A write fails, and what it wrote is there or not; so does a read now and then. A {@link
+   * SimulatedStorage} fails, too.
+   */
   FAILING_DISKS,
   /** A disk answers nothing for a while. */
   HANGING_DISKS,

@@ -4,10 +4,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
+import org.raftactors.testkit.actors.OfflineStorage;
 import org.raftactors.testkit.actors.Plan;
 import org.raftactors.testkit.actors.Run;
 import org.raftactors.testkit.actors.SimulatedSystem;
@@ -33,6 +35,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   private final Codecs<C, Q, R> codecs;
   private final Supplier<Supplier<M>> machines;
   private final LoadGenerator<C, Q> load;
+  private @Nullable LongFunction<? extends SimulatedStorage<C, Q, R>> storages;
   private int replicas = 3;
   private int clients = 4;
   private int operations = 100;
@@ -103,6 +106,34 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
           return () -> machines.apply(storage);
         },
         load);
+  }
+
+  /**
+   * The same for state machines whose factory keeps the state of all replicas of a node in one
+   * storage. Each node has one storage for the whole of a run, which is told of the node's starts,
+   * stops and crashes, and fails as a part of {@link Fault#FAILING_DISKS}. A replica may then
+   * restart because of a {@link org.raftactors.StorageFailure}.
+   *
+   * <p>Each fresh instance of a check gets a storage without faults. {@link #splitsAndMerges} keeps
+   * all parts in one storage, and restarts it now and then. The instances that a digest is given
+   * may be wrappers, so a digest must use {@link StateMachine#query}.
+   *
+   * @param codecs of the state machine
+   * @param storages makes an empty storage from a seed
+   * @param load makes what the clients do
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a simulation to be refined and run
+   */
+  public static <C, Q, R> StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> withNodeStorage(
+      Codecs<C, Q, R> codecs,
+      LongFunction<? extends SimulatedStorage<C, Q, R>> storages,
+      LoadGenerator<C, Q> load) {
+    StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> simulation =
+        of(codecs, () -> new OfflineStorage<>(storages.apply(0)).create(), load);
+    simulation.storages = storages;
+    return simulation;
   }
 
   /**
@@ -357,7 +388,8 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
             model,
             first,
             features,
-            keys);
+            keys,
+            storages);
     SimulationReport sum = SimulationReport.EMPTY;
     try (SimulatedSystem system = SimulatedSystem.start()) {
       Run.RunResult last = null;

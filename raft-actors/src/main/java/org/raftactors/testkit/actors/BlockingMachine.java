@@ -2,6 +2,7 @@ package org.raftactors.testkit.actors;
 
 import java.io.IOException;
 import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
@@ -38,10 +39,10 @@ final class BlockingMachine<C, Q, R> implements StateMachine<C, Q, R> {
   }
 
   @Override
-  public void endBatch(long index) {
+  public void endBatch(long index, byte[] digest) {
     calls.begin("endBatch");
     try {
-      machine.endBatch(index);
+      machine.endBatch(index, digest);
     } finally {
       calls.end();
     }
@@ -80,5 +81,25 @@ final class BlockingMachine<C, Q, R> implements StateMachine<C, Q, R> {
   @Override
   public long durableIndex() {
     return machine.durableIndex();
+  }
+
+  @Override
+  public byte[] durableDigest() {
+    return machine.durableDigest();
+  }
+
+  @Override
+  public boolean isRebuildable() {
+    return machine.isRebuildable();
+  }
+
+  @Override
+  public long storedBytes() {
+    return machine.storedBytes();
+  }
+
+  @Override
+  public void onKeyRange(KeyRange range) {
+    machine.onKeyRange(range);
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.StateMachine;
 import org.raftactors.core.membership.ReplicaId;
@@ -81,8 +82,18 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
               ids,
               slow ? withThreadsForMachines(id.value()) : settings,
               clock,
-              randoms.of("elections " + id.value())));
+              randoms.of("elections " + id.value()),
+              storageOf(id.value(), randoms)));
     }
+  }
+
+  private @Nullable NodeStorage<C, Q, R> storageOf(long node, Randoms randoms) {
+    var storages = plan.storages();
+    if (storages == null) {
+      return null;
+    }
+    long seed = randoms.of("storage " + node).nextLong();
+    return new NodeStorage<>(storages.apply(seed), node, system.loop(), findings);
   }
 
   private static String settings(

@@ -3,6 +3,7 @@ package org.raftactors.testkit.actors;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
 import org.raftactors.actor.StorageStalled;
 
 /** Tells the crashes of replicas that a fault explains from those that must be bugs. */
@@ -41,6 +42,13 @@ final class CrashCause {
     return Stream.iterate(crash, Objects::nonNull, Throwable::getCause)
         .limit(MAX_DEPTH)
         .anyMatch(SimulatedReadJournal.ReadFailure.class::isInstance);
+  }
+
+  /** Tells if the storage of a state machine has failed. */
+  static boolean isStorageFailure(@Nullable Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_DEPTH)
+        .anyMatch(StorageFailure.class::isInstance);
   }
 
   static String stackTrace(@Nullable Throwable crash) {

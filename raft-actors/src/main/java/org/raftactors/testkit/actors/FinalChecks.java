@@ -91,7 +91,7 @@ final class FinalChecks<C, Q, R, M extends StateMachine<C, Q, R>> {
   /** Applies a part of the log, takes the state over by a snapshot, and applies the rest. */
   private void restoreInTheMiddle() {
     List<AppliedLog.Entry> log = List.copyOf(cluster.log().entries());
-    RoundTrip<M> roundTrip = new RoundTrip<>(states::fresh, log);
+    RoundTrip<M> roundTrip = new RoundTrip<>(states::blank, log);
     String check = Checks.SNAPSHOT_ROUND_TRIP;
     for (int cut : new int[] {(log.size() + 2) / 3, log.size()}) {
       if (cut == 0) {

@@ -115,10 +115,7 @@ final class Nemesis<C, Q, R, M extends StateMachine<C, Q, R>> {
       case CRASHES -> crash(node);
       case STOPS -> end(node, false);
       case PAUSES -> pause(node);
-      case FAILING_DISKS -> {
-        note(node, "its next write fails");
-        node.disk().failNextWrite();
-      }
+      case FAILING_DISKS -> fail(node);
       case HANGING_DISKS -> hang(node);
       case CLOCKS -> {
         long jump = Randoms.between(random, -MAX_JUMP_MILLIS, MAX_JUMP_MILLIS);
@@ -213,6 +210,17 @@ final class Nemesis<C, Q, R, M extends StateMachine<C, Q, R>> {
     after(nanos + 50 * MILLI, () -> mends.forEach(Runnable::run));
   }
 
+  private void fail(Node<C, Q, R, M> node) {
+    NodeStorage<C, Q, R> storage = node.storage();
+    if (storage != null && random.nextInt(4) > 0) {
+      note(node, "its storage fails: " + storage.fail());
+      after(duration(), storage::mend);
+    } else {
+      note(node, "its next write fails");
+      node.disk().failNextWrite();
+    }
+  }
+
   private void hang(Node<C, Q, R, M> node) {
     note(node, "its disk hangs");
     node.disk().hang();
@@ -253,6 +261,10 @@ final class Nemesis<C, Q, R, M extends StateMachine<C, Q, R>> {
     for (Node<C, Q, R, M> node : cluster.nodes()) {
       node.resume();
       node.disk().mend();
+      NodeStorage<C, Q, R> storage = node.storage();
+      if (storage != null) {
+        storage.mend();
+      }
       healLater(node);
     }
   }

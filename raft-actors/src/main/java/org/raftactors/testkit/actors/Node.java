@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,8 +18,10 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
+import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.PartitionParent;
 import org.raftactors.actor.ReplicaBlueprint;
 import org.raftactors.actor.ReplicaEnvironment;
@@ -46,6 +49,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final NodeClock clock;
   private final RandomGenerator elections;
   private final Supplier<M> machines;
+  private final @Nullable NodeStorage<C, Q, R> storage;
   private Network.Sender process;
   private @Nullable ActorRef<RaftPartition.Command> parent;
   private @Nullable M machine;
@@ -69,13 +73,15 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
       List<ReplicaId> voters,
       PartitionSettings settings,
       NodeClock clock,
-      RandomGenerator elections) {
+      RandomGenerator elections,
+      @Nullable NodeStorage<C, Q, R> storage) {
     this.id = id;
     this.cluster = cluster;
     this.spec = new ReplicaSpec("simulation", new PartitionId(1), new ReplicaId(id), voters);
     this.settings = settings;
     this.clock = clock;
     this.elections = elections;
+    this.storage = storage;
     this.machines = cluster.plan().machines().get();
     this.process = new Network.Sender(id, 0);
   }
@@ -101,6 +107,11 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   NodeClock clock() {
     return clock;
+  }
+
+  /** The storage of the state machines, null if they have none that the simulation knows. */
+  @Nullable NodeStorage<C, Q, R> storage() {
+    return storage;
   }
 
   Disk disk() {
@@ -155,7 +166,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
                   Terminated.class,
                   gone -> {
                     ending = false;
-                    endThreads(); // of a process that was stopped in an orderly way
+                    endThreads(false); // of a process that was stopped in an orderly way
                     return Behaviors.stopped();
                   })
               .build();
@@ -177,20 +188,50 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
         settings,
         spec,
         new Codecs<>(command, plan.codecs().query(), plan.codecs().result()),
-        partition -> observe(name, command, own, ownCalls),
+        factory(own, made -> observe(name, made, command, own, ownCalls)),
         failure -> false,
         new ReplicaEnvironment(
             clock,
             this::electionRandom,
-            this::ended,
+            cause -> ended(cause, own),
             system -> limits,
             system -> ReplicaLinks.NONE,
             new Tenancies(),
             cluster.sleepWatches().started(this)));
   }
 
+  @SuppressWarnings("unchecked") // With a storage, M is StateMachine.
+  private StateMachineFactory<C, Q, R> factory(
+      BlockingThreads own, Function<M, StateMachine<C, Q, R>> observer) {
+    if (storage == null) {
+      return partition -> observer.apply(machines.get());
+    }
+    StateMachineFactory<C, Q, R> stored = storage.start(own, clock);
+    return new StateMachineFactory<>() {
+      @Override
+      public StateMachine<C, Q, R> create(PartitionId partition) {
+        return observer.apply((M) stored.create(partition));
+      }
+
+      @Override
+      public StateMachine<C, Q, R> create(ReplicaContext replica) {
+        return observer.apply((M) stored.create(replica));
+      }
+
+      @Override
+      public void discard(ReplicaContext replica) {
+        cluster.trace().add("r" + id, "discards its stored state");
+        stored.discard(replica);
+      }
+    };
+  }
+
   private ObservedMachine<C, Q, R> observe(
-      String name, KeepingCodec<C> command, BlockingThreads process, MachineCalls ownCalls) {
+      String name,
+      M made,
+      KeepingCodec<C> command,
+      BlockingThreads process,
+      MachineCalls ownCalls) {
     if (observed != null && observed.isInUse()) {
       cluster
           .findings()
@@ -199,7 +240,6 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
               name
                   + " gets another state machine while the one before, or a view of it, is in use");
     }
-    M made = machines.get();
     resuming = made.durableIndex() > 0;
     if (machine == null) {
       machine = made;
@@ -258,13 +298,15 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
   }
 
   /** The replica has crashed. A write that takes too long must be the work of a fault, too. */
-  private void ended(@Nullable Throwable cause) {
+  private void ended(@Nullable Throwable cause, BlockingThreads own) {
     long stall = settings.core().writeStallTimeout();
     long now = cluster.system().loop().now();
     boolean stoodStill = Math.max(pausedUntil, disk().hungUntil()) >= now - stall - stall / 4;
     machine = null;
     cluster.trace().add("r" + id, "has crashed: " + cause);
+    boolean mayLackStorage = storage != null && (storage.mayFail() || own.isOver());
     if (!CrashCause.isExplained(cause, stoodStill)
+        && !(mayLackStorage && CrashCause.isStorageFailure(cause))
         && !(resuming && CrashCause.isFailedReadBack(cause))) {
       cluster
           .findings()
@@ -289,13 +331,16 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
     if (kills) {
       cluster.network().silence(process);
       releaseCalls();
-      endThreads();
+      endThreads(true);
       disk().crash();
     }
     cluster.system().stop(running);
   }
 
-  private void endThreads() {
+  private void endThreads(boolean byKill) {
+    if (storage != null) {
+      storage.end(byKill);
+    }
     BlockingThreads ended = threads;
     if (ended != null) {
       ended.end();

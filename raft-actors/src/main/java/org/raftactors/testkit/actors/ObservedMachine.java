@@ -6,6 +6,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
@@ -57,6 +58,11 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     public RandomGenerator random() {
       return context.random();
     }
+
+    @Override
+    public void wrote(long hash) {
+      context.wrote(hash);
+    }
   }
 
   /** Told what becomes of it. */
@@ -86,6 +92,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
   private final Use use;
   private Progress progress;
   private @Nullable ObservedView view;
+  private long restoredAt;
   private boolean closed;
   private boolean closing;
 
@@ -135,9 +142,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
       result = machine.apply(new Unnamed(context), decoded);
       encoded = resultCodec.encode(result);
     } catch (RuntimeException | Error e) {
-      findings.violated(
-          Checks.NO_REPLICA_FAILS,
-          "the state machine of " + who + " threw " + e + " at index " + context.index());
+      failed(e, "threw " + e + " at index " + context.index());
       throw e;
     }
     trace.add(who, new Applied(context.index(), bytes, encoded));
@@ -153,10 +158,10 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
   }
 
   @Override
-  public void endBatch(long index) {
+  public void endBatch(long index, byte[] digest) {
     check("endBatch");
     use.used();
-    machine.endBatch(index);
+    machine.endBatch(index, digest);
   }
 
   @Override
@@ -184,6 +189,39 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
   }
 
   @Override
+  public byte[] durableDigest() {
+    return machine.durableDigest();
+  }
+
+  @Override
+  public boolean isRebuildable() {
+    return machine.isRebuildable();
+  }
+
+  @Override
+  public long storedBytes() {
+    return machine.storedBytes();
+  }
+
+  @Override
+  public void onKeyRange(KeyRange range) {
+    check("onKeyRange");
+    machine.onKeyRange(range);
+    if (restoredAt > 0) { // Only now may a check ask it.
+      long index = restoredAt;
+      restoredAt = 0;
+      use.restored(index);
+    }
+  }
+
+  /** A failure of the storage is judged when it ends the replica. */
+  private void failed(Throwable thrown, String what) {
+    if (!CrashCause.isStorageFailure(thrown)) {
+      findings.violated(Checks.NO_REPLICA_FAILS, "the state machine of " + who + " " + what);
+    }
+  }
+
+  @Override
   public SnapshotView snapshot() {
     check("snapshot");
     try {
@@ -195,9 +233,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     } catch (UnsupportedOperationException e) {
       throw e; // it has none, which is allowed
     } catch (RuntimeException | Error e) {
-      findings.violated(
-          Checks.NO_REPLICA_FAILS,
-          "the state machine of " + who + " has no view at index " + progress.index() + ": " + e);
+      failed(e, "has no view at index " + progress.index() + ": " + e);
       throw e;
     }
   }
@@ -209,10 +245,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
       machine.restore(state);
     } catch (IOException | RuntimeException | Error e) {
       if (!state.isDiskFailure()) {
-        findings.violated(
-            Checks.NO_REPLICA_FAILS,
-            "the state machine of %s cannot restore its snapshot at index %d: %s"
-                .formatted(who, in.index(), e));
+        failed(e, "cannot restore its snapshot at index " + in.index() + ": " + e);
       }
       throw e;
     }
@@ -220,6 +253,10 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     trace.add(who, "restores the state at index " + in.index());
     log.restored(who, state.inside(), in.index());
     progress = state.inside().asOf(in.index());
-    use.restored(in.index());
+    if (machine.isRebuildable()) {
+      restoredAt = in.index();
+    } else {
+      use.restored(in.index());
+    }
   }
 }

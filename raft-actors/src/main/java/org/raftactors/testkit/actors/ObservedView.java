@@ -57,7 +57,7 @@ final class ObservedView implements SnapshotView {
       progress.writeTo(new DataOutputStream(guarded));
       view.writeTo(guarded);
     } catch (IOException | RuntimeException | Error e) {
-      if (!guarded.failed) {
+      if (!guarded.failed && !CrashCause.isStorageFailure(e)) {
         findings.violated(
             Checks.NO_REPLICA_FAILS,
             "the view of %s at index %d threw %s".formatted(who, progress.index(), e));

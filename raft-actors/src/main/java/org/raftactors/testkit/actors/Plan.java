@@ -2,6 +2,7 @@ package org.raftactors.testkit.actors;
 
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
@@ -10,6 +11,7 @@ import org.raftactors.testkit.Fault;
 import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.Operation;
+import org.raftactors.testkit.SimulatedStorage;
 import org.raftactors.testkit.linearizability.SequentialModel;
 
 /**
@@ -32,6 +34,8 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * @param first the part of a run that is done at all
  * @param features that the clients use
  * @param keys of the operations if the state is split and merged at the end, else null
+ * @param storages makes the storage of a node from a seed, which then makes the state machines of
+ *     its replica; null if {@code machines} does
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -53,7 +57,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
     @Nullable SequentialModel<?, Operation<C, Q>, R> model,
     Prefix first,
     Set<Feature> features,
-    @Nullable Keys<C, Q> keys) {
+    @Nullable Keys<C, Q> keys,
+    @Nullable LongFunction<? extends SimulatedStorage<C, Q, R>> storages) {
 
   /**
    * A plan with plain proposals and reads alone.
@@ -106,6 +111,7 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         model,
         first,
         Set.of(),
+        null,
         null);
   }
 
@@ -157,7 +163,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         model,
         prefix,
         features,
-        keys);
+        keys,
+        storages);
   }
 
   boolean uses(Feature feature) {

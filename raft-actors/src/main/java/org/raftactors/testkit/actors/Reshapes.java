@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.SnapshotView;
@@ -26,12 +28,13 @@ final class Reshapes<C, Q, R> {
   private static final int PER_RUN = 16;
 
   private static final int MAX_PARTS = 4;
-  private static final KeySpace SPACE = new KeySpace(1);
+  private static final KeySpace SPACE = States.ALL_KEYS.space();
 
   private record Part<C, Q, R>(KeyRange range, StateMachine<C, Q, R> machine) {}
 
   private final Shares<C, Q, R, ?> shares;
   private final RandomGenerator random;
+  private final @Nullable OfflineStorage<C, Q, R> storage;
   private final Trace trace;
   private final Findings findings;
 
@@ -45,14 +48,16 @@ final class Reshapes<C, Q, R> {
   Reshapes(Shares<C, Q, R, ?> shares, RandomGenerator random, Trace trace, Findings findings) {
     this.shares = shares;
     this.random = random;
+    this.storage = shares.storage(random);
     this.trace = trace;
     this.findings = findings;
   }
 
   void replay(Collection<AppliedLog.Entry> log) {
     try {
-      StateMachine<C, Q, R> whole = opened(shares.fresh());
-      parts.add(new Part<>(new KeyRange(SPACE, 0, -1), whole));
+      StateMachine<C, Q, R> whole = fresh();
+      whole.onKeyRange(States.ALL_KEYS);
+      parts.add(new Part<>(States.ALL_KEYS, whole));
       if (whole.isDivisible()) {
         applyAll(List.copyOf(log));
       } else {
@@ -69,7 +74,9 @@ final class Reshapes<C, Q, R> {
     long[] positions = log.stream().map(shares::keyOf).mapToLong(SPACE::position).toArray();
     for (int i = 0; i <= log.size() && !findings.isViolated(); i++) {
       while (random.nextInt(log.size() + 1 + PER_RUN) < PER_RUN && !findings.isViolated()) {
-        if (random.nextInt(1, MAX_PARTS) < parts.size()) {
+        if (storage != null && random.nextInt(5) == 0) {
+          restart(storage);
+        } else if (random.nextInt(1, MAX_PARTS) < parts.size()) {
           merge(random.nextInt(parts.size() - 1));
         } else {
           split(boundaryAmong(positions));
@@ -123,13 +130,21 @@ final class Reshapes<C, Q, R> {
     }
     open.add(child);
     if (!isTemporary) {
+      child.onKeyRange(moving);
       shares.check(child, moving, Origin.CHILD);
     }
+    boolean goesOnAtOnce = isTemporary && parent.isRebuildable();
+    if (goesOnAtOnce) {
+      endReshaping(parent, kept);
+    }
     if (isTemporary || random.nextBoolean()) {
-      child = restored(child);
+      child = restored(child, this::fresh);
+      child.onKeyRange(moving);
       shares.check(child, moving, isTemporary ? Origin.CHILD : Origin.RESTORED);
     }
-    parent.endBatch(position.index());
+    if (!goesOnAtOnce) {
+      endReshaping(parent, kept);
+    }
     shares.check(parent, kept, Origin.PARENT);
     parts.set(place, new Part<>(kept, parent));
     parts.add(place + 1, new Part<>(moving, child));
@@ -144,23 +159,57 @@ final class Reshapes<C, Q, R> {
     begin("the merge of " + source.range() + " into " + survivor.range());
     shares.check(source.machine(), source.range(), Origin.IN_USE);
     shares.check(survivor.machine(), survivor.range(), Origin.IN_USE);
-    StateMachine<C, Q, R> copy = restored(source.machine());
-    shares.check(copy, source.range(), Origin.RESTORED);
-    survivor.machine().merge(copy);
+    StateMachine<C, Q, R> copy =
+        restored(
+            source.machine(),
+            () ->
+                storage == null
+                    ? fresh()
+                    : opened(storage.createTemporary(survivor.machine(), source.machine())));
+    if (storage == null) { // A temporary instance need not answer queries.
+      copy.onKeyRange(source.range());
+      shares.check(copy, source.range(), Origin.RESTORED);
+    }
+    survivor.machine().merge(copy, source.range());
     close(copy);
-    survivor.machine().endBatch(position.index());
+    endReshaping(survivor.machine(), whole);
+    if (storage != null) {
+      storage.discard(source.machine());
+    }
     shares.check(survivor.machine(), whole, Origin.SURVIVOR);
     parts.set(place, new Part<>(whole, survivor.machine()));
   }
 
-  /** Closes an instance, and returns a fresh one that has restored its snapshot. */
-  private StateMachine<C, Q, R> restored(StateMachine<C, Q, R> machine) throws IOException {
+  private void endReshaping(StateMachine<C, Q, R> machine, KeyRange range) {
+    machine.onKeyRange(range);
+    machine.endBatch(position.index());
+  }
+
+  /** After an orderly restart, each part must find its state in the storage. */
+  private void restart(OfflineStorage<C, Q, R> shared) {
+    begin("the restart of the storage");
+    parts.forEach(part -> close(part.machine()));
+    shared.restart();
+    parts.replaceAll(part -> new Part<>(part.range(), opened(shared.reopen(part.machine()))));
+    for (Part<C, Q, R> part : parts) {
+      part.machine().onKeyRange(part.range());
+      shares.check(part.machine(), part.range(), Origin.RESTARTED);
+    }
+  }
+
+  private StateMachine<C, Q, R> fresh() {
+    return opened(storage == null ? shares.fresh() : storage.create());
+  }
+
+  /** Closes an instance, and returns an empty instance that has restored its snapshot. */
+  private StateMachine<C, Q, R> restored(
+      StateMachine<C, Q, R> machine, Supplier<StateMachine<C, Q, R>> empty) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (SnapshotView view = ReturnedNull.checkView(machine.snapshot())) {
       view.writeTo(bytes);
     }
     close(machine);
-    StateMachine<C, Q, R> copy = opened(shares.fresh());
+    StateMachine<C, Q, R> copy = empty.get();
     copy.restore(
         new RoundTrip.Kept(
             position.index(), position.term(), new ByteArrayInputStream(bytes.toByteArray())));

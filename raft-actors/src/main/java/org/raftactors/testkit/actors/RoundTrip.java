@@ -40,6 +40,7 @@ final class RoundTrip<M extends StateMachine<?, ?, ?>> {
    */
   M restoredAfter(int cut, BiConsumer<M, AppliedLog.Entry> apply) throws IOException {
     M first = machines.get();
+    first.onKeyRange(States.ALL_KEYS);
     log.subList(0, cut).forEach(entry -> apply.accept(first, entry));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (SnapshotView view = ReturnedNull.checkView(first.snapshot())) {
@@ -50,6 +51,7 @@ final class RoundTrip<M extends StateMachine<?, ?, ?>> {
     M second = machines.get();
     second.restore(
         new Kept(last.index(), last.term(), new ByteArrayInputStream(bytes.toByteArray())));
+    second.onKeyRange(States.ALL_KEYS);
     return second;
   }
 }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
@@ -22,6 +23,7 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     CHILD("the child", "split forgets state that should move", "split duplicates state that stays"),
     SURVIVOR("the survivor", "merge loses or changes state", "merge adds state of other keys"),
     RESTORED("a restored part", "the snapshot lacks state", "the snapshot has state of other keys"),
+    RESTARTED("a restarted part", "the storage loses state", "the storage keeps deleted state"),
     IN_USE("a part", "an earlier split or merge has lost or shared state", "parts share state");
 
     private final String who;
@@ -71,6 +73,12 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     return plan.machines().get().get();
   }
 
+  /** Starts a storage for all parts, or returns null if the state machines have no such storage. */
+  @Nullable OfflineStorage<C, Q, R> storage(RandomGenerator random) {
+    var storages = plan.storages();
+    return storages == null ? null : new OfflineStorage<>(storages.apply(random.nextLong()));
+  }
+
   String keyOf(AppliedLog.Entry entry) {
     byte[] bytes = entry.command();
     return keys.ofCommand().apply(plan.codecs().command().decode(bytes, 0, bytes.length));
@@ -105,6 +113,7 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   private M shareOf(KeyRange range) {
     M share = fresh();
+    share.onKeyRange(range);
     for (Keyed command : applied) {
       String difference = range.contains(command.key()) ? difference(share, range, command) : null;
       if (difference != null) {
@@ -176,6 +185,7 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
   private String crossingOfKeys() {
     M whole = fresh();
     try {
+      whole.onKeyRange(States.ALL_KEYS);
       List<Q> queries = List.copyOf(questions);
       List<byte[]> before = answers(whole, queries);
       int commands = Math.min(applied.size(), MOST_ANSWERS / Math.max(1, queries.size()));

@@ -1,5 +1,6 @@
 package org.raftactors.testkit.actors;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -7,8 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
+import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.actor.EntryContext;
 import org.raftactors.core.log.EntryKind;
@@ -21,6 +26,7 @@ import org.raftactors.stream.LogFeed;
 final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   static final PartitionId PARTITION = new PartitionId(1);
+  static final KeyRange ALL_KEYS = new KeyRange(new KeySpace(1), 0, -1);
 
   private final Plan<C, Q, R, M> plan;
   private final Collection<Q> questions;
@@ -44,8 +50,15 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     return new Token(PARTITION, LogFeed.start(PARTITION).generation(), term, index);
   }
 
-  /** An instance that has nothing, and shares nothing with those of the replicas. */
+  /** An instance that has nothing, owns all keys, and shares nothing with the replicas. */
   M fresh() {
+    M fresh = blank();
+    fresh.onKeyRange(ALL_KEYS);
+    return fresh;
+  }
+
+  /** The same before it is told its keys, when it may still restore a snapshot. */
+  M blank() {
     M fresh = plan.machines().get().get();
     made.add(fresh);
     return fresh;
@@ -67,7 +80,11 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
   }
 
   byte[] answer(StateMachine<C, Q, R> machine, Q query) {
-    return plan.codecs().result().encode(machine.query(query));
+    try {
+      return plan.codecs().result().encode(machine.query(query));
+    } catch (KeyNotOwnedException e) {
+      return ("a refusal of the key " + e.key()).getBytes(StandardCharsets.UTF_8);
+    }
   }
 
   /** Two instances have applied the same commands. */
@@ -150,12 +167,16 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
       for (AppliedLog.Entry entry : log.upToIndex(index)) {
         apply(Checks.SNAPSHOT_ROUND_TRIP, fresh, entry);
       }
-      compare(
-          Checks.SNAPSHOT_ROUND_TRIP,
-          fresh,
-          "an instance that has applied everything up to index " + index,
-          machine,
-          who + ", which restored the snapshot of that index");
+      try {
+        compare(
+            Checks.SNAPSHOT_ROUND_TRIP,
+            fresh,
+            "an instance that has applied everything up to index " + index,
+            machine,
+            who + ", which restored the snapshot of that index");
+      } catch (StorageFailure e) {
+        // The check has met a fault of the replica's storage, so there is nothing to compare.
+      }
     }
   }
 }

@@ -1,0 +1,170 @@
+package org.raftactors.testkit.actors;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
+import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.testkit.SimulatedStorage;
+
+/**
+ * A {@link SimulatedStorage} without faults, for the instances that checks drive instead of a
+ * replica. Each of its instances belongs to another partition.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+public final class OfflineStorage<C, Q, R> {
+
+  private static final byte[] NO_DIGEST = new byte[0];
+
+  private final SimulatedStorage<C, Q, R> storage;
+  private StateMachineFactory<C, Q, R> factory;
+  private long partitions;
+
+  /**
+   * Starts a process over empty storage.
+   *
+   * @param storage that nothing else uses
+   */
+  public OfflineStorage(SimulatedStorage<C, Q, R> storage) {
+    this.storage = storage;
+    this.factory = storage.start(() -> 0);
+  }
+
+  /**
+   * Makes the state machine of a new partition.
+   *
+   * @return an empty instance
+   */
+  public StateMachine<C, Q, R> create() {
+    ReplicaId self = new ReplicaId(1);
+    var spec = new ReplicaSpec("simulation", new PartitionId(++partitions), self, List.of(self));
+    return open(ReplicaContext.of(spec, States.ALL_KEYS.space()));
+  }
+
+  private StateMachine<C, Q, R> open(ReplicaContext context) {
+    return new Instance(factory.create(context), context);
+  }
+
+  /** Makes the instance that restores the source of a merge. */
+  StateMachine<C, Q, R> createTemporary(
+      StateMachine<C, Q, R> survivor, StateMachine<C, Q, R> source) {
+    return new Instance(
+        factory
+            .createTemporary(contextOf(survivor), contextOf(source).spec().partition())
+            .orElseThrow(() -> new IllegalStateException("createTemporary makes no instance")),
+        null);
+  }
+
+  /** Deletes the storage of a closed instance, whose partition has been merged into another. */
+  void discard(StateMachine<C, Q, R> ended) {
+    factory.discard(contextOf(ended));
+  }
+
+  /** Stops the process, whose instances are closed, and starts the next. */
+  void restart() {
+    storage.stop();
+    factory = storage.start(() -> 0);
+  }
+
+  /** Makes the successor of a closed instance, over what that instance has stored. */
+  StateMachine<C, Q, R> reopen(StateMachine<C, Q, R> closed) {
+    return open(contextOf(closed));
+  }
+
+  private ReplicaContext contextOf(StateMachine<C, Q, R> machine) {
+    return Objects.requireNonNull(((Instance) machine).context);
+  }
+
+  /** Ends the open batch before a query or a snapshot, as a replica does. */
+  private final class Instance implements StateMachine<C, Q, R> {
+    private final StateMachine<C, Q, R> machine;
+    private final @Nullable ReplicaContext context;
+    private long openBatchUpTo;
+
+    Instance(StateMachine<C, Q, R> machine, @Nullable ReplicaContext context) {
+      this.machine = machine;
+      this.context = context;
+    }
+
+    @Override
+    public R apply(ApplyContext entry, C command) {
+      openBatchUpTo = entry.index();
+      return machine.apply(entry, command);
+    }
+
+    @Override
+    public void endBatch(long index) {
+      openBatchUpTo = 0;
+      machine.endBatch(index, NO_DIGEST);
+    }
+
+    private StateMachine<C, Q, R> betweenBatches() {
+      if (openBatchUpTo > 0) {
+        endBatch(openBatchUpTo);
+      }
+      return machine;
+    }
+
+    @Override
+    public R query(Q query) {
+      return betweenBatches().query(query);
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      return betweenBatches().snapshot();
+    }
+
+    @Override
+    public void restore(SnapshotReader in) throws IOException {
+      machine.restore(in);
+    }
+
+    @Override
+    public void onKeyRange(KeyRange range) {
+      machine.onKeyRange(range);
+    }
+
+    @Override
+    public boolean hasOwnStorage() {
+      return machine.hasOwnStorage();
+    }
+
+    @Override
+    public boolean isRebuildable() {
+      return machine.isRebuildable();
+    }
+
+    @Override
+    public boolean isDivisible() {
+      return machine.isDivisible();
+    }
+
+    @Override
+    public StateMachine<C, Q, R> split(KeyRange moving) {
+      return new Instance(machine.split(moving), null);
+    }
+
+    @Override
+    public void merge(StateMachine<C, Q, R> other, KeyRange range) {
+      machine.merge(((Instance) other).machine, range);
+    }
+
+    @Override
+    public void close() throws Exception {
+      machine.close();
+    }
+  }
+}
