@@ -14,7 +14,10 @@ final class QuietReplicas implements BeforeAllCallback, AfterAllCallback {
 
   private static final List<String> LOGGERS =
       List.of(
-          "org.raftactors.actor", "org.raftactors.snapshot", "org.apache.pekko.persistence.typed");
+          "org.raftactors.actor",
+          "org.raftactors.snapshot",
+          "org.raftactors.state",
+          "org.apache.pekko.persistence.typed");
 
   @Override
   public void beforeAll(ExtensionContext context) {

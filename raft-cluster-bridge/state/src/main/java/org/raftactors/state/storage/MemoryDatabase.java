@@ -23,6 +23,7 @@ import org.raftactors.StorageFailure;
 public final class MemoryDatabase implements Database {
 
   private final MemoryDisk disk;
+  private final List<Map.Entry<byte[], byte[]>> reclaimed = new ArrayList<>();
   private Version current;
   private int openHandles;
   private boolean closed;
@@ -95,9 +96,21 @@ public final class MemoryDatabase implements Database {
     }
   }
 
+  /** RocksDB drops the files of the range at some later time, so it must stay empty for good. */
   @Override
   public void reclaim(byte[] start, byte[] end) {
-    // Deleted entries take no space in a map.
+    synchronized (disk) {
+      reclaimed.add(Map.entry(start, end));
+      requireReclaimedEmpty();
+    }
+  }
+
+  private void requireReclaimedEmpty() {
+    for (Map.Entry<byte[], byte[]> each : reclaimed) {
+      if (!range(current.entries, each.getKey(), each.getValue()).isEmpty()) {
+        throw new IllegalStateException("A range whose space is given back has entries");
+      }
+    }
   }
 
   @Override
@@ -128,6 +141,9 @@ public final class MemoryDatabase implements Database {
     if (writeFailure != null) {
       throw new StorageFailure("The state store accepts no writes after a failure", writeFailure);
     }
+    if (writesFile) {
+      disk.admitFile();
+    }
     try {
       disk.beforeWrite(writesFile);
     } catch (StorageFailure e) {
@@ -152,6 +168,7 @@ public final class MemoryDatabase implements Database {
     var change = new MemoryDisk.Change(map -> all.forEach(step -> step.accept(map)), loaded);
     change.effect().accept(current.entries);
     disk.add(change);
+    requireReclaimedEmpty();
   }
 
   private static NavigableMap<byte[], byte[]> range(
@@ -272,7 +289,9 @@ public final class MemoryDatabase implements Database {
 
     @Override
     public void deleteRange(byte[] start, byte[] end) {
-      steps.add(map -> range(map, start, end).clear());
+      if (Arrays.compareUnsigned(start, end) < 0) {
+        steps.add(map -> map.subMap(start, end).clear());
+      }
     }
 
     @Override

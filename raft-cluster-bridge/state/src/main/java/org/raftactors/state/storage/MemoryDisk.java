@@ -2,11 +2,14 @@ package org.raftactors.state.storage;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
@@ -24,13 +27,23 @@ public final class MemoryDisk {
   private final SplittableRandom random;
   private final NavigableMap<byte[], byte[]> durable = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Change> unflushed = new ArrayList<>();
+  private final Map<Fault, Long> failures = new EnumMap<>(Fault.class);
   private @Nullable MemoryDatabase opening;
-  private boolean full;
+  private Supplier<Space> space = () -> Space.ENOUGH;
   private boolean damaged;
+  private boolean keepsDamaged;
   private int readsUntilFailure = -1;
   private int writesUntilFailure = -1;
   private long forgottenBatches;
-  private long failures;
+
+  /** The room on the disk. */
+  public enum Space {
+    ENOUGH,
+    /** The reserve is reached, so flushes and loads are refused. Batches still fit into memory. */
+    SHORT,
+    /** Openings, flushes, loads and some batches fail. */
+    NONE
+  }
 
   /** A batch, or a part of a load, which may become durable before the batches that precede it. */
   record Change(Consumer<NavigableMap<byte[], byte[]>> effect, boolean loaded) {}
@@ -45,8 +58,8 @@ public final class MemoryDisk {
     if (opening != null) {
       throw new IllegalStateException("The database is open already");
     }
-    if (full) {
-      throw failure("the disk is full");
+    if (space.get() == Space.NONE) {
+      throw failure(Fault.FULL, "the disk is full");
     }
     opening = new MemoryDatabase(this, new TreeMap<>(durable));
     return opening;
@@ -77,6 +90,25 @@ public final class MemoryDisk {
     durable.clear();
     opening = null;
     damaged = false;
+    keepsDamaged = false;
+  }
+
+  /** Replaces the closed database by an empty database, and notes that the old files are kept. */
+  public synchronized void setAside() {
+    if (opening != null) {
+      throw new IllegalStateException("An open database cannot be set aside");
+    }
+    wipe();
+    keepsDamaged = true;
+  }
+
+  /** Tells whether files that were set aside are still kept. */
+  public synchronized boolean keepsDamaged() {
+    return keepsDamaged;
+  }
+
+  synchronized void deleteDamaged() {
+    keepsDamaged = false;
   }
 
   /** Gives a disk with what has been flushed to this disk, and with its damage. */
@@ -84,15 +116,26 @@ public final class MemoryDisk {
     MemoryDisk copy = new MemoryDisk(random.nextLong());
     copy.durable.putAll(durable);
     copy.damaged = damaged;
+    copy.keepsDamaged = keepsDamaged;
     return copy;
   }
 
   /** Fills the disk, or makes room. A full disk fails openings, flushes, loads and some writes. */
   public synchronized void full(boolean isFull) {
-    full = isFull;
+    follow(() -> isFull ? Space.NONE : Space.ENOUGH);
   }
 
-  /** Damages the files, so that all reads fail until {@link #wipe}. */
+  /** From now on, asks for the room whenever it matters. */
+  public synchronized void follow(Supplier<Space> room) {
+    space = room;
+  }
+
+  /** Tells whether the disk has less than enough room. */
+  public synchronized boolean lacksRoom() {
+    return space.get() != Space.ENOUGH;
+  }
+
+  /** Damages the files, so that all reads fail until they are wiped or set aside. */
   public synchronized void damage() {
     damaged = true;
   }
@@ -132,9 +175,9 @@ public final class MemoryDisk {
     return forgottenBatches;
   }
 
-  /** Counts the calls that have failed because of a fault of the disk. */
-  public synchronized long failures() {
-    return failures;
+  /** Counts the calls that have failed because of a kind of fault. */
+  public synchronized long failures(Fault fault) {
+    return failures.getOrDefault(fault, 0L);
   }
 
   // The opening calls the following methods, and holds this object's lock.
@@ -146,20 +189,27 @@ public final class MemoryDisk {
 
   void beforeRead() {
     if (damaged) {
-      throw failure("a file is damaged");
+      throw failure(Fault.DAMAGED, "a file is damaged");
     }
     if (readsUntilFailure >= 0 && readsUntilFailure-- == 0) {
-      throw failure("a read has failed");
+      throw failure(Fault.OTHER, "a read has failed");
+    }
+  }
+
+  /** A refusal leaves the opening as it is, unlike a failed write. */
+  void admitFile() {
+    if (space.get() == Space.SHORT) {
+      throw failure(Fault.FULL, "the disk is short of room");
     }
   }
 
   /** A batch goes to memory, so it notices a full disk only if it makes RocksDB flush. */
   void beforeWrite(boolean writesFile) {
-    if (full && (writesFile || oneIn(4))) {
-      throw failure("the disk is full");
+    if (space.get() == Space.NONE && (writesFile || oneIn(4))) {
+      throw failure(Fault.FULL, "the disk is full");
     }
     if (writesUntilFailure >= 0 && writesUntilFailure-- == 0) {
-      throw failure("a write has failed");
+      throw failure(Fault.OTHER, "a write has failed");
     }
   }
 
@@ -176,8 +226,8 @@ public final class MemoryDisk {
     return random.nextInt(chances) == 0;
   }
 
-  private StorageFailure failure(String what) {
-    failures++;
-    return new StorageFailure("The simulated state store has failed: " + what);
+  private StorageFailure failure(Fault fault, String what) {
+    failures.merge(fault, 1L, Long::sum);
+    return fault.failure("The simulated state store has failed: " + what, null);
   }
 }

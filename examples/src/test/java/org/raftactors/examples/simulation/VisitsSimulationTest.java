@@ -1,0 +1,95 @@
+package org.raftactors.examples.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
+import org.raftactors.PlainCodecs;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskSimulation;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.RowRange;
+import org.raftactors.testkit.Feature;
+import org.raftactors.testkit.Operation;
+import org.raftactors.testkit.SimulationFailure;
+import org.raftactors.testkit.SimulationReport;
+
+/** A user's test of a state machine on disk. */
+@ExtendWith(QuietReplicas.class)
+@Tag("long")
+class VisitsSimulationTest {
+
+  /** Stores a row for each visit of a page. Commands and queries are the names of pages. */
+  private static class Visits implements DiskMachine<String, String, String> {
+
+    static final Codecs<String, String, String> CODECS =
+        new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT)
+            .withKeys(page -> page, page -> page);
+
+    String note(ApplyContext context) {
+      return context.timestamp().toString();
+    }
+
+    @Override
+    public String apply(ApplyContext context, String page, DiskState state) {
+      state.of(page).put("visit " + query(page, state), PlainCodecs.TEXT, note(context));
+      return query(page, state);
+    }
+
+    @Override
+    public String query(String page, DiskState state) {
+      return String.valueOf(state.of(page).scan(RowRange.all(), 1_000).size());
+    }
+  }
+
+  // #disk
+  @Test
+  void visits_areCounted_despiteAnyFault() {
+    SimulationReport report =
+        DiskSimulation.of(
+                Visits.CODECS,
+                new Visits(),
+                (random, number) -> {
+                  String page = "page " + random.nextInt(3);
+                  return random.nextBoolean() ? Operation.command(page) : Operation.query(page);
+                })
+            .using(Feature.values())
+            .deterministicApply()
+            .snapshotRoundTrip()
+            .splitsAndMerges()
+            .seeds(1, 5)
+            .run();
+
+    assertThat(report.committed()).isPositive();
+  }
+
+  // #disk
+
+  @Test
+  void rowThatDependsOnAField_isFound_althoughNoAnswerShowsIt() {
+    Visits numbering =
+        new Visits() {
+          private int notes;
+
+          @Override
+          String note(ApplyContext context) {
+            return "note " + ++notes;
+          }
+        };
+    var simulation =
+        DiskSimulation.of(Visits.CODECS, numbering, (random, number) -> Operation.command("home"))
+            .operations(3)
+            .faults()
+            .withoutSnapshots()
+            .seed(1);
+
+    assertThatThrownBy(simulation::run)
+        .isInstanceOf(SimulationFailure.class)
+        .hasMessageContaining("replicasAgree")
+        .hasMessageContaining("home/visit 0=note ");
+  }
+}

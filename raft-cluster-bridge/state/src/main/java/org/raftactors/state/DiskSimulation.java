@@ -1,0 +1,41 @@
+package org.raftactors.state;
+
+import org.raftactors.Codecs;
+import org.raftactors.StateMachine;
+import org.raftactors.state.simulation.Inspected;
+import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.testkit.LoadGenerator;
+import org.raftactors.testkit.StateMachineSimulation;
+
+/** Tests a {@link DiskMachine} in a {@link StateMachineSimulation}. */
+public final class DiskSimulation {
+
+  private DiskSimulation() {}
+
+  /**
+   * Makes a simulation of three replicas with all faults. Each simulated node has a state store in
+   * memory, which runs the same code as {@link StateStore} above RocksDB. The store forgets its
+   * newest batches in a crash, and may be full or damaged, or fail single reads and writes.
+   *
+   * <p>The check {@link StateMachineSimulation#replicasAgree()} is on. It compares all rows besides
+   * the answers, and so do the checks that you add. {@link
+   * StateMachineSimulation#splitsAndMerges()} demands that rows and results depend only on the
+   * commands of their own key, so it does not suit a state machine that stores or returns the value
+   * of {@link DiskState#clock}.
+   *
+   * @param codecs of the state machine
+   * @param machine serves all replicas and all seeds
+   * @param load makes what the clients do
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a simulation to be refined and run
+   */
+  public static <C, Q, R> StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> of(
+      Codecs<C, Q, R> codecs, DiskMachine<C, Q, R> machine, LoadGenerator<C, Q> load) {
+    Inspected<C, Q, R> inspected = new Inspected<>(machine);
+    return StateMachineSimulation.withNodeStorage(
+            codecs, seed -> new SimulatedStore<>(inspected, seed), load)
+        .replicasAgree(inspected::rowsOf);
+  }
+}
