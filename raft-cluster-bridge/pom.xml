@@ -22,6 +22,11 @@
       <artifactId>raft-persistence-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-state</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
     </dependency>

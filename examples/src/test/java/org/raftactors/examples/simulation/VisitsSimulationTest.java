@@ -70,7 +70,7 @@ class VisitsSimulationTest {
   // #disk
 
   @Test
-  void rowThatDependsOnAField_isFound_althoughNoAnswerShowsIt() {
+  void nonDeterministicRow_isFound_whenNoAnswerShowsIt() {
     Visits numbering =
         new Visits() {
           private int notes;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.state.OnDisk;
 
 /**
  * Runs real nodes through random schedules. {@code src-docs/simulators.md} describes the simulation
@@ -48,7 +49,7 @@ class NodeSimulationTest {
     List<String> failures = new ArrayList<>();
     Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
     for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
-      Schedule schedule = chosenSteps(Run.draw(seed));
+      Schedule schedule = chosenSteps(OnDisk.addTo(Run.draw(seed)));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
         continue;
@@ -95,7 +96,8 @@ class NodeSimulationTest {
         .formatted(
             (last.violation() == null ? outcome : last).violation().getMessage(),
             writeTrace(shortest, last),
-            "-Dtest=NodeSimulationTest -Dsurefire.failIfNoSpecifiedTests=false",
+            "-Dtest=NodeSimulationTest -Dsurefire.failIfNoSpecifiedTests=false"
+                + OnDisk.option(schedule),
             schedule.seed(),
             steps.isEmpty() ? "none" : steps);
   }

@@ -36,6 +36,7 @@ import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.state.LeftRows;
 
 /** One run of real nodes through a schedule: founding, storms and calms, and a final healing. */
 final class Run {
@@ -139,6 +140,7 @@ final class Run {
     clusters.clients().finish();
     losses.finish();
     readEverything();
+    LeftRows.demandNone(site);
     clusters.checkLinearizability();
     world.runFor(Duration.ZERO);
   }

@@ -11,13 +11,15 @@ import java.nio.file.Path;
 import javax.tools.ToolProvider;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.core.RaftCore;
+import org.raftactors.state.DiskMachine;
 
 /**
  * A deliberate bug in the production code.
  *
  * @param name says what goes wrong
  * @param breaks the promise by which schedules must find it
- * @param file source below the cluster's package, or behind {@link #LIBRARY} one of raft-actors
+ * @param file source below the cluster's package, or a source after {@link #LIBRARY} or {@link
+ *     #STATE}
  * @param original text that stands there exactly once
  * @param replacement text that stands there instead
  */
@@ -27,12 +29,19 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
 
   static final String LIBRARY = "../raft-actors/src/main/java/org/raftactors/";
 
+  static final String STATE = "state/src/main/java/org/raftactors/state/";
+
+  private boolean isInState() {
+    return file.startsWith(STATE);
+  }
+
   private boolean isInLibrary() {
     return file.startsWith(LIBRARY);
   }
 
   String source() throws IOException {
-    String sound = Files.readString(isInLibrary() ? Path.of(file) : SOURCES.resolve(file));
+    String sound =
+        Files.readString(isInLibrary() || isInState() ? Path.of(file) : SOURCES.resolve(file));
     assertThat(sound).as("%s in %s", name, file).containsOnlyOnce(original);
     return sound.replace(original, replacement);
   }
@@ -55,6 +64,13 @@ record ClusterBug(String name, Promise breaks, String file, String original, Str
                 directory.toString(),
                 source.toString());
     assertThat(exitCode).as("%s compiles: %s", name, errors).isZero();
+    if (isInState()) {
+      return new ModuleFirst(
+          "org.raftactors.",
+          directory.toUri().toURL(),
+          home(DiskMachine.class),
+          home(Schedule.class));
+    }
     return new ModuleFirst(
         isInLibrary() ? "org.raftactors." : "org.raftactors.cluster.",
         directory.toUri().toURL(),

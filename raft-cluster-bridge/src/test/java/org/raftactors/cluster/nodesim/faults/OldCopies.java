@@ -98,7 +98,7 @@ public final class OldCopies {
   }
 
   private void copy(Machine machine) {
-    taken.put(machine, new Taken(machine.disk().copy(), progress(machine)));
+    taken.put(machine, new Taken(machine.state().addTo(machine.disk().copy()), progress(machine)));
   }
 
   private void noteIfOutdated(Machine machine, List<Machine> members) {

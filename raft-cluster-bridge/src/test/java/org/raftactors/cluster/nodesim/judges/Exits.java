@@ -90,6 +90,9 @@ public final class Exits {
     }
     site.world().count("crash of a replica");
     List<Throwable> causes = Stream.iterate(cause, Objects::nonNull, Throwable::getCause).toList();
+    if (machine.state().explains(causes)) {
+      return; // state-on-disk.md: a failure of the state store restarts all its replicas.
+    }
     if (causes.stream().anyMatch(each -> each.getClass().getName().contains(".invariant."))
         || !(site.marks(machine).contains(Mark.STALLED) || isForLackOfSpace(machine, causes))) {
       site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);

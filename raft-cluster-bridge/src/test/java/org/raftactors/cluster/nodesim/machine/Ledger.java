@@ -1,9 +1,11 @@
 package org.raftactors.cluster.nodesim.machine;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,6 +18,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.cluster.nodesim.state.DiskLedger;
 
 /**
  * The application of the simulated nodes. The value of a key is the list of the entries that were
@@ -106,7 +109,11 @@ public final class Ledger implements StateMachine<String, String, String> {
 
   /** Returns the value of each key in the state of a snapshot. */
   public static Map<String, String> read(InputStream state) throws IOException {
-    DataInputStream data = new DataInputStream(state);
+    byte[] bytes = state.readAllBytes();
+    if (ByteBuffer.wrap(bytes).getInt() == DiskLedger.SNAPSHOT_BEGINNING) {
+      return DiskLedger.read(new ByteArrayInputStream(bytes));
+    }
+    DataInputStream data = new DataInputStream(new ByteArrayInputStream(bytes));
     Map<String, String> read = new TreeMap<>();
     for (int left = data.readInt(); left > 0; left--) {
       read.put(data.readUTF(), data.readUTF());

@@ -17,6 +17,7 @@ import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.nodesim.store.Batch;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.cluster.nodesim.store.SimulatedStores;
@@ -49,6 +50,7 @@ public final class Machine {
   private final List<Runnable> lossListeners = new ArrayList<>();
   private final Set<PartitionId> discarded = new TreeSet<>();
   private final Room room = new Room(this);
+  private final StateDisk state;
   private String host;
   private @Nullable NodeProcess process;
   private int starts;
@@ -71,6 +73,7 @@ public final class Machine {
     this.clock = new MachineClock(world, random.nextLong(-1L << 50, 1L << 50));
     this.disk = new SimulatedDisk(name, clock::millis);
     this.device = stores.newDevice();
+    this.state = new StateDisk(world, this);
   }
 
   public String name() {
@@ -112,6 +115,10 @@ public final class Machine {
 
   public SimulatedDisk disk() {
     return disk;
+  }
+
+  public StateDisk state() {
+    return state;
   }
 
   public Room room() {
@@ -200,12 +207,14 @@ public final class Machine {
   public void wipe() {
     loseDisk();
     disk.wipe();
+    state.wipe();
   }
 
   /** Kills the process, and replaces the content of the disk by an older copy. */
   public void putBack(SimulatedDisk.Copy copy) {
     loseDisk();
     disk.putBack(copy);
+    state.putBack(copy);
   }
 
   private void loseDisk() {

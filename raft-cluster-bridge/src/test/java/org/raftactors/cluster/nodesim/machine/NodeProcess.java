@@ -31,7 +31,9 @@ import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
+import org.raftactors.cluster.nodesim.state.DiskLedgers;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
+import org.raftactors.state.StateStore;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
 public final class NodeProcess implements Caller {
@@ -82,7 +84,7 @@ public final class NodeProcess implements Caller {
     this.process = new SimulatedProcess(network.world(), name, machine.clock(), files);
     this.stores = machine.device().newProcess(process);
     this.endpoint = network.listen(process, machine.name(), address);
-    this.application = RaftApplication.of(Ledger.CODECS, new Ledgers(false));
+    this.application = RaftApplication.of(Ledger.CODECS, ledgers(false));
     this.second =
         NamedApplication.of(
             SecondLedger.NAME,
@@ -90,7 +92,7 @@ public final class NodeProcess implements Caller {
                 machine
                     .settings()
                     .getOrDefault(SecondLedger.COUNT_SETTING, SecondLedger.PARTITIONS),
-            RaftApplication.of(Ledger.CODECS, new Ledgers(true)));
+            RaftApplication.of(Ledger.CODECS, ledgers(true)));
     this.begunAt = network.world().now();
     Map<String, Object> settings = new HashMap<>(machine.settings());
     settings.put("pekko.remote.artery.canonical.hostname", machine.host());
@@ -98,7 +100,15 @@ public final class NodeProcess implements Caller {
     process.execute(() -> main(NodeConfiguration.with(settings)));
   }
 
+  private StateMachineFactory<String, String, String> ledgers(boolean second) {
+    Ledgers onHeap = new Ledgers(second);
+    return machine.state().isUsed()
+        ? new DiskLedgers(machine, this::system, onHeap.observer)
+        : onHeap;
+  }
+
   private void main(Config config) {
+    machine.state().attach(process);
     SimulatedMembership membership = SimulatedMembership.of(endpoint);
     process.shared(
         NodeEnvironment.class,
@@ -112,6 +122,9 @@ public final class NodeProcess implements Caller {
       membership.follow(config);
     }
     var unusedExit = system.getWhenTerminated().thenRunAsync(this::exit, process);
+    if (machine.state().isUsed()) {
+      var unusedStore = StateStore.get(system);
+    }
     node = RaftNode.get(system);
     var unusedStart =
         node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())

@@ -255,7 +255,10 @@ class DatabasesAgreeTest {
       disk.crash(changesUpTo.getOrDefault(kept, 0));
       databases = new Both<>(disk.open(), rocks);
       List<Integer> uncertain =
-          durableWith.keySet().stream().filter(area -> durableWith.get(area) > kept).toList();
+          durableWith.entrySet().stream()
+              .filter(area -> area.getValue() > kept)
+              .map(Map.Entry::getKey)
+              .toList();
       noteDurable(kept);
       uncertain.forEach(this::clear);
       retired.forEach(this::clear); // The next opening of the real store deletes what is left.

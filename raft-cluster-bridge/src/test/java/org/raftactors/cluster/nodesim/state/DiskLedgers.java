@@ -1,0 +1,176 @@
+package org.raftactors.cluster.nodesim.state;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
+import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.state.StateStore;
+
+/** Makes the state machines of a process with its real {@link StateStore}, and watches them. */
+public record DiskLedgers(
+    Machine machine, Supplier<ActorSystem<?>> system, Ledger.Observer observer)
+    implements StateMachineFactory<String, String, String> {
+
+  private StateMachineFactory<String, String, String> real(PartitionId partition) {
+    return StateStore.get(system.get()).factory(new DiskLedger(partition, observer));
+  }
+
+  @Override
+  public StateMachine<String, String, String> create(PartitionId partition) {
+    return real(partition).create(partition);
+  }
+
+  @Override
+  public StateMachine<String, String, String> create(ReplicaContext replica) {
+    PartitionId partition = replica.spec().partition();
+    machine.discarded().remove(partition);
+    StateMachine<String, String, String> made = real(partition).create(replica);
+    var life = machine.state().crashes().created(replica.spec(), made.durableIndex());
+    return new Watched(this, partition, made, life);
+  }
+
+  @Override
+  public Optional<StateMachine<String, String, String>> createTemporary(
+      ReplicaContext survivor, PartitionId source) {
+    return real(source)
+        .createTemporary(survivor, source)
+        .map(made -> new Watched(this, source, made, new CrashTable.Life()));
+  }
+
+  @Override
+  public void discard(ReplicaContext replica) {
+    real(replica.spec().partition()).discard(replica);
+    machine.discarded().add(replica.spec().partition());
+    machine.state().crashes().discarded(replica.spec());
+  }
+
+  /** Passes every call on, and tells the judges and the faults of it. */
+  private static final class Watched implements StateMachine<String, String, String> {
+    private final StateDisk disk;
+    private final Ledger.Observer observer;
+    private final PartitionId partition;
+    private final StateMachine<String, String, String> real;
+    private final CrashTable.Life life;
+    private boolean splits;
+    private boolean merges;
+    private boolean writes;
+
+    Watched(
+        DiskLedgers factory,
+        PartitionId partition,
+        StateMachine<String, String, String> real,
+        CrashTable.Life life) {
+      this.disk = factory.machine.state();
+      this.observer = factory.observer;
+      this.partition = partition;
+      this.real = real;
+      this.life = life;
+    }
+
+    @Override
+    public String apply(ApplyContext context, String command) {
+      writes = true;
+      return real.apply(context, command);
+    }
+
+    @Override
+    public String query(String query) {
+      return real.query(query);
+    }
+
+    @Override
+    public void endBatch(long index) {
+      endBatch(index, new byte[0]);
+    }
+
+    @Override
+    public void endBatch(long index, byte[] digest) {
+      real.endBatch(index, digest);
+      life.applied = writes ? index : life.applied;
+      life.splitAt = splits ? index : life.splitAt;
+      life.mergedAt = merges ? index : life.mergedAt;
+      if (splits || merges) {
+        disk.reshaped();
+      }
+      splits = false;
+      merges = false;
+      writes = false;
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      return real.snapshot();
+    }
+
+    @Override
+    public void restore(SnapshotReader in) throws IOException {
+      disk.restoring();
+      life.restoring = true;
+      real.restore(in);
+      life.restoring = false;
+      DiskLedger.valuesOf(real).forEach((key, value) -> observer.restored(partition, key, value));
+    }
+
+    @Override
+    public StateMachine<String, String, String> split(KeyRange moving) {
+      splits = true;
+      return real.split(moving);
+    }
+
+    @Override
+    public void merge(StateMachine<String, String, String> other, KeyRange range) {
+      merges = true;
+      real.merge(((Watched) other).real, range);
+    }
+
+    @Override
+    public void onKeyRange(KeyRange range) {
+      real.onKeyRange(range);
+    }
+
+    @Override
+    public long durableIndex() {
+      return real.durableIndex();
+    }
+
+    @Override
+    public byte[] durableDigest() {
+      return real.durableDigest();
+    }
+
+    @Override
+    public long storedBytes() {
+      return real.storedBytes();
+    }
+
+    @Override
+    public boolean isRebuildable() {
+      return real.isRebuildable();
+    }
+
+    @Override
+    public boolean supportsAtomicBatches() {
+      return real.supportsAtomicBatches();
+    }
+
+    @Override
+    public boolean isDivisible() {
+      return real.isDivisible();
+    }
+
+    @Override
+    public void close() throws Exception {
+      real.close();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package org.raftactors.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.raftactors.testkit.Fault.CRASHES;
+import static org.raftactors.testkit.Fault.FAILING_DISKS;
+import static org.raftactors.testkit.Fault.STOPS;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.raftactors.StateMachine;
+import org.raftactors.state.DiskSimulation;
+import org.raftactors.state.simulation.Inspected;
+import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.storage.Fault;
+import org.raftactors.state.storage.MemoryDisk;
+import org.raftactors.testkit.Feature;
+import org.raftactors.testkit.SimulationReport;
+import org.raftactors.testkit.StateMachineSimulation;
+
+/** Runs real replicas with the adapter of a {@code DiskMachine}, and compares them with a model. */
+@Tag("long")
+@ExtendWith(WithoutLog.class)
+class StateOnDiskTest {
+
+  private static final long FIRST_SEED = Long.getLong("state.seed", 1);
+  private static final int SEEDS = Integer.getInteger("state.seeds", 10);
+
+  /** Short runs in which the storage often fails. Each planted bug loads this class anew. */
+  public static final class Search implements Runnable {
+    @Override
+    public void run() {
+      checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(true)))
+          .faults(CRASHES, FAILING_DISKS)
+          .operations(40)
+          .splitsAndMerges()
+          .seeds(1, 30)
+          .run();
+    }
+  }
+
+  @Test
+  void searchForPlantedBugs_findsNothingInTheSoundCode() {
+    assertThatCode(new Search()::run).doesNotThrowAnyException();
+  }
+
+  @Test
+  void rowsOfSingleKeys_surviveFaultsSplitsAndMerges() {
+    SimulationReport report =
+        checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(true)))
+            .using(Feature.values())
+            .splitsAndMerges()
+            .run();
+
+    assertThat(report.committed()).isPositive();
+    assertThat(report.restored()).isPositive();
+  }
+
+  @Test
+  void keysAndClock_surviveEachKindOfFault() {
+    Inspected<String, String, String> shelves = new Inspected<>(new Shelves());
+    List<MemoryDisk> disks = new ArrayList<>();
+
+    checked(
+            StateMachineSimulation.withNodeStorage(
+                Shelves.CODECS,
+                seed -> {
+                  var store = new SimulatedStore<>(shelves, seed);
+                  if (seed != 0) { // The others serve the fresh instances of the checks.
+                    disks.add(store.disk());
+                  }
+                  return store;
+                },
+                Shelves.load(false)))
+        .faults(CRASHES, STOPS, FAILING_DISKS)
+        .replicasAgree(shelves::rowsOf)
+        .run();
+
+    assertThat(disks).anyMatch(disk -> disk.forgottenBatches() > 0);
+    assertThat(Fault.values())
+        .allMatch(fault -> disks.stream().anyMatch(disk -> disk.failures(fault) > 0));
+  }
+
+  @Test
+  void seed_repeatsItsRun() {
+    var simulation = DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(false)).seed(3);
+
+    assertThat(simulation.run().trace()).isNotEmpty().isEqualTo(simulation.run().trace());
+  }
+
+  private static StateMachineSimulation<String, String, String, ?> checked(
+      StateMachineSimulation<String, String, String, StateMachine<String, String, String>> plain) {
+    return plain
+        .deterministicApply()
+        .snapshotRoundTrip()
+        .linearizable(new ShelvesModel())
+        .seeds(FIRST_SEED, SEEDS);
+  }
+}
