@@ -32,7 +32,7 @@ class BalancesTest {
 
   @Test
   void balance_survivesTheLossOfItsLeader() {
-    try (TestCluster cluster = TestCluster.builderPerNode(BalancesTest::application).start()) {
+    try (TestCluster cluster = TestCluster.builderPerSystem(BalancesTest::application).start()) {
       var client = cluster.remote().client(CODECS);
       cluster.await(client.propose(new Deposit("alice", 5))).resultOrThrow();
       cluster.await(client.propose(new Deposit("alice", 7))).resultOrThrow();
