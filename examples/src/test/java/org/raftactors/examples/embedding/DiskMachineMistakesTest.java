@@ -65,7 +65,10 @@ class DiskMachineMistakesTest {
     public String apply(ApplyContext context, String keys, DiskState state) {
       for (String key : keys.split(" ", -1)) {
         Rows rows = state.of(key);
-        rows.put("marks", PlainCodecs.TEXT, query(key, state) + (system == oddSystem && key.equals(ODD) ? "?" : "x"));
+        rows.put(
+            "marks",
+            PlainCodecs.TEXT,
+            query(key, state) + (system == oddSystem && key.equals(ODD) ? "?" : "x"));
       }
       return "done";
     }
@@ -191,8 +194,12 @@ class DiskMachineMistakesTest {
         .untilAsserted(
             () ->
                 assertThat(findings())
-                    .anyMatch(each -> each.code().equals("states-differ") && each.text().contains(named))
-                    .anyMatch(each -> each.code().equals("replica-failed") && each.text().contains(odd.value())));
+                    .anyMatch(
+                        each -> each.code().equals("states-differ") && each.text().contains(named))
+                    .anyMatch(
+                        each ->
+                            each.code().equals("replica-failed")
+                                && each.text().contains(odd.value())));
     assertThat(marksOf(ODD)).isEqualTo("x");
   }
 }

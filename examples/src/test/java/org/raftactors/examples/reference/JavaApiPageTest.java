@@ -57,8 +57,7 @@ class JavaApiPageTest {
               StateMachine StateMachineFactory ApplyContext SnapshotView SnapshotReader PartitionId
               KeySpace KeyRange FrozenMap ReplicaContext StorageFailure KeyNotOwnedException
               """),
-          new Task(
-              "Keep a state on disk", "See [state on disk](state-on-disk.md).", "state.*"),
+          new Task("Keep a state on disk", "See [state on disk](state-on-disk.md).", "state.*"),
           new Task(
               "Encode commands and results",
               "A codec turns commands, queries and results into bytes and back.",
