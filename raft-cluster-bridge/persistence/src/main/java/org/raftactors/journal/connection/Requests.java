@@ -3,6 +3,7 @@ package org.raftactors.journal.connection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ProposalResult;
@@ -10,6 +11,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
+import org.raftactors.Token;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
@@ -29,6 +31,7 @@ public final class Requests {
   private final ActorSystem<?> system;
   private final JournalSetup setup;
   private final Duration deadline;
+  private volatile Consumer<Token> afterChanges = token -> {};
 
   /** Takes the cluster, and the actor system whose scheduler times the retries. */
   public Requests(JournalCluster cluster, ActorSystem<?> system, Duration deadline) {
@@ -38,9 +41,27 @@ public final class Requests {
     this.deadline = deadline;
   }
 
+  /** Sets the one listener that gets the token of each write of events or of a durable state. */
+  public void afterChanges(Consumer<Token> listener) {
+    afterChanges = listener;
+  }
+
   /** Gives the answer to a command, or fails with a {@link JournalException}. */
   public CompletionStage<Answer> write(Command.OfEntity command) {
-    return new Call("write", command.id(), within -> cluster.propose(command, within)).begin();
+    return new Call("write", command.id(), within -> propose(command, within)).begin();
+  }
+
+  private CompletionStage<?> propose(Command command, Duration within) {
+    boolean isChange = command instanceof Command.Append || command instanceof Command.PutState;
+    return cluster
+        .propose(command, within)
+        .thenApply(
+            result -> {
+              if (isChange && result instanceof ProposalResult.Committed<Answer> committed) {
+                afterChanges.accept(committed.token());
+              }
+              return result;
+            });
   }
 
   /** Gives the answer of a linearizable read, or fails with a {@link JournalException}. */

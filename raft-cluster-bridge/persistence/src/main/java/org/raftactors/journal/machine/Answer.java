@@ -24,6 +24,7 @@ public sealed interface Answer {
       case 6 -> new State(Stored.read(in));
       case 7 -> new Clock(in.number(), in.slices());
       case 8 -> new Page(in.list(Stored::read), in.number(), in.flag());
+      case 9 -> new Advanced(in.number());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -106,12 +107,21 @@ public sealed interface Answer {
     }
   }
 
+  /** The clock has been raised. No earlier change has a stamp above {@code clockBefore}. */
+  record Advanced(long clockBefore) implements Answer {
+    @Override
+    public void writeTo(Out out) {
+      out.number(9).number(clockBefore);
+    }
+  }
+
   /**
    * Changes in the order of their offsets.
    *
    * @param changes all that the slices have, or will ever have, up to {@code completeTo}
    * @param completeTo an offset, which a lagging replica may give below the offset of the query
-   * @param full true if the page ends before the partition's clock
+   * @param full true if a limit has ended the page. If it is also empty, a change that is too large
+   *     for it has the next offset
    */
   record Page(List<Stored> changes, long completeTo, boolean full) implements Answer {
     @Override

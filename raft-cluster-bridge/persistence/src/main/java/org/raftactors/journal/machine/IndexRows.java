@@ -1,5 +1,6 @@
 package org.raftactors.journal.machine;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -63,36 +64,48 @@ final class IndexRows {
 
   static Answer page(Query.ReadPage query, DiskState state) {
     int limit = Math.min(query.limit(), MOST_IN_A_PAGE);
+    long maxBytes = Math.min(query.maxBytes(), JournalMachine.PAGE_BYTES);
     NavigableMap<Long, Pointer> lowest = new TreeMap<>();
     query.slices().stream().forEach(slice -> keepLowest(query, state, slice, limit, lowest));
-    Portion page = new Portion(limit);
+    List<Stored> changes = new ArrayList<>();
+    long bytes = 0;
     for (var entry : lowest.entrySet()) {
-      Rows rows = rows(state, Stamps.sliceOf(entry.getKey()));
-      if (!page.add(follow(query.index(), entry.getValue(), rows))) {
-        return new Answer.Page(page.changes(), entry.getKey(), true);
+      long offset = entry.getKey();
+      Stored change = follow(query.index(), entry.getValue(), rows(state, Stamps.sliceOf(offset)));
+      bytes += change.size();
+      if (bytes > maxBytes && !(changes.isEmpty() && query.atLeastOne())) {
+        return new Answer.Page(changes, offset - 1, true);
+      }
+      changes.add(change);
+      if (changes.size() == limit) {
+        return new Answer.Page(changes, offset, true);
       }
     }
-    return new Answer.Page(page.changes(), Stamps.lastOffset(Stamps.clock(state)), false);
+    long completeTo = Math.min(query.toOffset(), Stamps.lastOffset(Stamps.clock(state)));
+    return new Answer.Page(changes, completeTo, false);
   }
 
-  // Once the page has enough candidates, a slice is read only as far as it can displace any of
-  // them.
+  // Once the page has enough candidates, a slice is read only while it displaces any of them.
   private static void keepLowest(
       Query.ReadPage query,
       DiskState state,
       int slice,
       int limit,
       NavigableMap<Long, Pointer> lowest) {
-    long after = query.afterOffset();
-    long from = Stamps.stampOf(after) + (slice > Stamps.sliceOf(after) ? 0 : 1);
+    long from = lastStampUpTo(query.afterOffset(), slice) + 1;
+    long to = lastStampUpTo(query.toOffset(), slice);
     rows(state, slice)
         .scan(
-            Names.indexed(query.index(), query.name(), from, Long.MAX_VALUE),
+            Names.indexed(query.index(), query.name(), from, to),
             row -> {
               Pointer pointer = row.value(Pointer.CODEC);
               lowest.put(Stamps.offset(pointer.stamp, slice), pointer);
               return lowest.size() <= limit || !lowest.pollLastEntry().getValue().equals(pointer);
             });
+  }
+
+  private static long lastStampUpTo(long offset, int slice) {
+    return Stamps.stampOf(offset) - (slice > Stamps.sliceOf(offset) ? 1 : 0);
   }
 
   private static Stored follow(Index index, Pointer pointer, Rows rows) {

@@ -33,8 +33,7 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
     } else if (command instanceof Command.PutState put) {
       return StateRows.put(put, rows, new Stamper(context, state, rows));
     }
-    state.raiseClock(((Command.Advance) command).stamp());
-    return Answer.Plain.DONE;
+    return Stamps.advance(state, ((Command.Advance) command).stamp());
   }
 
   @Override

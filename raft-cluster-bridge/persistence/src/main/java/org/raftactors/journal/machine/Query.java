@@ -25,7 +25,7 @@ public sealed interface Query {
       case 3 -> new LoadPart(in.text(), in.id(), in.count());
       case 4 -> new GetState(in.text());
       case 5 -> new Poll(in.slices(), in.number());
-      case 6 -> new ReadPage(Index.read(in), in.text(), in.slices(), in.number(), in.count());
+      case 6 -> new ReadPage(Index.read(in), in.text(), in.slices(), in.number(), in.number(), in.count(), in.count(), in.flag());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -103,18 +103,30 @@ public sealed interface Query {
     }
   }
 
-  /** Asks for a {@code Page} of the changes that an index has under a name, after an offset. */
-  record ReadPage(Index index, String name, BitSet slices, long afterOffset, int limit)
+  /**
+   * Asks for a {@code Page} of the changes that an index has under a name.
+   *
+   * @param index the index
+   * @param name a tag, an entity type, or an empty text for an index of ids
+   * @param slices the slices whose changes are merged
+   * @param afterOffset the exclusive lower bound
+   * @param toOffset the inclusive upper bound
+   * @param limit the greatest number of changes
+   * @param maxBytes the greatest size of the changes together
+   * @param atLeastOne true if the first change is wanted whatever its size is
+   */
+  record ReadPage(Index index, String name, BitSet slices, long afterOffset, long toOffset, int limit, int maxBytes, boolean atLeastOne)
       implements OfSlices {
 
     /** Refuses a page that could never make progress. */
     public ReadPage {
-      In.check(afterOffset >= 0 && limit >= 1, "a page needs an offset and a limit");
+      In.check(afterOffset >= 0 && toOffset > afterOffset && limit >= 1, "a page needs a range of offsets and a limit");
     }
 
     @Override
     public void writeTo(Out out) {
-      out.number(6).number(index.code).text(name).slices(slices).number(afterOffset).number(limit);
+      out.number(6).number(index.code).text(name).slices(slices);
+      out.number(afterOffset).number(toOffset).number(limit).number(maxBytes).flag(atLeastOne);
     }
   }
 }

@@ -49,6 +49,12 @@ public final class Stamps {
     return stamp;
   }
 
+  static Answer advance(DiskState state, long stamp) {
+    long before = clock(state);
+    state.raiseClock(stamp);
+    return new Answer.Advanced(before);
+  }
+
   private static long micros(Instant time) {
     return time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000;
   }

@@ -25,7 +25,7 @@ public record Stored(
   }
 
   /** Estimates its bytes in an answer. */
-  int size() {
+  public int size() {
     return 48 + 3 * id.length() + change.size();
   }
 

@@ -8,14 +8,14 @@ import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
 /** Hands the outcome of a call to Pekko. */
-final class Outcomes {
+public final class Outcomes {
 
   private Outcomes() {}
 
   /**
    * Converts the call's result. A failure arrives without the JDK's wrapper, as users expect it.
    */
-  static <T, U> Future<U> of(Supplier<CompletionStage<T>> call, Function<T, U> convert) {
+  public static <T, U> Future<U> of(Supplier<CompletionStage<T>> call, Function<T, U> convert) {
     Promise<U> promise = Promise.apply();
     try {
       var unused =

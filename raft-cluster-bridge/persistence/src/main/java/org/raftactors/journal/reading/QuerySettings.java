@@ -1,0 +1,41 @@
+package org.raftactors.journal.reading;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.time.Duration;
+import org.raftactors.journal.connection.JournalSettings;
+
+/**
+ * The settings that all queries of a process share.
+ *
+ * @param pollInterval the time between two rounds of the poll
+ * @param idlePollInterval that time after a long time without writes
+ * @param bufferBytes the size of all changes that have been read and not emitted
+ */
+public record QuerySettings(Duration pollInterval, Duration idlePollInterval, long bufferBytes) {
+
+  private static final String PATH = JournalSettings.PATH + ".query.";
+
+  /** Reads the settings, and throws a {@code ConfigException} for a wrong value. */
+  public static QuerySettings read(Config config) {
+    Duration poll = config.getDuration(PATH + "poll-interval");
+    require(isWithin(poll, Duration.ofMillis(5)), config, "poll-interval", "from 5ms to 1m");
+    Duration idle = config.getDuration(PATH + "idle-poll-interval");
+    require(isWithin(idle, poll), config, "idle-poll-interval", "from poll-interval to 1m");
+    long bytes = config.getBytes(PATH + "buffer-size");
+    require(bytes >= 1 << 20, config, "buffer-size", "at least 1 MiB");
+    return new QuerySettings(poll, idle, bytes);
+  }
+
+  private static boolean isWithin(Duration value, Duration least) {
+    return value.compareTo(least) >= 0 && value.compareTo(Duration.ofMinutes(1)) <= 0;
+  }
+
+  private static void require(boolean holds, Config config, String name, String rule) {
+    if (!holds) {
+      var value = config.getValue(PATH + name);
+      throw new ConfigException.BadValue(
+          value.origin(), PATH + name, "is " + value.unwrapped() + ", but must be " + rule);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package org.raftactors.journal.reading;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.raftactors.Token;
+import org.raftactors.journal.connection.JournalCluster.Owner;
+import org.raftactors.journal.machine.Slices;
+
+/**
+ * The one poll of a process, and the queries that it serves. In each round it asks each partition
+ * that a query reads for its clock and its changed slices. It also divides the buffer among the
+ * queries. Only one thread at a time may call this object and its cursors.
+ */
+public final class SharedPoll {
+
+  private static final int LARGEST_SHARE = 1 << 20;
+
+  private final Port port;
+  private final long bufferBytes;
+  private final Rounds rounds;
+  private final Set<Cursor> cursors = new LinkedHashSet<>();
+  private List<Owner> owners = List.of();
+  private List<Watch> watches = List.of();
+  private int buffers;
+  private long moment;
+
+  /** Makes a poll, which sends nothing while no cursor is open. */
+  public SharedPoll(Port port, QuerySettings settings) {
+    this.port = port;
+    this.bufferBytes = settings.bufferBytes();
+    this.rounds = new Rounds(port, settings, this::round);
+  }
+
+  /** Tells the poll of a write that this process has made, so that queries see it at once. */
+  public void wrote(Token token) {
+    for (Watch watch : watches) {
+      watch.wrote(token);
+    }
+  }
+
+  /** Fails all open queries. */
+  public void failAll(RuntimeException failure) {
+    List.copyOf(cursors).forEach(cursor -> cursor.fail(failure));
+  }
+
+  /** Gives the size of the changes that the queries have read and not emitted. */
+  public long bufferedBytes() {
+    return cursors.stream().mapToLong(Cursor::bufferedBytes).sum();
+  }
+
+  Port port() {
+    return port;
+  }
+
+  Rounds rounds() {
+    return rounds;
+  }
+
+  /** Gives a number above all earlier ones, which tells what has happened first. */
+  long nextMoment() {
+    return ++moment;
+  }
+
+  void add(Cursor cursor) {
+    followOwners();
+    cursors.add(cursor);
+    rounds.start();
+    cursor.regroup(watches);
+  }
+
+  void remove(Cursor cursor) {
+    cursors.remove(cursor);
+    if (cursors.isEmpty()) {
+      rounds.stop();
+    }
+  }
+
+  /** Gives the bytes that one query may hold of one partition. They change in powers of two. */
+  int share() {
+    long parts = Long.highestOneBit(2L * Math.max(1, buffers) - 1);
+    return (int) Math.min(LARGEST_SHARE, bufferBytes / parts);
+  }
+
+  void addBuffers(int count) {
+    int before = share();
+    buffers += count;
+    if (share() < before) {
+      cursors.forEach(Cursor::trim);
+    }
+  }
+
+  private void round() {
+    followOwners();
+    if (watches.isEmpty()) {
+      port.waiting("this process does not know the journal's partitions yet");
+    }
+    watches.forEach(Watch::round);
+  }
+
+  private void followOwners() {
+    List<Owner> listed = port.owners();
+    if (listed.equals(owners) || !coversEachSliceOnce(listed)) {
+      return;
+    }
+    List<Watch> fresh = new ArrayList<>();
+    for (Owner owner : listed) {
+      int known = owners.indexOf(owner);
+      fresh.add(known >= 0 ? watches.get(known) : new Watch(this, owner));
+    }
+    owners = listed;
+    watches = fresh;
+    List.copyOf(cursors).forEach(cursor -> cursor.regroup(fresh));
+  }
+
+  private static boolean coversEachSliceOnce(List<Owner> listed) {
+    BitSet all = new BitSet();
+    listed.forEach(owner -> all.or(owner.slices()));
+    int count = listed.stream().mapToInt(owner -> owner.slices().cardinality()).sum();
+    return count == Slices.COUNT && all.cardinality() == Slices.COUNT;
+  }
+}

@@ -1,0 +1,159 @@
+package org.raftactors.journal.reading;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.journal.machine.Stamps;
+import org.raftactors.journal.machine.Stored;
+
+/**
+ * Merges the changes of several partitions in the order of their offsets. It emits a change only
+ * when every partition is complete up to that offset, so no change can appear later before it.
+ */
+public final class SlicesCursor extends Cursor {
+
+  /** Where a query ends. */
+  public enum Extent {
+    /** It never ends. */
+    LIVE,
+    /** It ends at the highest clock that its partitions have at its beginning. */
+    CURRENT,
+    /** It emits nothing, and ends at the same offset once all its partitions have reached it. */
+    END_ONLY
+  }
+
+  private final Selection selection;
+  private final Extent extent;
+  private final long openedAt;
+  private List<Group> groups = List.of();
+  private long position;
+  private long end = Long.MAX_VALUE;
+  private boolean hasBegun;
+
+  /** Takes the offset after which the query begins; zero is the beginning of the journal. */
+  public SlicesCursor(
+      SharedPoll poll, Selection selection, long offset, Extent extent, Receiver receiver) {
+    super(poll, selection.slices(), receiver);
+    this.selection = selection;
+    this.extent = extent;
+    this.position = offset;
+    this.openedAt = poll.nextMoment();
+  }
+
+  // The changes that have not been emitted are dropped, since their slices may have moved.
+  @Override
+  void grouped(List<Watch> owners) {
+    int before = groups.size();
+    groups = owners.stream().map(watch -> new Group(this, watch, selection, position)).toList();
+    owners.forEach(watch -> watch.listen(this));
+    poll.addBuffers(groups.size() - before);
+  }
+
+  @Override
+  void proceed() {
+    if (!hasBegun && !begin()) {
+      return;
+    }
+    if (extent == Extent.END_ONLY) {
+      advance(end);
+      if (groups.stream().allMatch(group -> group.watch.clock() >= Stamps.stampOf(end))) {
+        end(end);
+      }
+      return;
+    }
+    groups.forEach(group -> group.fill(end));
+    if (isRequested()) {
+      emit(takeBatch());
+      groups.forEach(group -> group.fill(end));
+    }
+    long covered = covered();
+    if (first().firstOffset() > covered) {
+      if (covered >= end) {
+        end(end);
+        return;
+      }
+      groups.stream().filter(group -> group.complete() == covered).forEach(Group::fillWithLarge);
+    }
+    long heldBack = groups.stream().mapToLong(Group::lastOffset).max().orElseThrow();
+    advance(extent == Extent.LIVE ? heldBack : end);
+  }
+
+  private boolean begin() {
+    long stamp = Stamps.stampOf(position);
+    boolean isKnown = true;
+    for (Group group : groups) {
+      Watch watch = group.watch;
+      if (extent == Extent.LIVE && watch.clock() >= stamp) {
+        continue;
+      }
+      if (!watch.confirm(openedAt)) {
+        isKnown = false;
+      } else if (watch.clock() < stamp) {
+        fail(aboveClock(watch));
+        return false;
+      }
+    }
+    if (isKnown && extent != Extent.LIVE) {
+      end = Stamps.lastOffset(highestClock());
+    }
+    hasBegun = isKnown;
+    return hasBegun;
+  }
+
+  private IllegalArgumentException aboveClock(Watch watch) {
+    return new IllegalArgumentException(
+        ("the offset %d is above %d, which is the highest offset of slice %d so far, so later"
+                + " events could be skipped. The offset comes from another journal, from a query"
+                + " over other slices, or from before a restore or recovery. Rebuild the projection"
+                + " from NoOffset, or begin at RaftReadJournal.currentOffset()")
+            .formatted(
+                position,
+                Stamps.lastOffset(watch.clock()),
+                watch.slices().nextSetBit(selection.minSlice())));
+  }
+
+  private List<Stored> takeBatch() {
+    List<Stored> batch = new ArrayList<>();
+    long covered = covered();
+    long bytes = 0;
+    for (Group next = first(); next.firstOffset() <= covered && bytes < BATCH_BYTES; next = first()) {
+      Stored change = next.take();
+      position = change.offset();
+      bytes += change.size();
+      batch.add(change);
+    }
+    return batch;
+  }
+
+  private long covered() {
+    return groups.stream().mapToLong(Group::complete).min().orElseThrow();
+  }
+
+  private Group first() {
+    Group first = groups.get(0);
+    for (Group group : groups) {
+      if (group.firstOffset() < first.firstOffset()) {
+        first = group;
+      }
+    }
+    return first;
+  }
+
+  private void advance(long offset) {
+    long target = highestClock();
+    groups.forEach(group -> group.watch.advance(Stamps.stampOf(offset), target));
+  }
+
+  private long highestClock() {
+    return groups.stream().mapToLong(group -> group.watch.clock()).max().orElseThrow();
+  }
+
+  @Override
+  void trim() {
+    groups.forEach(Group::trim);
+  }
+
+  @Override
+  long bufferedBytes() {
+    return groups.stream().mapToLong(Group::bytes).sum();
+  }
+}
