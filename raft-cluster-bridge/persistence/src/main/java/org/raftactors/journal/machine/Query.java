@@ -25,7 +25,16 @@ public sealed interface Query {
       case 3 -> new LoadPart(in.text(), in.id(), in.count());
       case 4 -> new GetState(in.text());
       case 5 -> new Poll(in.slices(), in.number());
-      case 6 -> new ReadPage(Index.read(in), in.text(), in.slices(), in.number(), in.number(), in.count(), in.count(), in.flag());
+      case 6 ->
+          new ReadPage(
+              Index.read(in),
+              in.text(),
+              in.slices(),
+              in.number(),
+              in.number(),
+              in.count(),
+              in.count(),
+              in.flag());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -115,12 +124,22 @@ public sealed interface Query {
    * @param maxBytes the greatest size of the changes together
    * @param atLeastOne true if the first change is wanted whatever its size is
    */
-  record ReadPage(Index index, String name, BitSet slices, long afterOffset, long toOffset, int limit, int maxBytes, boolean atLeastOne)
+  record ReadPage(
+      Index index,
+      String name,
+      BitSet slices,
+      long afterOffset,
+      long toOffset,
+      int limit,
+      int maxBytes,
+      boolean atLeastOne)
       implements OfSlices {
 
     /** Refuses a page that could never make progress. */
     public ReadPage {
-      In.check(afterOffset >= 0 && toOffset > afterOffset && limit >= 1, "a page needs a range of offsets and a limit");
+      In.check(
+          afterOffset >= 0 && toOffset > afterOffset && limit >= 1,
+          "a page needs a range of offsets and a limit");
     }
 
     @Override

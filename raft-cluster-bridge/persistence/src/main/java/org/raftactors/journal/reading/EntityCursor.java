@@ -11,8 +11,8 @@ import org.raftactors.journal.machine.Stored;
 
 /**
  * Reads the events of one entity by their numbers. A live query reads again whenever the poll finds
- * a change in the entity's slice. It reads only on request, so it buffers nothing, and it depends on
- * no other partition.
+ * a change in the entity's slice. It reads only on request, so it buffers nothing, and it depends
+ * on no other partition.
  */
 public final class EntityCursor extends Cursor {
 

@@ -35,7 +35,7 @@ final class Group {
     this.selection = selection;
     this.slices = selection.slices();
     this.slices.and(watch.slices());
-    this.complete = complete;
+    this.complete = Math.max(complete, Stamps.lastOffset(0)); // No change has the stamp zero.
   }
 
   long complete() {
@@ -76,7 +76,7 @@ final class Group {
   /** Follows the partition's clock up to the end, and reads a page if the slices have changed. */
   void fill(long end) {
     long to = Math.min(end, Stamps.lastOffset(watch.clock()));
-    if (watch.clock() == 0 || isReading || nextIsLarge || !waiting.isEmpty() || complete >= to) {
+    if (isReading || nextIsLarge || !waiting.isEmpty() || complete >= to) {
       return;
     }
     BitSet changed = new BitSet();

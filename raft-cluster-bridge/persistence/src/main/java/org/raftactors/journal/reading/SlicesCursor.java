@@ -115,7 +115,9 @@ public final class SlicesCursor extends Cursor {
     List<Stored> batch = new ArrayList<>();
     long covered = covered();
     long bytes = 0;
-    for (Group next = first(); next.firstOffset() <= covered && bytes < BATCH_BYTES; next = first()) {
+    for (Group next = first();
+        next.firstOffset() <= covered && bytes < BATCH_BYTES;
+        next = first()) {
       Stored change = next.take();
       position = change.offset();
       bytes += change.size();

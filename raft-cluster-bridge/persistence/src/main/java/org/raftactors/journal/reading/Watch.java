@@ -1,10 +1,10 @@
 package org.raftactors.journal.reading;
 
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
@@ -212,7 +212,9 @@ final class Watch {
     return false;
   }
 
-  /** Reads in the cursor's turn. The cursor gets null if it must ask again, and then takes a step. */
+  /**
+   * Reads in the cursor's turn. The cursor gets null if it must ask again, and then takes a step.
+   */
   void read(Cursor cursor, Query query, ReadLevel level, Consumer<@Nullable Answer> then) {
     reads++;
     poll.port()

@@ -1,4 +1,7 @@
-/** Decides what the queries of a process read and emit. This code has no threads, clocks or streams of its own, so tests can run it in any order of events. */
+/**
+ * Decides what the queries of a process read and emit. This code has no threads, clocks or streams
+ * of its own, so tests can run it in any order of events.
+ */
 @InternalApi
 @NullMarked
 package org.raftactors.journal.reading;

@@ -23,7 +23,9 @@ import org.raftactors.journal.reading.Selection;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The queries of events. They deserialize events and apply event adapters in the caller's stream. */
+/**
+ * The queries of events. They deserialize events and apply event adapters in the caller's stream.
+ */
 public final class EventQueries {
 
   private final Queries queries;
@@ -52,7 +54,10 @@ public final class EventQueries {
   public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> bySlices(
       String entityType, int minSlice, int maxSlice, Offset offset, boolean isLive) {
     var selection = new Selection(Index.EVENTS_BY_TYPE, entityType, minSlice, maxSlice);
-    return queries.ofSlices(selection, offset, isLive).mapConcat(this::envelopes).map(EventQueries::typed);
+    return queries
+        .ofSlices(selection, offset, isLive)
+        .mapConcat(this::envelopes)
+        .map(EventQueries::typed);
   }
 
   /** Emits each id that has ever had an event, once. */
@@ -75,14 +80,18 @@ public final class EventQueries {
   public CompletionStage<Optional<Instant>> timestampOf(String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
         .thenApply(
-            page -> page.events().stream().findFirst().map(event -> Instant.ofEpochMilli(event.change().millis())));
+            page ->
+                page.events().stream()
+                    .findFirst()
+                    .map(event -> Instant.ofEpochMilli(event.change().millis())));
   }
 
   /** Gives an event, or fails if it is not stored or its adapter does not make it one event. */
   public <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> load(
       String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
-        .thenApplyAsync(page -> typed(only(page, id, sequenceNr)), connection.system().executionContext());
+        .thenApplyAsync(
+            page -> typed(only(page, id, sequenceNr)), connection.system().executionContext());
   }
 
   private EventEnvelope only(Answer.Events page, String id, long sequenceNr) {
@@ -128,13 +137,15 @@ public final class EventQueries {
     for (Object each : adapted) {
       Offset offset = Offset.sequence(--left == 0 ? stored.offset() : stored.offset() - 1);
       envelopes.add(
-          new EventEnvelope(offset, stored.id(), stored.number(), each, event.timestamp(), event.metadata()));
+          new EventEnvelope(
+              offset, stored.id(), stored.number(), each, event.timestamp(), event.metadata()));
     }
     return envelopes;
   }
 
   @SuppressWarnings("unchecked") // the caller names the type of its events, as Pekko's API has it
-  private static <E> org.apache.pekko.persistence.query.typed.EventEnvelope<E> typed(EventEnvelope envelope) {
+  private static <E> org.apache.pekko.persistence.query.typed.EventEnvelope<E> typed(
+      EventEnvelope envelope) {
     String id = envelope.persistenceId();
     return new org.apache.pekko.persistence.query.typed.EventEnvelope<>(
         envelope.offset(),

@@ -97,14 +97,18 @@ public final class Queries implements Extension {
     return source(receiver -> new SlicesCursor(poll, selection, position, extent, receiver));
   }
 
-  /** Gives an offset at or after all stored changes and before all later ones, within the deadline. */
+  /**
+   * Gives an offset at or after all stored changes and before all later ones, within the deadline.
+   */
   public CompletionStage<Offset> currentOffset() {
     var offset = new CompletableFuture<Offset>();
     Selection all = new Selection(Index.EVENT_IDS, "");
     Duration deadline = connection.settings().deadline();
     ActorSystem<?> system = connection.system();
     var timer =
-        system.scheduler().scheduleOnce(deadline, () -> giveUp(offset, deadline), system.executionContext());
+        system
+            .scheduler()
+            .scheduleOnce(deadline, () -> giveUp(offset, deadline), system.executionContext());
     port.execute(
         () -> {
           Cursor cursor = new SlicesCursor(poll, all, 0, Extent.END_ONLY, new End(offset, system));
@@ -151,7 +155,8 @@ public final class Queries implements Extension {
 
   // Writes that arrive together wake the poll once.
   private void wrote(Token token) {
-    writes.merge(token.partition(), token, (one, other) -> one.index() > other.index() ? one : other);
+    writes.merge(
+        token.partition(), token, (one, other) -> one.index() > other.index() ? one : other);
     if (isWaking.compareAndSet(false, true)) {
       port.execute(this::wake);
     }

@@ -102,17 +102,25 @@ final class SystemPort implements Port {
 
   @Override
   public void read(Query query, ReadLevel level, Consumer<ReadResult<Answer>> then) {
-    send(() -> connection.cluster().read(query, level, READ_WITHIN), ReadResult.Rejected::asReadResult, then);
+    send(
+        () -> connection.cluster().read(query, level, READ_WITHIN),
+        ReadResult.Rejected::asReadResult,
+        then);
   }
 
   @Override
   public void propose(Command command, Consumer<ProposalResult<Answer>> then) {
-    send(() -> connection.cluster().propose(command, WRITE_WITHIN), ReadResult.Rejected::asProposalResult, then);
+    send(
+        () -> connection.cluster().propose(command, WRITE_WITHIN),
+        ReadResult.Rejected::asProposalResult,
+        then);
   }
 
   // The client fails a stage only if it cannot decode the answer, which a retry would not change.
   private <T> void send(
-      Supplier<CompletionStage<T>> request, Function<ReadResult.Rejected<Answer>, T> rejection, Consumer<T> then) {
+      Supplier<CompletionStage<T>> request,
+      Function<ReadResult.Rejected<Answer>, T> rejection,
+      Consumer<T> then) {
     var unused =
         CompletableFuture.completedStage(request)
             .thenCompose(Supplier::get)
@@ -122,7 +130,8 @@ final class SystemPort implements Port {
 
   private static ReadResult.Rejected<Answer> unreadable(Throwable failure) {
     LOG.warn("A request of a journal query has failed", failure);
-    return ReadResult.Rejected.of(RejectCause.ANSWER_UNREADABLE, failure.toString(), Optional.empty(), Duration.ZERO);
+    return ReadResult.Rejected.of(
+        RejectCause.ANSWER_UNREADABLE, failure.toString(), Optional.empty(), Duration.ZERO);
   }
 
   @Override

@@ -26,13 +26,29 @@ import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.streams.EventQueries;
 
 /**
- * The read journal of the replicated journal, for Java. Get it from {@code PersistenceQuery} with {@link #IDENTIFIER}.
+ * The read journal of the replicated journal, for Java. Get it from {@code PersistenceQuery} with
+ * {@link #IDENTIFIER}.
  *
- * <p>No query skips or repeats a stored event. The events of an entity come in the order of their numbers, but those of different entities are not in causal order. Every offset is a {@code Sequence}. Streams wait while a partition has no leader or no majority, and then go on.
+ * <p>No query skips or repeats a stored event. The events of an entity come in the order of their
+ * numbers, but those of different entities are not in causal order. Every offset is a {@code
+ * Sequence}. Streams wait while a partition has no leader or no majority, and then go on.
  *
- * <p>If an event adapter makes several events of a stored event, only the last of them has the stored event's offset. A query that resumes from the offset of another of them emits all of them again.
+ * <p>If an event adapter makes several events of a stored event, only the last of them has the
+ * stored event's offset. A query that resumes from the offset of another of them emits all of them
+ * again.
  */
-public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery, CurrentEventsByTagQuery, CurrentLastSequenceNumberByPersistenceIdQuery, CurrentPersistenceIdsQuery, EventsByPersistenceIdQuery, EventsByTagQuery, PersistenceIdsQuery, CurrentEventsBySliceQuery, EventTimestampQuery, EventsBySliceQuery, LoadEventQuery {
+public final class RaftReadJournal
+    implements CurrentEventsByPersistenceIdQuery,
+        CurrentEventsByTagQuery,
+        CurrentLastSequenceNumberByPersistenceIdQuery,
+        CurrentPersistenceIdsQuery,
+        EventsByPersistenceIdQuery,
+        EventsByTagQuery,
+        PersistenceIdsQuery,
+        CurrentEventsBySliceQuery,
+        EventTimestampQuery,
+        EventsBySliceQuery,
+        LoadEventQuery {
 
   /** The plugin id. */
   public static final String IDENTIFIER = RaftPersistence.READ_JOURNAL;
@@ -61,7 +77,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @return a stream that completes only after the last number
    */
   @Override
-  public Source<EventEnvelope, NotUsed> eventsByPersistenceId(String persistenceId, long fromSequenceNr, long toSequenceNr) {
+  public Source<EventEnvelope, NotUsed> eventsByPersistenceId(
+      String persistenceId, long fromSequenceNr, long toSequenceNr) {
     return events.byId(persistenceId, fromSequenceNr, toSequenceNr, true);
   }
 
@@ -74,7 +91,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @return a stream that completes after those events
    */
   @Override
-  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(String persistenceId, long fromSequenceNr, long toSequenceNr) {
+  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
+      String persistenceId, long fromSequenceNr, long toSequenceNr) {
     return events.byId(persistenceId, fromSequenceNr, toSequenceNr, false);
   }
 
@@ -83,7 +101,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    *
    * @param tag the tag
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
-   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the
+   *     offset is not of this journal.
    */
   @Override
   public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
@@ -91,11 +110,13 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
   }
 
   /**
-   * Emits the events with a tag that are stored when the stream starts. A few later events may follow them.
+   * Emits the events with a tag that are stored when the stream starts. A few later events may
+   * follow them.
    *
    * @param tag the tag
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
-   * @return a stream that completes after those events. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that completes after those events. It fails with an {@link
+   *     IllegalArgumentException} if the offset is not of this journal.
    */
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
@@ -103,39 +124,48 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
   }
 
   /**
-   * Emits the stored and the future events of an entity type in a range of slices, in the order of their offsets.
+   * Emits the stored and the future events of an entity type in a range of slices, in the order of
+   * their offsets.
    *
    * @param entityType the part of the persistence ids before {@code |}
    * @param minSlice the first slice, from 0
    * @param maxSlice the last slice, up to 1023
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
    * @param <E> the type of the events
-   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the
+   *     offset is not of this journal.
    * @throws IllegalArgumentException if the slices are out of their range or order
    */
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String entityType, int minSlice, int maxSlice, Offset offset) {
     return events.bySlices(entityType, minSlice, maxSlice, offset, true);
   }
 
   /**
-   * Emits the events of an entity type in a range of slices that are stored when the stream starts. A few later events may follow them.
+   * Emits the events of an entity type in a range of slices that are stored when the stream starts.
+   * A few later events may follow them.
    *
    * @param entityType the part of the persistence ids before {@code |}
    * @param minSlice the first slice, from 0
    * @param maxSlice the last slice, up to 1023
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
    * @param <E> the type of the events
-   * @return a stream that completes after those events. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that completes after those events. It fails with an {@link
+   *     IllegalArgumentException} if the offset is not of this journal.
    * @throws IllegalArgumentException if the slices are out of their range or order
    */
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return events.bySlices(entityType, minSlice, maxSlice, offset, false);
   }
 
   /**
-   * Emits each id that has had an event, and then each new id. An id stays after its events are deleted.
+   * Emits each id that has had an event, and then each new id. An id stays after its events are
+   * deleted.
    *
    * @return a stream that never completes
    */
@@ -161,7 +191,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @return the number, or nothing if the entity has never had an event
    */
   @Override
-  public CompletionStage<Optional<Long>> currentLastSequenceNumberByPersistenceId(String persistenceId) {
+  public CompletionStage<Optional<Long>> currentLastSequenceNumberByPersistenceId(
+      String persistenceId) {
     return events.lastSequenceNr(persistenceId);
   }
 
@@ -183,17 +214,24 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @param persistenceId the id of the entity
    * @param sequenceNr the number of the event
    * @param <E> the type of the events
-   * @return the event. It fails with a {@link java.util.NoSuchElementException} if the event is not stored, and with a {@code JournalException} if an event adapter makes no event or several events of it
+   * @return the event. It fails with a {@link java.util.NoSuchElementException} if the event is not
+   *     stored, and with a {@code JournalException} if an event adapter makes no event or several
+   *     events of it
    */
   @Override
-  public <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(String persistenceId, long sequenceNr) {
+  public <E>
+      CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
+          String persistenceId, long sequenceNr) {
     return events.load(persistenceId, sequenceNr);
   }
 
   /**
-   * Gives the offset for "from now on". A query from it emits no event that was stored before this call, and every event whose write begins after the result. It suits every query by tag and by slices, also of durable state.
+   * Gives the offset for "from now on". A query from it emits no event that was stored before this
+   * call, and every event whose write begins after the result. It suits every query by tag and by
+   * slices, also of durable state.
    *
-   * @return the offset. It fails with a {@code JournalException} if a partition takes no writes for {@code raft-actors.persistence.replicated.deadline}
+   * @return the offset. It fails with a {@code JournalException} if a partition takes no writes for
+   *     {@code raft-actors.persistence.replicated.deadline}
    */
   public CompletionStage<Offset> currentOffset() {
     return events.currentOffset();

@@ -27,13 +27,29 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * The read journal of the replicated journal, for Scala. Get it from {@code PersistenceQuery} with {@link #IDENTIFIER}.
+ * The read journal of the replicated journal, for Scala. Get it from {@code PersistenceQuery} with
+ * {@link #IDENTIFIER}.
  *
- * <p>No query skips or repeats a stored event. The events of an entity come in the order of their numbers, but those of different entities are not in causal order. Every offset is a {@code Sequence}. Streams wait while a partition has no leader or no majority, and then go on.
+ * <p>No query skips or repeats a stored event. The events of an entity come in the order of their
+ * numbers, but those of different entities are not in causal order. Every offset is a {@code
+ * Sequence}. Streams wait while a partition has no leader or no majority, and then go on.
  *
- * <p>If an event adapter makes several events of a stored event, only the last of them has the stored event's offset. A query that resumes from the offset of another of them emits all of them again.
+ * <p>If an event adapter makes several events of a stored event, only the last of them has the
+ * stored event's offset. A query that resumes from the offset of another of them emits all of them
+ * again.
  */
-public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery, CurrentEventsByTagQuery, CurrentLastSequenceNumberByPersistenceIdQuery, CurrentPersistenceIdsQuery, EventsByPersistenceIdQuery, EventsByTagQuery, PersistenceIdsQuery, CurrentEventsBySliceQuery, EventTimestampQuery, EventsBySliceQuery, LoadEventQuery {
+public final class RaftReadJournal
+    implements CurrentEventsByPersistenceIdQuery,
+        CurrentEventsByTagQuery,
+        CurrentLastSequenceNumberByPersistenceIdQuery,
+        CurrentPersistenceIdsQuery,
+        EventsByPersistenceIdQuery,
+        EventsByTagQuery,
+        PersistenceIdsQuery,
+        CurrentEventsBySliceQuery,
+        EventTimestampQuery,
+        EventsBySliceQuery,
+        LoadEventQuery {
 
   /** The plugin id. */
   public static final String IDENTIFIER = RaftPersistence.READ_JOURNAL;
@@ -48,7 +64,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @param persistence Pekko's extension, which knows the slices
    */
   @InternalApi
-  public RaftReadJournal(org.raftactors.journal.query.javadsl.RaftReadJournal javadsl, Persistence persistence) {
+  public RaftReadJournal(
+      org.raftactors.journal.query.javadsl.RaftReadJournal javadsl, Persistence persistence) {
     this.javadsl = javadsl;
     this.persistence = persistence;
   }
@@ -62,7 +79,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @return a stream that completes only after the last number
    */
   @Override
-  public Source<EventEnvelope, NotUsed> eventsByPersistenceId(String persistenceId, long fromSequenceNr, long toSequenceNr) {
+  public Source<EventEnvelope, NotUsed> eventsByPersistenceId(
+      String persistenceId, long fromSequenceNr, long toSequenceNr) {
     return javadsl.eventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr).asScala();
   }
 
@@ -75,8 +93,11 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @return a stream that completes after those events
    */
   @Override
-  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(String persistenceId, long fromSequenceNr, long toSequenceNr) {
-    return javadsl.currentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr).asScala();
+  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
+      String persistenceId, long fromSequenceNr, long toSequenceNr) {
+    return javadsl
+        .currentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr)
+        .asScala();
   }
 
   /**
@@ -84,7 +105,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    *
    * @param tag the tag
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
-   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the
+   *     offset is not of this journal.
    */
   @Override
   public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
@@ -92,11 +114,13 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
   }
 
   /**
-   * Emits the events with a tag that are stored when the stream starts. A few later events may follow them.
+   * Emits the events with a tag that are stored when the stream starts. A few later events may
+   * follow them.
    *
    * @param tag the tag
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
-   * @return a stream that completes after those events. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that completes after those events. It fails with an {@link
+   *     IllegalArgumentException} if the offset is not of this journal.
    */
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
@@ -104,39 +128,48 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
   }
 
   /**
-   * Emits the stored and the future events of an entity type in a range of slices, in the order of their offsets.
+   * Emits the stored and the future events of an entity type in a range of slices, in the order of
+   * their offsets.
    *
    * @param entityType the part of the persistence ids before {@code |}
    * @param minSlice the first slice, from 0
    * @param maxSlice the last slice, up to 1023
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
    * @param <E> the type of the events
-   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that never completes. It fails with an {@link IllegalArgumentException} if the
+   *     offset is not of this journal.
    * @throws IllegalArgumentException if the slices are out of their range or order
    */
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String entityType, int minSlice, int maxSlice, Offset offset) {
     return javadsl.<E>eventsBySlices(entityType, minSlice, maxSlice, offset).asScala();
   }
 
   /**
-   * Emits the events of an entity type in a range of slices that are stored when the stream starts. A few later events may follow them.
+   * Emits the events of an entity type in a range of slices that are stored when the stream starts.
+   * A few later events may follow them.
    *
    * @param entityType the part of the persistence ids before {@code |}
    * @param minSlice the first slice, from 0
    * @param maxSlice the last slice, up to 1023
    * @param offset the exclusive offset of an earlier envelope, or {@code NoOffset}
    * @param <E> the type of the events
-   * @return a stream that completes after those events. It fails with an {@link IllegalArgumentException} if the offset is not of this journal.
+   * @return a stream that completes after those events. It fails with an {@link
+   *     IllegalArgumentException} if the offset is not of this journal.
    * @throws IllegalArgumentException if the slices are out of their range or order
    */
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return javadsl.<E>currentEventsBySlices(entityType, minSlice, maxSlice, offset).asScala();
   }
 
   /**
-   * Emits each id that has had an event, and then each new id. An id stays after its events are deleted.
+   * Emits each id that has had an event, and then each new id. An id stays after its events are
+   * deleted.
    *
    * @return a stream that never completes
    */
@@ -163,7 +196,9 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    */
   @Override
   public Future<Option<Object>> currentLastSequenceNumberByPersistenceId(String persistenceId) {
-    return Outcomes.of(() -> javadsl.currentLastSequenceNumberByPersistenceId(persistenceId), number -> OptionConverters.toScala(number.map(Object.class::cast)));
+    return Outcomes.of(
+        () -> javadsl.currentLastSequenceNumberByPersistenceId(persistenceId),
+        number -> OptionConverters.toScala(number.map(Object.class::cast)));
   }
 
   /**
@@ -175,7 +210,8 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    */
   @Override
   public Future<Option<Instant>> timestampOf(String persistenceId, long sequenceNr) {
-    return Outcomes.of(() -> javadsl.timestampOf(persistenceId, sequenceNr), OptionConverters::toScala);
+    return Outcomes.of(
+        () -> javadsl.timestampOf(persistenceId, sequenceNr), OptionConverters::toScala);
   }
 
   /**
@@ -184,17 +220,24 @@ public final class RaftReadJournal implements CurrentEventsByPersistenceIdQuery,
    * @param persistenceId the id of the entity
    * @param sequenceNr the number of the event
    * @param <E> the type of the events
-   * @return the event. It fails with a {@link java.util.NoSuchElementException} if the event is not stored, and with a {@code JournalException} if an event adapter makes no event or several events of it
+   * @return the event. It fails with a {@link java.util.NoSuchElementException} if the event is not
+   *     stored, and with a {@code JournalException} if an event adapter makes no event or several
+   *     events of it
    */
   @Override
-  public <E> Future<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(String persistenceId, long sequenceNr) {
-    return Outcomes.of(() -> javadsl.<E>loadEnvelope(persistenceId, sequenceNr), envelope -> envelope);
+  public <E> Future<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
+      String persistenceId, long sequenceNr) {
+    return Outcomes.of(
+        () -> javadsl.<E>loadEnvelope(persistenceId, sequenceNr), envelope -> envelope);
   }
 
   /**
-   * Gives the offset for "from now on". A query from it emits no event that was stored before this call, and every event whose write begins after the result. It suits every query by tag and by slices, also of durable state.
+   * Gives the offset for "from now on". A query from it emits no event that was stored before this
+   * call, and every event whose write begins after the result. It suits every query by tag and by
+   * slices, also of durable state.
    *
-   * @return the offset. It fails with a {@code JournalException} if a partition takes no writes for {@code raft-actors.persistence.replicated.deadline}
+   * @return the offset. It fails with a {@code JournalException} if a partition takes no writes for
+   *     {@code raft-actors.persistence.replicated.deadline}
    */
   public Future<Offset> currentOffset() {
     return Outcomes.of(() -> javadsl.currentOffset(), offset -> offset);
