@@ -1,0 +1,226 @@
+package org.raftactors.journal.reading;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.journal.machine.Slices;
+
+/** Leaves out each rule of the queries in the real source, and expects {@link ModelRun} to fail. */
+@Tag("long")
+class PlantedQueryBugsTest {
+
+  private static final String PACKAGE = "org.raftactors.journal.";
+  private static final int MOST_RUNS = 1000;
+
+  /** A rule, and the edit of a source file that breaks it. */
+  record Bug(String rule, String file, String original, String replacement) {
+    @Override
+    public String toString() {
+      return rule;
+    }
+  }
+
+  static List<Bug> rulesOfClocks() {
+    return List.of(
+        new Bug(
+            "a stamp is above the clock", "machine/Stamps", "clock(state) + 1)", "clock(state))"),
+        new Bug(
+            "a split copies the clock",
+            "reading/ModelState",
+            "copy.clock = clock;",
+            "copy.clock = clock; if (new"
+                + " Throwable().getStackTrace()[1].getMethodName().equals(\"split\")) { copy.clock"
+                + " = 0; }"),
+        new Bug(
+            "a merge keeps the greater clock",
+            "reading/ModelState",
+            "clock = Math.max(clock, source.clock);",
+            ""),
+        new Bug(
+            "Advance never lowers the clock",
+            "reading/ModelState",
+            "clock = Math.max(clock, value);",
+            "clock = value;"),
+        new Bug(
+            "a write marks its slice as changed",
+            "machine/IndexRows",
+            "rows.put(Names.NEWEST_STAMP, STAMP, stamp);",
+            "rows.put(Names.NEWEST_STAMP, STAMP, stamp - 1);"));
+  }
+
+  static List<Bug> rulesOfPages() {
+    return List.of(
+        new Bug(
+            "an offset holds the slice",
+            "reading/SlicesCursor",
+            "this.position = offset;",
+            "this.position = offset | 1023;"),
+        new Bug(
+            "a full page is complete only up to its last event",
+            "machine/IndexRows",
+            "Page(changes, offset, true)",
+            "Page(changes, query.toOffset(), true)"),
+        new Bug(
+            "a page is complete only up to its replica's clock",
+            "machine/IndexRows",
+            "Page(changes, completeTo, false)",
+            "Page(changes, query.toOffset(), false)"),
+        new Bug(
+            "a page is complete only up to the polled clock",
+            "reading/Group",
+            "read(changed, to, false);",
+            "read(changed, end, false);"),
+        new Bug(
+            "an answer counts only with the expected partition and generation",
+            "reading/Watch",
+            "token.partition().equals(owner.partition()) && token.generation() =="
+                + " owner.generation()",
+            "true"),
+        new Bug(
+            "a new grouping goes on from the last emitted offset",
+            "reading/SlicesCursor",
+            "new Group(this, watch, selection, position)",
+            "new Group(this, watch, selection, groups.isEmpty() ? position : covered())"),
+        new Bug(
+            "events that are dropped for room are read again",
+            "reading/Group",
+            "complete = dropped.offset() - 1;",
+            ""),
+        new Bug(
+            "a page stays within the buffer",
+            "reading/SharedPoll",
+            "Math.min(LARGEST_SHARE, bufferBytes / parts)",
+            "LARGEST_SHARE"));
+  }
+
+  static List<Bug> rulesOfQueries() {
+    return List.of(
+        new Bug(
+            "a query emits only what all pages cover",
+            "reading/SlicesCursor",
+            "mapToLong(Group::complete).min()",
+            "mapToLong(Group::complete).max()"),
+        new Bug(
+            "a query advances partitions that hold events back",
+            "reading/SlicesCursor",
+            "Extent.LIVE ? heldBack : end",
+            "Extent.LIVE ? 0 : end"),
+        new Bug(
+            "Advance replaces a poll only if nothing was written",
+            "reading/Watch",
+            ".clockBefore() > clock",
+            ".clockBefore() < 0"),
+        new Bug(
+            "a current query reads the clocks linearizably",
+            "reading/SlicesCursor",
+            "extent == Extent.LIVE && watch.clock() >= stamp",
+            "watch.clock() > stamp"),
+        new Bug(
+            "a current query advances all partitions to its end",
+            "reading/SlicesCursor",
+            "Extent.LIVE ? heldBack : end",
+            "Extent.LIVE ? heldBack : heldBack"),
+        new Bug(
+            "an offset above a clock is refused",
+            "reading/SlicesCursor",
+            "else if (watch.clock() < stamp)",
+            "else if (watch.clock() < 0)"),
+        new Bug(
+            "only a linearizable clock refuses an offset",
+            "reading/Watch",
+            "return confirmedAt > moment;",
+            "return clock > 0;"),
+        new Bug(
+            "currentOffset waits for all partitions",
+            "reading/SlicesCursor",
+            "allMatch(group -> group.watch.clock()",
+            "anyMatch(group -> group.watch.clock()"),
+        new Bug(
+            "an entity's query notes the clock from before its read",
+            "reading/EntityCursor",
+            "seenStamp = clockBeforeRead;",
+            "seenStamp = watch == null ? 0 : watch.clock();"));
+  }
+
+  @ParameterizedTest
+  @MethodSource({"rulesOfClocks", "rulesOfPages", "rulesOfQueries"})
+  void model_fails_withoutTheRule(Bug bug, @TempDir Path folder) throws Exception {
+    compile(bug, folder);
+    Method run =
+        new Loader(folder).loadClass(ModelRun.class.getName()).getMethod("run", long.class);
+
+    Throwable found = null;
+    for (long seed = 0; seed < MOST_RUNS && found == null; seed++) {
+      try {
+        run.invoke(null, seed);
+      } catch (InvocationTargetException e) {
+        found = e.getCause();
+      }
+    }
+
+    assertThat(found)
+        .as("a judge finds that the rule '%s' is missing", bug)
+        .isInstanceOf(AssertionError.class);
+  }
+
+  private static void compile(Bug bug, Path folder) throws IOException {
+    String tree = bug.file.contains("Model") ? "test" : "main";
+    Path original = Path.of("src", tree, "java/org/raftactors/journal", bug.file + ".java");
+    String source = Files.readString(original);
+    assertThat(source).containsOnlyOnce(bug.original);
+    Path changed = folder.resolve(original.getFileName());
+    Files.writeString(changed, source.replace(bug.original, bug.replacement));
+    String[] arguments = {
+      "-proc:none",
+      "-nowarn",
+      "-cp",
+      System.getProperty("java.class.path"),
+      "-d",
+      folder.toString(),
+      changed.toString()
+    };
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+  }
+
+  /** Loads the journal's classes again, and prefers those in a folder. */
+  private static final class Loader extends ClassLoader {
+    private final Path folder;
+
+    Loader(Path folder) {
+      super(Loader.class.getClassLoader());
+      this.folder = folder;
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      // Slices is shared, since finding its keys takes a while.
+      if (!name.startsWith(PACKAGE) || name.equals(Slices.class.getName())) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      if (loaded != null) {
+        return loaded;
+      }
+      String file = name.replace('.', '/') + ".class";
+      Path changed = folder.resolve(file);
+      try (InputStream in =
+          Files.exists(changed) ? Files.newInputStream(changed) : getResourceAsStream(file)) {
+        byte[] bytes = in.readAllBytes();
+        return defineClass(name, bytes, 0, bytes.length);
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
+  }
+}
