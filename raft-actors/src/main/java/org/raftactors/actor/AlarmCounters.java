@@ -20,10 +20,7 @@ public final class AlarmCounters implements Extension {
   private static final Id ID = new Id();
 
   private final LongAdder stateDifferences = new LongAdder();
-  private final LongAdder refusedEntries = new LongAdder();
   private final ClockAlarms clocks = new ClockAlarms();
-
-  private volatile String lastWriteDifference = "";
 
   private AlarmCounters() {}
 
@@ -39,25 +36,6 @@ public final class AlarmCounters implements Extension {
 
   void stateDiffers() {
     stateDifferences.increment();
-  }
-
-  void writesDiffer(String description) {
-    lastWriteDifference = description;
-    stateDiffers();
-  }
-
-  /** {@return the last alarm about replicas that computed different writes; empty without one} */
-  public String lastWriteDifference() {
-    return lastWriteDifference;
-  }
-
-  void refused() {
-    refusedEntries.increment();
-  }
-
-  /** {@return number of times that a replica refused an entry for a key that it does not own} */
-  public long refusedEntries() {
-    return refusedEntries.sum();
   }
 
   /** A replica has ticked; looks at the clocks if it leads. */

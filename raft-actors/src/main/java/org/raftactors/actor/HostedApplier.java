@@ -18,6 +18,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.snapshot.HostedState;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class HostedApplier<C, R> {
   private final ThrottledLog repeated =
       new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class));
   private final String label;
-  private final AlarmCounters alarms;
+  private final WriteAlarms alarms;
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
@@ -61,7 +62,7 @@ final class HostedApplier<C, R> {
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
     this.label = start.blueprint().label();
-    this.alarms = AlarmCounters.get(system);
+    this.alarms = WriteAlarms.get(system);
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
     this.memory = ResultBudget.get(system).join();

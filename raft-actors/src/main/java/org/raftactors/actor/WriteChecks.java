@@ -10,6 +10,7 @@ import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.WriteDigests;
+import org.raftactors.monitoring.WriteAlarms;
 
 /**
  * Connects the {@link WriteComparison} to a running replica, and decides when a leader begins a
@@ -138,7 +139,8 @@ final class WriteChecks implements WriteComparison.Shell {
   @Override
   public void alarm(String text) {
     String label = incarnation.blueprint().label();
-    AlarmCounters.get(context.getSystem()).writesDiffer(label + " " + text);
+    WriteAlarms.get(context.getSystem()).writesDiffer(label + " " + text);
+    AlarmCounters.get(context.getSystem()).stateDiffers();
     incarnation
         .monitor()
         .failures()

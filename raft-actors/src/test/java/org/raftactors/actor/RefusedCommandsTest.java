@@ -41,6 +41,7 @@ import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.snapshot.RefusedEntries;
 
 /** A state machine refuses commands for keys that its partition does not own. */
@@ -147,7 +148,7 @@ class RefusedCommandsTest {
             new Decide(5, ID, true, Body.NONE));
     requests.forEach(this::assertRefused);
     assertThat(text(client.send(new Numbered(5, lane, 2, 1, 0, body("b"))))).isEqualTo("2");
-    long refused = AlarmCounters.get(kit.system()).refusedEntries();
+    long refused = WriteAlarms.get(kit.system()).refusedEntries();
     requests.forEach(this::assertRefused);
     if (withSnapshot) {
       snapshot();
@@ -156,7 +157,7 @@ class RefusedCommandsTest {
     restart();
 
     requests.forEach(this::assertRefused);
-    assertThat(AlarmCounters.get(kit.system()).refusedEntries())
+    assertThat(WriteAlarms.get(kit.system()).refusedEntries())
         .as("the state machine is not asked again")
         .isEqualTo(refused);
     assertThat(streamed()).containsExactly("a", "b");
@@ -178,7 +179,7 @@ class RefusedCommandsTest {
 
   @Test
   void timer_isDroppedAndCounted() {
-    AlarmCounters counters = AlarmCounters.get(kit.system());
+    WriteAlarms counters = WriteAlarms.get(kit.system());
     long before = counters.refusedEntries();
 
     client.send(new SetTimer(5, ID, ID, HOUR, 0, 0, body("foreign")));

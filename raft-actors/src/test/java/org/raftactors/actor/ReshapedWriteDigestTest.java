@@ -17,6 +17,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
@@ -51,7 +52,7 @@ class ReshapedWriteDigestTest {
       cluster.nodes.forEach(node -> node.startsChildren = false);
       cluster.reshape(1, 1, 2, split(cluster));
 
-      AlarmCounters alarms = AlarmCounters.get(kit.system());
+      WriteAlarms alarms = WriteAlarms.get(kit.system());
       await(() -> !alarms.lastWriteDifference().isEmpty());
       assertThat(alarms.lastWriteDifference())
           .contains("first entry that differs is " + index + ".");

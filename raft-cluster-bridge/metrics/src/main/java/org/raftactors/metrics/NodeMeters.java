@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.actor.AlarmCounters;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.security.Security;
 
@@ -53,7 +53,7 @@ final class NodeMeters {
     meters.counter(
         "raft.commands.refused",
         "Committed commands that replicas here refused for a key of another partition",
-        AlarmCounters.get(system)::refusedEntries);
+        WriteAlarms.get(system)::refusedEntries);
     meters.counter(
         "raft.clock.differences",
         "Reports of wall clocks that differ",

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Alarms;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
-import org.raftactors.actor.AlarmCounters;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
@@ -35,6 +35,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.monitoring.TableBudget;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -135,7 +136,7 @@ record OwnFacts(
 
   private NodeFacts.Life life(long overloadedBefore) {
     boolean stopped = state.stopped().isDone();
-    AlarmCounters alarms = AlarmCounters.get(system);
+    WriteAlarms alarms = WriteAlarms.get(system);
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
@@ -143,7 +144,7 @@ record OwnFacts(
         !state.standstill().isRuledOut(),
         state.map().version(),
         overloaded() - overloadedBefore,
-        alarms.stateDifferences(),
+        Alarms.of(system).stateDifferences(),
         Optional.of(alarms.lastWriteDifference()).filter(text -> !text.isEmpty()),
         alarms.refusedEntries());
   }
