@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.KeySpace;
 import org.raftactors.StorageFailure;
 import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.Fault;
 
 /**
  * The rows of a snapshot, in the database. No record names them yet.
@@ -32,8 +33,13 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
     return copiedBytes >= LEAST_FLUSHED_BYTES;
   }
 
-  /** Takes over or copies the rows of a snapshot. If the snapshot is bad, no rows are left. */
-  static Restore read(Catalog catalog, KeySpace keySpace, InputStream state) throws IOException {
+  /**
+   * Takes over or copies the rows of a snapshot. If the snapshot is bad or does not fit, no rows
+   * are left. A snapshot that does not fit is no failure of the database, which would restart all
+   * replicas of the node at each attempt.
+   */
+  static Restore read(Access access, KeySpace keySpace, InputStream state) throws IOException {
+    Catalog catalog = access.catalog();
     SnapshotParser parser = new SnapshotParser(state);
     SnapshotParser.Header header = parser.header();
     boolean ordered = header.keySpace() == keySpace.partitions();
@@ -55,9 +61,13 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
           });
       load.finish();
     } catch (StorageFailure e) {
-      throw e; // the next opening deletes the rows
+      if (Fault.of(e) != Fault.FULL) {
+        throw access.failed(e); // the next opening deletes the rows
+      }
+      access.run(() -> catalog.drop(Spaces.of(space).extents()));
+      throw e;
     } catch (IOException | RuntimeException e) {
-      catalog.drop(Spaces.of(space).extents());
+      access.run(() -> catalog.drop(Spaces.of(space).extents()));
       throw e;
     }
     return new Restore(Spaces.of(space), header.clock(), copied.get());

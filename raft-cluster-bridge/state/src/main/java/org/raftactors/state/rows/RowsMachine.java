@@ -145,8 +145,8 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
     if (batch != null) {
       throw new IllegalStateException("a state machine cannot restore a snapshot within a batch");
     }
+    Restore rows = Restore.read(access, keySpace, in.state());
     try {
-      Restore rows = Restore.read(access.catalog(), keySpace, in.state());
       stored.advance(
           new ReplicaRecord(
               keySpace.partitions(),

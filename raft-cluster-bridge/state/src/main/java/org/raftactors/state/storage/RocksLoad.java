@@ -54,7 +54,7 @@ final class RocksLoad implements Database.Load {
     total += bytes;
     try {
       if (total > admitted) {
-        room.admitLoad(bytes);
+        room.admitLoad(bytes, total - bytes);
         admitted = total + Room.STEP;
         if (writer != null && writer.fileSize() >= RocksOptions.FILE_SIZE) {
           ingest();

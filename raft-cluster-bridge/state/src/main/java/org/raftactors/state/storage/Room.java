@@ -49,9 +49,14 @@ final class Room {
     }
   }
 
-  /** Admits rows of a snapshot that is being restored. */
-  void admitLoad(long bytes) {
-    if (spare() < bytes) {
+  /**
+   * Admits rows of a snapshot that is being restored. A large snapshot leaves room for a write
+   * buffer, so that the other replicas go on if it does not fit.
+   *
+   * @param loaded the bytes of that snapshot which were admitted before
+   */
+  void admitLoad(long bytes, long loaded) {
+    if (spare() < bytes + Math.min(loaded, settings.writeBufferSize())) {
       throw refusal("restore a snapshot");
     }
   }

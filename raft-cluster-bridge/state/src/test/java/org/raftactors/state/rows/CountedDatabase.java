@@ -2,6 +2,7 @@ package org.raftactors.state.rows;
 
 import org.jspecify.annotations.Nullable;
 import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.Fault;
 
 /** Counts the work that the adapter gives to a database. */
 final class CountedDatabase implements Database {
@@ -15,6 +16,9 @@ final class CountedDatabase implements Database {
   int flushes;
   int reclaims;
   byte[] lastStart = {};
+
+  /** The number of rows after which loads find no room. */
+  int roomForLoads = Integer.MAX_VALUE;
 
   CountedDatabase(Database database) {
     this.database = database;
@@ -98,7 +102,9 @@ final class CountedDatabase implements Database {
     return new Load() {
       @Override
       public void add(byte[] key, byte[] value) {
-        loaded++;
+        if (++loaded > roomForLoads) {
+          throw Fault.FULL.failure("no room to restore a snapshot", null);
+        }
         load.add(key, value);
       }
 

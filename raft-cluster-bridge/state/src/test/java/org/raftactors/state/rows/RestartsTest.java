@@ -143,6 +143,23 @@ class RestartsTest {
   }
 
   @Test
+  void restoreWithoutRoom_givesItsRowsBackAndRestartsNoOtherReplica() throws IOException {
+    byte[] snapshot = largeSnapshot(60);
+    node.start(1).fill(1).close();
+    node.database.roomForLoads = 50;
+    TestReplica replica = node.start(1);
+
+    assertThatThrownBy(() -> replica.restore(77, snapshot)).isInstanceOf(StorageFailure.class);
+
+    assertThat(node.failures).isEmpty();
+    assertThat(node.rows()).isEqualTo(1);
+    assertThat(node.database.reclaims).isEqualTo(1);
+    replica.close();
+    node.database.roomForLoads = Integer.MAX_VALUE;
+    assertThat(node.start(1).restore(77, snapshot).content()).hasSize(60);
+  }
+
+  @Test
   void failedWrite_isReportedAndEndsAllWrites() {
     TestReplica replica = node.start(1).fill(1).apply(state -> {}).end().put("a", "n", "v");
     node.disk.failWriteAfter(0);

@@ -188,6 +188,17 @@ class RocksStorageTest {
   }
 
   @Test
+  void largeLoad_leavesAWriteBufferOfRoomToOtherReplicas() {
+    Room room = new Room(settings, free::get, () -> 0);
+    free.set(RESERVE + 3L * MIB);
+
+    room.admitLoad(VALUE, MIB);
+    assertFails(Fault.FULL, () -> room.admitLoad(VALUE, 100L * MIB));
+    free.set(RESERVE + 5L * MIB);
+    room.admitLoad(VALUE, 100L * MIB);
+  }
+
+  @Test
   void write_failsInsteadOfWaiting_whenCompactionsHaveNoRoom() {
     // A flush fits, but a compaction does not, so the files pile up until RocksDB stops writers.
     free.set(RESERVE - 1);
