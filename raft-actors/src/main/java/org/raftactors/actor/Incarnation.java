@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ReplicaMonitor;
@@ -19,6 +20,7 @@ import org.raftactors.monitoring.ReplicaMonitor;
  * @param host awaits the state machine; belongs to the parent, which tells when it is gone
  * @param peers the parents of the other replicas
  * @param deferredSince monotonic time from which its start was deferred; empty if it was not
+ * @param pause the wait before its state machine starts; null if there is none
  */
 record Incarnation<C, Q, R>(
     ReplicaBlueprint<C, Q, R> blueprint,
@@ -29,4 +31,5 @@ record Incarnation<C, Q, R>(
     ActorRef<RaftPartition.Command> parent,
     ActorRef<HostMessage> host,
     Map<ReplicaId, ActorRef<RaftPartition.Command>> peers,
-    OptionalLong deferredSince) {}
+    OptionalLong deferredSince,
+    StateMachineRecovery.@Nullable Pause pause) {}

@@ -22,9 +22,11 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.StartReplica;
+import org.raftactors.StorageFailure;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
@@ -73,6 +75,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   private BackOff backoff;
   private long respawnAt;
   private @Nullable Throwable crash;
+  private StateMachineRecovery.@Nullable Pause machinePause;
   private StartLimiter.@Nullable Start start;
   private @Nullable Tenancy tenancy;
 
@@ -198,7 +201,8 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                         getContext().getSelf(),
                         newHost,
                         Collections.unmodifiableMap(new HashMap<>(peers)),
-                        gate == null ? OptionalLong.empty() : OptionalLong.of(spawnedAt))),
+                        gate == null ? OptionalLong.empty() : OptionalLong.of(spawnedAt),
+                        machinePause)),
                 REPLICA,
                 DispatcherSelector.sameAsParent());
     getContext().watch(child);
@@ -438,6 +442,14 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       backoff = backoff.reset();
     }
     Duration delay = backoff.duration();
+    machinePause = null;
+    StorageFailure ofMachine = ApplicationFailures.storageFailureIn(crash);
+    if (ofMachine != null && backoff.pause() > backoff.first()) {
+      // The log is sound, and the partition may need its vote. So only the state machine waits.
+      Duration shortest = backoff.reset().duration();
+      machinePause = new StateMachineRecovery.Pause(delay.minus(shortest), ofMachine);
+      delay = shortest;
+    }
     backoff = backoff.doubled();
     respawnAt = clock.nanos() + delay.toNanos();
     monitor.node().count(Counter.REPLICA_CRASHES);

@@ -81,12 +81,10 @@ record RecoveredStateMachine<C, Q, R>(
 
     /**
      * Tells whether a rebuildable state has changed its key range after the snapshot that its
-     * hosted state comes from. It may have given away keys whose seed was never written. A state
-     * that nothing here could rebuild is kept all the same.
+     * hosted state comes from. It may have given away keys whose seed was never written.
      */
     private boolean mustReshapeAgain() {
       return start.traits.rebuildable()
-          && (newest != null || hostedIndex == 0)
           && !start.origin.configuration().fence().equals(start.hosted.fence());
     }
 
@@ -155,7 +153,7 @@ record RecoveredStateMachine<C, Q, R>(
     long base = durable.base().position().index();
     if (own.position().index() > 0 && own.position().index() >= base) {
       Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
-      if (kept != null && !kept.mustReshapeAgain()) {
+      if (kept != null && !(kept.mustReshapeAgain() && own.canBeRebuilt(durable, snapshots))) {
         return kept;
       } else if (kept != null) {
         own = own.discarded(durable);
@@ -192,6 +190,28 @@ record RecoveredStateMachine<C, Q, R>(
     // Storage of its own is of no use without the hosted state that belongs to it.
     return new Outcome<>(
         base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
+  }
+
+  /** Reads a whole snapshot, since the state that is about to be deleted may be the last copy. */
+  private boolean canBeRebuilt(DurableState durable, Snapshots snapshots) {
+    try {
+      if (durable.base().position().index() == 0) {
+        return true;
+      }
+      for (SnapshotInfo info : snapshots.list().usable()) {
+        try {
+          if (isWithin(durable, info.position())) {
+            snapshots.verify(info);
+            return true;
+          }
+        } catch (UnusableSnapshotException e) {
+          logger.error("{}: {}", blueprint.label(), e.getMessage());
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
+    }
   }
 
   private RecoveredStateMachine<C, Q, R> discarded(DurableState durable) {

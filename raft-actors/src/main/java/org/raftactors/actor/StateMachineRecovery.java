@@ -51,6 +51,9 @@ final class StateMachineRecovery<C, Q, R> {
       RecoveredStateMachine.@Nullable Outcome<C, Q, R> outcome, @Nullable Throwable failure)
       implements RaftPartition.Command {}
 
+  /** The wait before the first attempt, after a failure of storage has ended the replica. */
+  record Pause(Duration duration, StorageFailure cause) {}
+
   private static final Duration REMIND_AFTER = Duration.ofSeconds(10);
   private static final Logger logger = LoggerFactory.getLogger(StateMachineRecovery.class);
 
@@ -98,11 +101,7 @@ final class StateMachineRecovery<C, Q, R> {
             .thenApplyAsync(none -> open(context), blocking)
             .thenCompose(
                 snapshots -> {
-                  attempt(
-                      () -> restore(durable, snapshots),
-                      BackOff.of(
-                          blueprint.settings().restartBackoffMin(),
-                          blueprint.settings().restartBackoffMax()));
+                  firstAttempt(() -> restore(durable, snapshots), incarnation.pause());
                   return made;
                 })
             .thenCompose(outcome -> HostedReplay.run(incarnation, durable, outcome, blocking));
@@ -131,6 +130,18 @@ final class StateMachineRecovery<C, Q, R> {
         : "its state machine waits until others have started";
   }
 
+  private void firstAttempt(
+      Supplier<RecoveredStateMachine.Outcome<C, Q, R>> work, @Nullable Pause pause) {
+    BackOff backOff =
+        BackOff.of(
+            blueprint.settings().restartBackoffMin(), blueprint.settings().restartBackoffMax());
+    if (pause == null) {
+      attempt(work, backOff);
+    } else {
+      retry(work, pause, backOff);
+    }
+  }
+
   /** Retries after a failure of storage, and lets other replicas have the turn meanwhile. */
   private void attempt(Supplier<RecoveredStateMachine.Outcome<C, Q, R>> work, BackOff pause) {
     var unused =
@@ -143,7 +154,7 @@ final class StateMachineRecovery<C, Q, R> {
                     made.complete(outcome);
                   } else if (Stages.cause(failure) instanceof StorageFailure ofStorage
                       && !tenancy.isLeft()) {
-                    retry(work, pause, ofStorage);
+                    retry(work, new Pause(pause.duration(), ofStorage), pause.doubled());
                   } else {
                     made.completeExceptionally(failure);
                   }
@@ -151,8 +162,8 @@ final class StateMachineRecovery<C, Q, R> {
   }
 
   private void retry(
-      Supplier<RecoveredStateMachine.Outcome<C, Q, R>> work, BackOff pause, StorageFailure cause) {
-    failed = cause;
+      Supplier<RecoveredStateMachine.Outcome<C, Q, R>> work, Pause pause, BackOff next) {
+    failed = pause.cause();
     start.pause();
     monitor
         .failures()
@@ -161,13 +172,11 @@ final class StateMachineRecovery<C, Q, R> {
                 + " retries in {} ms",
             blueprint.label(),
             pause.duration().toMillis(),
-            cause);
+            pause.cause());
     system
         .scheduler()
         .scheduleOnce(
-            TimerLimit.cut(pause.duration()),
-            () -> attempt(work, pause.doubled()),
-            system.executionContext());
+            TimerLimit.cut(pause.duration()), () -> attempt(work, next), system.executionContext());
   }
 
   private void remind() {

@@ -55,6 +55,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
   volatile boolean rebuildable;
   volatile boolean opens = true;
+  volatile boolean writes = true;
   volatile boolean divisible = true;
   volatile boolean makesTemporary = true;
   volatile boolean viewsFail;
@@ -142,6 +143,9 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     @Override
     public void endBatch(long index) {
       mayFail("endBatch");
+      if (!writes) {
+        throw new StorageFailure("the storage is read-only");
+      }
       if (ownStorage && partition != TEMPORARY && !unflushed.contains(partition)) {
         disk.put(partition, new Stored(index, Map.copyOf(state.counts)));
       }

@@ -36,6 +36,7 @@ import org.raftactors.core.reshape.Span;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.reshape.MergeSource;
+import org.raftactors.testkit.InMemorySnapshots;
 
 /** Real replicas with a state whose storage is only a cache, and may fail. */
 @Tag("long")
@@ -217,6 +218,23 @@ class RebuildableStateTest {
   }
 
   @Test
+  void replica_pausesOnlyItsStateMachine_whileEveryWriteOfItsStorageFails() {
+    try (ReshapingCluster cluster = filled(3)) {
+      ReshapingNode broken = cluster.node(3);
+      broken.state(1, 1);
+      broken.machines.writes = false;
+      cluster.count(1, 1, TAKEN, 1);
+
+      await(() -> broken.status(1).detail().contains("is retried: the storage is read-only"));
+
+      cluster.node(2).crash();
+      cluster.count(1, 1, TAKEN, 2);
+      broken.machines.writes = true;
+      assertThat(broken.state(1, 1).toString()).contains(TAKEN + "=2");
+    }
+  }
+
+  @Test
   void context_restartsOnlyItsOwnStart() {
     try (ReshapingCluster cluster = filled(1)) {
       ReshapingNode node = cluster.node(1);
@@ -272,6 +290,29 @@ class RebuildableStateTest {
       assertThat(node.heard).contains("p1 born");
       assertThat(node.state(CHILD, 2)).isEqualTo(once(MOVES));
       assertThat(node.machines.ranges).containsEntry(CHILD, KeyRange.of(MOVED));
+    }
+  }
+
+  /** The damage lies after the hosted state, so only reading the whole snapshot finds it. */
+  @Test
+  void parent_keepsItsStateAfterSplit_whenItsSnapshotIsDamaged() throws IOException {
+    try (ReshapingCluster cluster = filled(1)) {
+      ReshapingNode node = cluster.node(1);
+      for (int i = 0; i < 8; i++) {
+        propose(cluster, 1, i + "k".repeat(20_000));
+      }
+      node.snapshot(1).close();
+      split(cluster);
+      node.awaitHeard("p1 born");
+      Object before = node.state(1, 2);
+      node.crash();
+      InMemorySnapshots.damage(kit.system(), node.spec(1).persistenceId());
+
+      node.start(1);
+
+      await(() -> node.status(1).state() == PartitionStatus.State.RUNNING);
+      assertThat(node.status(1).detail()).doesNotContain("its state is lost");
+      assertThat(node.state(1, 2)).isEqualTo(before);
     }
   }
 
