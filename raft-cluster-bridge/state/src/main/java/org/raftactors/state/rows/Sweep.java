@@ -27,13 +27,33 @@ final class Sweep {
 
   Sweep(Database database) {
     this.database = database;
-    byte[] from = Layout.rowsStart();
+    List<byte[]> gaps = new ArrayList<>();
+    gaps.add(Layout.rowsStart());
     for (Extent named : readRecords()) {
-      search(from, named.start());
-      from = named.end();
+      gaps.add(named.start());
+      gaps.add(named.end());
       highestSpace = Math.max(highestSpace, named.space());
     }
-    search(from, Layout.rowsEnd());
+    gaps.add(Layout.rowsEnd());
+    // The last opening may have deleted rows without giving back their space. The search does not
+    // see these rows, and on a full disk no compaction removes them. The rows of an unreadable
+    // record must stay whole until the deletion of that record is durable.
+    if (unreadable.isEmpty()) {
+      database.dropFiles(withoutEmptyRanges(gaps));
+    }
+    for (int i = 0; i < gaps.size(); i += 2) {
+      search(gaps.get(i), gaps.get(i + 1));
+    }
+  }
+
+  private static List<byte[]> withoutEmptyRanges(List<byte[]> bounds) {
+    List<byte[]> kept = new ArrayList<>();
+    for (int i = 0; i < bounds.size(); i += 2) {
+      if (Layout.isBefore(bounds.get(i), bounds.get(i + 1))) {
+        kept.addAll(bounds.subList(i, i + 2));
+      }
+    }
+    return kept;
   }
 
   long highestSpace() {

@@ -1,5 +1,6 @@
 package org.raftactors.state.storage;
 
+import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -34,6 +35,15 @@ public interface Database extends Reader, AutoCloseable {
    * written, and the range must never get entries again. Does not block.
    */
   void reclaim(byte[] start, byte[] end);
+
+  /**
+   * Deletes the data files that lie within some ranges, at once, durably, and without needing room.
+   * Afterwards any entry of these ranges may be gone, and any deleted entry may be back. No view
+   * may be open. A database without files does nothing.
+   *
+   * @param bounds the start and the exclusive end of each range, in turn
+   */
+  default void dropFiles(List<byte[]> bounds) {}
 
   /** Closes without a flush. All batches, views, loads and cursors must be closed before. */
   @Override

@@ -158,7 +158,7 @@ final class Reclaimer {
         }
       }
       long waiting = scatter(0);
-      if (waiting > 0 && waiting * MOST_REWRITTEN >= opening.files().getTotalSize()) {
+      if (waiting > 0 && waiting * MOST_REWRITTEN >= database.diskBytes()) {
         rocks.compactRange(null, null, null, options);
         scatter(-waiting);
       }

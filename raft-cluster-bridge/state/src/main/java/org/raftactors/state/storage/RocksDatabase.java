@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
@@ -15,11 +14,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
-import org.rocksdb.Statistics;
-import org.rocksdb.Status;
-import org.rocksdb.TickerType;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * A {@link Database} on RocksDB, with one column family and no write-ahead log. RocksDB flushes the
@@ -30,14 +26,13 @@ final class RocksDatabase implements Database {
   /** What a change takes in a write buffer in addition to its key and value. */
   private static final int OVERHEAD = 32;
 
-  private static final long STALL_PAUSE_NANOS = 2_000_000;
   private static final String WRITE = "write rows";
 
   private final Opening opening;
-  private final Statistics statistics;
   private final Path loads;
   private final LongSupplier free;
   private final Room room;
+  private final Stalls stalls;
   private final Reclaimer reclaimer;
   private final AtomicLong lastLoad = new AtomicLong();
 
@@ -47,17 +42,12 @@ final class RocksDatabase implements Database {
   /** The bytes that were written since the last flush began. */
   private final AtomicLong written = new AtomicLong();
 
-  RocksDatabase(
-      RocksSettings settings,
-      Opening opening,
-      Statistics statistics,
-      Path loads,
-      LongSupplier free) {
+  RocksDatabase(RocksSettings settings, Opening opening, Path loads, LongSupplier free) {
     this.opening = opening;
-    this.statistics = statistics;
     this.loads = loads;
     this.free = free;
     this.room = new Room(settings, this::measure, this::unflushedBytes);
+    this.stalls = new Stalls(room);
     this.reclaimer = new Reclaimer(opening, this);
     measure();
   }
@@ -67,12 +57,16 @@ final class RocksDatabase implements Database {
     long bytes = free.getAsLong();
     opening.run(
         "measure its disk",
-        rocks -> opening.files().setMaxAllowedSpaceUsage(diskBytes() + Math.max(1, bytes)));
+        rocks -> {
+          SstFileManager files = opening.files();
+          files.setMaxAllowedSpaceUsage(files.getTotalSize() + Math.max(1, bytes));
+        });
     return bytes;
   }
 
+  /** The {@link SstFileManager} would leave out the files that were ingested in this opening. */
   long diskBytes() {
-    return opening.call("measure its files", rocks -> opening.files().getTotalSize());
+    return property("rocksdb.total-sst-files-size");
   }
 
   long unflushedBytes() {
@@ -170,6 +164,13 @@ final class RocksDatabase implements Database {
     reclaimer.request(start, end);
   }
 
+  @Override
+  public void dropFiles(List<byte[]> bounds) {
+    opening.run(
+        "give back disk space",
+        rocks -> rocks.deleteFilesInRanges(rocks.getDefaultColumnFamily(), bounds, false));
+  }
+
   /** Gives back the space that was asked for. */
   void reclaimNow() {
     synchronized (reclaiming) {
@@ -183,34 +184,6 @@ final class RocksDatabase implements Database {
     synchronized (reclaiming) {
       // The closing has interrupted the reclaiming, which may have been the last user.
       reclaimer.forget();
-    }
-  }
-
-  /**
-   * Writes a batch. RocksDB holds writers back while its compactions lag. If these have no room,
-   * that would never end, so this waits outside RocksDB, where it can give up.
-   */
-  private void write(RocksDB rocks, WriteBatch changes) throws RocksDBException {
-    try (WriteOptions options = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
-      try {
-        rocks.write(options, changes);
-        return;
-      } catch (RocksDBException e) {
-        if (!RocksErrors.is(e, Status.Code.Incomplete)) {
-          throw e;
-        }
-      }
-      long cancelled = statistics.getTickerCount(TickerType.COMPACTION_CANCELLED);
-      long errors = property("rocksdb.background-errors");
-      while (property("rocksdb.is-write-stopped") != 0) {
-        if (statistics.getTickerCount(TickerType.COMPACTION_CANCELLED) > cancelled) {
-          throw room.refusal("compact its files");
-        } else if (property("rocksdb.background-errors") > errors) {
-          break;
-        }
-        LockSupport.parkNanos(STALL_PAUSE_NANOS);
-      }
-      rocks.write(options.setNoSlowdown(false), changes);
     }
   }
 
@@ -259,8 +232,13 @@ final class RocksDatabase implements Database {
     public void write() {
       WriteBatch all = counted(0);
       room.admitBatch(bytes);
-      opening.run(WRITE, rocks -> RocksDatabase.this.write(rocks, all));
-      written.addAndGet(bytes);
+      opening.run(
+          WRITE,
+          rocks -> {
+            stalls.write(rocks, all);
+            long before = written.getAndAdd(bytes);
+            stalls.pace(rocks, (before + bytes) / Room.STEP - before / Room.STEP);
+          });
     }
 
     @Override

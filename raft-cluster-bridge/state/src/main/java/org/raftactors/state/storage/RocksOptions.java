@@ -101,6 +101,10 @@ final class RocksOptions implements AutoCloseable {
         .setWriteBufferManager(buffers)
         .setWriteBufferSize(settings.writeBufferSize())
         .setMaxWriteBufferNumber(RocksSettings.WRITE_BUFFERS)
+        // A slowdown that begins with the stop never happens. See Stalls for the reason.
+        .setLevel0SlowdownWritesTrigger(Stalls.FILES_THAT_STOP)
+        .setLevel0StopWritesTrigger(Stalls.FILES_THAT_STOP)
+        .setSoftPendingCompactionBytesLimit(0)
         .setMemtableMaxRangeDeletions(RANGES_IN_A_BUFFER)
         .setLevelCompactionDynamicLevelBytes(true)
         .setTargetFileSizeBase(FILE_SIZE)

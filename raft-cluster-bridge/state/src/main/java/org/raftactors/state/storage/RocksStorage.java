@@ -28,6 +28,7 @@ public final class RocksStorage implements Storage {
   private final boolean temporary;
   private volatile @Nullable RocksDatabase database;
   private volatile long damagedBytes;
+  private volatile boolean hadLogs;
 
   // Guarded by this, which is never held during I/O.
   private @Nullable RocksOptions options;
@@ -71,6 +72,7 @@ public final class RocksStorage implements Storage {
   @Override
   public Database open() {
     requireClosed();
+    requireDataDirectory();
     loadLibrary();
     try {
       folders.prepare();
@@ -88,11 +90,28 @@ public final class RocksStorage implements Storage {
         opening.close();
         throw e;
       }
-      var opened = new RocksDatabase(settings, opening, shared.statistics(), folders.loads(), free);
+      var opened = new RocksDatabase(settings, opening, folders.loads(), free);
       database = opened;
       return opened;
     } catch (IOException e) {
       throw RocksErrors.failure(settings.directory(), "be opened", e);
+    }
+  }
+
+  /**
+   * Refuses to make the folder again in place of a data directory that has gone. The operator could
+   * not move that directory back, and a mount over the open database would mix two sets of files.
+   */
+  private void requireDataDirectory() {
+    Path logs = settings.directory().resolveSibling("CURRENT");
+    if (hadLogs && Files.notExists(logs)) {
+      throw Fault.OTHER.failure(
+          "The data directory that holds the state store in %s was deleted, moved or unmounted. Put it back"
+              .formatted(location()),
+          null);
+    }
+    if (!temporary && Files.exists(logs)) {
+      hadLogs = true;
     }
   }
 
