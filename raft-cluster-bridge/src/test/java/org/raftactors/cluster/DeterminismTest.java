@@ -36,6 +36,12 @@ class DeterminismTest {
           "testkit", // the simulators themselves
           "cluster.testkit",
           "persistence", // a model replaces the store
+          "state.storage.Folders", // a sorted map replaces RocksDB and its files
+          "state.storage.RocksStorage",
+          "state.storage.Room",
+          "state.storage.Stalls",
+          "state.store.StateSettings",
+          "state.store.Stores", // chooses between the production side of that seam and the map
           "link", // a model replaces the TCP links
           "security", // TLS is switched off
           "cluster.dispatcher", // lanes of the event loop replace the dispatchers

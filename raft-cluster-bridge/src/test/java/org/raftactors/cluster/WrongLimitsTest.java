@@ -33,7 +33,9 @@ class WrongLimitsTest {
   void start_failsNamingTheSetting(String section, String key, String value) {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       String setting = "%s.%s = \"%s\"".formatted(section, key, value);
-      assertThatThrownBy(() -> done(cluster.up("n1", setting).started()))
+      // Otherwise the actor system could end before the test cluster has made its client.
+      String all = setting + "\nraft-actors.node.terminate-when-refused = off";
+      assertThatThrownBy(() -> done(cluster.up("n1", all).started()))
           .hasCauseInstanceOf(NodeStartException.class)
           .hasMessageContainingAll(section, key);
     }
