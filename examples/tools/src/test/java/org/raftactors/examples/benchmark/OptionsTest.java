@@ -63,7 +63,7 @@ class OptionsTest {
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload, requests, clients, sleep, split or join",
+            + " overload, requests, clients, sleep, split, join or state",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
