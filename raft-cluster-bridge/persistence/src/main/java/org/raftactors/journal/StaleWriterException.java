@@ -1,8 +1,9 @@
 package org.raftactors.journal;
 
 /**
- * A write was not stored, because its entity has missed the writes of another instance with the
- * same persistence id. The entity must recover again, which it does when it is restarted.
+ * A write was refused, because its entity has missed the writes of another instance with the same
+ * persistence id. The entity must recover again, which it does when it is restarted. If the plugin
+ * had retried the write, only that recovery shows whether an earlier attempt was stored.
  */
 public final class StaleWriterException extends JournalException {
 
@@ -17,8 +18,8 @@ public final class StaleWriterException extends JournalException {
    */
   public StaleWriterException(String persistenceId, long written, long stored) {
     super(
-        ("'%s' has tried to write number %d, but the journal is at number %d, so nothing was"
-                + " stored. %s")
+        ("'%s' has tried to write number %d, but the journal is at number %d, so the write was"
+                + " refused. %s")
             .formatted(
                 persistenceId,
                 written,

@@ -1,18 +1,25 @@
 package org.raftactors.journal.connection;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.journal.machine.Slices;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the plugins of one actor system share. Making it starts the node in the mode alone. */
 public final class Connection implements Extension {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final int RECOVERIES_OF_A_PARTITION = 8;
+  private static final int ADVISED_PARTITIONS = 64;
 
   private static final class Id extends ExtensionId<Connection> {
     static final Id INSTANCE = new Id();
@@ -31,7 +38,10 @@ public final class Connection implements Extension {
   private final Bodies bodies;
   private final JournalSetup setup;
   private final Turns entities;
+  private final Turns snapshots;
   private final Turns recoveries;
+  private final Handover<Done> withoutSnapshot = new Handover<>(16 << 20);
+  private final AtomicBoolean hasWarnedOfPartitions = new AtomicBoolean();
 
   /** Connects to the given cluster, which a test may provide. Plugins call {@link #of}. */
   public Connection(ActorSystem<?> system, JournalSettings settings, JournalCluster cluster) {
@@ -43,6 +53,13 @@ public final class Connection implements Extension {
     this.setup = JournalSetup.of(system);
     this.entities = new Turns(1, system.executionContext());
     this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION, system.executionContext());
+    this.snapshots = new Turns(1, system.executionContext());
+    HarmfulSettings.of(system.settings().config(), settings).forEach(LOG::warn);
+  }
+
+  /** Gives the id of the extension, with which a test can set up another connection. */
+  public static ExtensionId<Connection> id() {
+    return Id.INSTANCE;
   }
 
   /** Gives the connection of an actor system. */
@@ -93,8 +110,30 @@ public final class Connection implements Extension {
     return inTurn(id, () -> recoveries.take(partitionOf(Slices.of(id)), call));
   }
 
+  /**
+   * Runs a call after the earlier calls for the entity's snapshots have ended. A large snapshot
+   * does not hold up the entity's events.
+   */
+  public <T> CompletionStage<T> inTurnOfSnapshots(
+      String id, Supplier<? extends CompletionStage<T>> call) {
+    return snapshots.take(id, call);
+  }
+
+  /** Gives the entities whose recovery has looked for the newest snapshot, and has found none. */
+  public Handover<Done> withoutSnapshot() {
+    return withoutSnapshot;
+  }
+
   private Object partitionOf(int slice) {
-    for (JournalCluster.Owner owner : cluster.owners()) {
+    List<JournalCluster.Owner> owners = cluster.owners();
+    if (owners.size() > ADVISED_PARTITIONS && !hasWarnedOfPartitions.getAndSet(true)) {
+      LOG.warn(
+          "The journal has {} partitions, but should have at most {}. Every query by tag polls all"
+              + " partitions, and writes to those that are quiet.",
+          owners.size(),
+          ADVISED_PARTITIONS);
+    }
+    for (JournalCluster.Owner owner : owners) {
       if (owner.slices().get(slice)) {
         return owner.partition();
       }

@@ -23,6 +23,9 @@ public record JournalSettings(
   /** The setting that limits the size of a command. */
   public static final String MAX_ENTRY_BYTES = "raft-actors.partition.max-entry-bytes";
 
+  // An answer with such an event must stay below the 16 MiB that can travel between nodes.
+  private static final long LARGEST_COMMAND_BYTES = 8 << 20;
+
   /** Reads the settings, and throws a {@code ConfigException} for a wrong value. */
   public static JournalSettings read(Config config) {
     String mode = choice(config, "mode", List.of("alone", "beside", "client"));
@@ -43,7 +46,7 @@ public record JournalSettings(
 
   /** Gives the bytes that a command has left for the changes or the snapshot of an entity. */
   public long roomInACommandOf(String id) {
-    return maxCommandBytes - 128 - 3L * id.length();
+    return Math.min(maxCommandBytes, LARGEST_COMMAND_BYTES) - 128 - 3L * id.length();
   }
 
   private static String choice(Config config, String name, List<String> choices) {

@@ -83,7 +83,7 @@ public final class Requests {
 
     Call(String verb, String id, Function<Duration, CompletionStage<?>> send) {
       this.verb = verb;
-      this.id = id;
+      this.id = Texts.checked("persistence id", id);
       this.send = send;
     }
 
@@ -117,7 +117,7 @@ public final class Requests {
         retry(rejection.reason() != RejectReason.TOO_LARGE, rejection.detail());
       } else {
         mayBeStored = true;
-        retry(true, "its outcome is " + outcome);
+        retry(true, "Its partition has not confirmed it (" + outcome + ").");
       }
     }
 
@@ -129,11 +129,17 @@ public final class Requests {
         return;
       }
       String limit =
-          mayHelp ? " within %s.deadline = %s".formatted(JournalSettings.PATH, deadline) : "";
-      String fate = mayBeStored ? ". The write may still be stored" : "";
+          mayHelp
+              ? " within %s.deadline = %dms".formatted(JournalSettings.PATH, deadline.toMillis())
+              : "";
+      String fate =
+          (mayBeStored ? " The write may still be stored." : "")
+              + (mayHelp
+                  ? " Check that most nodes run, reach each other and have disk space."
+                  : "");
       answer.completeExceptionally(
           new JournalException(
-              "the journal could not %s '%s'%s: %s%s".formatted(verb, id, limit, problem, fate),
+              "the journal could not %s '%s'%s. %s%s".formatted(verb, id, limit, problem, fate),
               null));
     }
   }

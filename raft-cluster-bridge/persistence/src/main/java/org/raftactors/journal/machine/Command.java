@@ -92,7 +92,8 @@ public sealed interface Command {
 
   /**
    * Stores the last part of a snapshot and makes the snapshot visible. It replaces a snapshot with
-   * the same sequence number. The answer is {@code Done}, or {@code Missing} if a part is missing.
+   * the same sequence number. The answer is {@code Done}, or {@code Missing} if a part is missing
+   * or that snapshot has a later timestamp.
    */
   record PublishSnapshot(String id, Snapshot snapshot, ByteString lastPart) implements OfEntity {
     @Override

@@ -41,6 +41,9 @@ final class SnapshotRows {
     if (old.isPresent() && old.get().writeId().equals(writeId)) {
       return Answer.Plain.DONE;
     }
+    if (old.isPresent() && old.get().timestamp() > snapshot.timestamp()) {
+      return Answer.Plain.MISSING; // A late copy must not replace a newer snapshot.
+    }
     int last = snapshot.parts() - 1;
     for (int part = 0; part < last; part++) {
       if (rows.get(Names.part(id, writeId, part), PART).isEmpty()) {

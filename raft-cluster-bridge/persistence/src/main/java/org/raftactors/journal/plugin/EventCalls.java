@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -14,17 +13,15 @@ import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.journal.connection.Texts;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Stored;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Writes, replays and deletes the events of entities. */
+/** Writes and deletes the events of entities. */
 final class EventCalls {
-
-  private static final int EVENTS_IN_A_PAGE = 1000;
 
   private final Connection connection;
 
@@ -74,7 +71,7 @@ final class EventCalls {
       throw new JournalException(
           ("nothing was stored for '%s': the events from number %d on have %d bytes, but what is"
                + " persisted in one call may have only %d. Make the events smaller, or raise %s on"
-               + " all nodes")
+               + " all nodes, up to 8 MiB")
               .formatted(id, first, bytes, room, JournalSettings.MAX_ENTRY_BYTES),
           null);
     }
@@ -86,6 +83,7 @@ final class EventCalls {
     PersistentRepr plain = event;
     if (event.payload() instanceof Tagged tagged) {
       tags = CollectionConverters.asJava(tagged.tags()).stream().sorted().toList();
+      tags.forEach(tag -> Texts.checked("tag", tag));
       plain = event.withPayload(tagged.payload());
     }
     try {
@@ -111,47 +109,11 @@ final class EventCalls {
             });
   }
 
-  CompletionStage<Long> highest(String id) {
-    return connection.recovering(id, () -> page(id, 0, 0, 0)).thenApply(Answer.Events::highest);
-  }
-
-  CompletionStage<Done> replay(
-      String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
-    return max <= 0
-        ? completedStage(Done.done())
-        : connection.recovering(id, () -> replayFrom(id, from, to, max, true, consumer));
-  }
-
-  private CompletionStage<Done> replayFrom(
-      String id, long from, long to, long max, boolean isFirst, Consumer<PersistentRepr> consumer) {
-    return page(id, from, to, (int) Math.min(max, EVENTS_IN_A_PAGE))
-        .thenComposeAsync(
-            page -> {
-              // Without this check the entity would recover without some events, and pass the
-              // fence.
-              boolean hasNewerSnapshot = from > 1 && page.newestSnapshot() >= from;
-              if (page.deletedTo() >= from && (!isFirst || hasNewerSnapshot)) {
-                throw new JournalException(
-                    ("the replay of '%s' needs event %d, but the events up to %d have been deleted."
-                            + " Another recovery will begin with the newest snapshot")
-                        .formatted(id, from, page.deletedTo()),
-                    null);
-              }
-              List<Stored> events = page.events();
-              events.forEach(event -> consumer.accept(connection.bodies().event(event)));
-              if (!page.more() || events.size() == max) {
-                return completedStage(Done.done());
-              }
-              long next = events.get(events.size() - 1).number() + 1;
-              return replayFrom(id, next, to, max - events.size(), false, consumer);
-            },
-            connection.system().executionContext());
-  }
-
   /** Names a number that exists, so that a late copy of the command deletes no newer event. */
   CompletionStage<Done> delete(String id, long to) {
     return connection
-        .inTurn(id, () -> page(id, 0, 0, 0))
+        .inTurn(id, () -> connection.requests().read(new Query.Replay(id, 0, 0, 0)))
+        .thenApply(Answer.Events.class::cast)
         .thenCompose(head -> deleteAll(new Command.DeleteEvents(id, Math.min(to, head.highest()))));
   }
 
@@ -162,12 +124,5 @@ final class EventCalls {
             answer ->
                 answer == Answer.Plain.MORE ? deleteAll(deletion) : completedStage(Done.done()),
             connection.system().executionContext());
-  }
-
-  private CompletionStage<Answer.Events> page(String id, long from, long to, int limit) {
-    return connection
-        .requests()
-        .read(new Query.Replay(id, from, to, limit))
-        .thenApply(Answer.Events.class::cast);
   }
 }

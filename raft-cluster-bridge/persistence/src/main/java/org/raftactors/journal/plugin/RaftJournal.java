@@ -13,6 +13,7 @@ import org.raftactors.journal.connection.Connection;
 import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.util.control.NonFatal;
 
 /**
  * The journal plugin. It rejects nothing, and only fails. After a rejection, a classic actor would
@@ -20,9 +21,10 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 public final class RaftJournal extends AsyncWriteJournal {
 
-  private record NotAdapted(Exception cause) {}
+  private record NotAdapted(Throwable cause) {}
 
   private final EventCalls calls = new EventCalls(Connection.of(context().system()));
+  private final Replays replays = new Replays(Connection.of(context().system()));
 
   /** Pekko makes the plugin. */
   public RaftJournal() {}
@@ -33,7 +35,10 @@ public final class RaftJournal extends AsyncWriteJournal {
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
     try {
       return super.preparePersistentBatch(batch);
-    } catch (Exception e) {
+    } catch (Throwable e) {
+      if (!NonFatal.apply(e)) {
+        throw e;
+      }
       AtomicWrite first = (AtomicWrite) batch.find(AtomicWrite.class::isInstance).get();
       PersistentRepr marker = first.payload().head().withPayload(new NotAdapted(e));
       return CollectionConverters.asScala(List.of(AtomicWrite.apply(marker))).toList();
@@ -59,11 +64,11 @@ public final class RaftJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncReplayMessages(
       String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
-    return Outcomes.ofNothing(() -> calls.replay(id, from, to, max, consumer));
+    return Outcomes.ofNothing(() -> replays.replay(id, from, to, max, consumer));
   }
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
-    return Outcomes.of(() -> calls.highest(id), highest -> highest);
+    return Outcomes.of(() -> replays.highest(id, from + 1), highest -> highest);
   }
 }

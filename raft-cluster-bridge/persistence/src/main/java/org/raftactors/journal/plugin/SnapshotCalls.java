@@ -47,7 +47,7 @@ public final class SnapshotCalls {
     int parts = (bytes.size() + size - 1) / size;
     var writeId = connection.setup().newId();
     Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
-    return saveFrom(0, id, snapshot, bytes, size);
+    return connection.inTurnOfSnapshots(id, () -> saveFrom(0, id, snapshot, bytes, size));
   }
 
   private CompletionStage<Done> saveFrom(
@@ -60,7 +60,8 @@ public final class SnapshotCalls {
         .thenApply(
             answer -> {
               if (answer != Answer.Plain.DONE) {
-                String text = "the snapshot of '%s' was not saved, because another overtook it";
+                String text =
+                    "the snapshot of '%s' was not saved, because a later save has overtaken it";
                 throw new JournalException(text.formatted(id), null);
               }
               return Done.done();
@@ -70,7 +71,16 @@ public final class SnapshotCalls {
   /** Loads the newest snapshot that matches. */
   public CompletionStage<Optional<SelectedSnapshot>> load(
       String id, SnapshotSelectionCriteria criteria) {
-    return connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS));
+    return connection
+        .inTurnOfSnapshots(
+            id, () -> connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS)))
+        .thenApply(
+            found -> {
+              if (found.isEmpty() && criteria.equals(SnapshotSelectionCriteria.latest())) {
+                connection.withoutSnapshot().put(id, Done.done(), 0);
+              }
+              return found;
+            });
   }
 
   private CompletionStage<Optional<SelectedSnapshot>> load(
@@ -87,11 +97,12 @@ public final class SnapshotCalls {
               }
               Snapshot snapshot = found.snapshots().get(0);
               return loadFrom(1, id, snapshot, found.firstPart())
-                  .thenCompose(
+                  .thenComposeAsync(
                       bytes ->
                           bytes.isEmpty()
                               ? load(id, criteria, attempts - 1)
-                              : completedStage(Optional.of(selected(id, snapshot, bytes.get()))));
+                              : completedStage(Optional.of(selected(id, snapshot, bytes.get()))),
+                      connection.system().executionContext());
             });
   }
 
@@ -120,6 +131,10 @@ public final class SnapshotCalls {
 
   /** Deletes the snapshots that match now. A late copy of a command deletes nothing newer. */
   CompletionStage<Done> delete(String id, SnapshotSelectionCriteria criteria) {
+    return connection.inTurnOfSnapshots(id, () -> deleteAll(id, criteria));
+  }
+
+  private CompletionStage<Done> deleteAll(String id, SnapshotSelectionCriteria criteria) {
     return find(id, criteria, DELETIONS_IN_A_COMMAND, false)
         .thenCompose(
             found -> {
@@ -132,7 +147,7 @@ public final class SnapshotCalls {
                       done ->
                           snapshots.size() < DELETIONS_IN_A_COMMAND
                               ? completedStage(Done.done())
-                              : delete(id, criteria));
+                              : deleteAll(id, criteria));
             });
   }
 

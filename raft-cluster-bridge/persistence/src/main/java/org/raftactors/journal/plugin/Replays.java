@@ -1,0 +1,147 @@
+package org.raftactors.journal.plugin;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.connection.Handover;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Stored;
+
+/**
+ * Replays the events of entities. Pekko first asks for the highest number, and then for the events.
+ * One read fetches both, so most recoveries need no second read. Events never change, so the page
+ * of that read is right for any replay that ends at or below its highest number.
+ */
+final class Replays {
+
+  private static final int EVENTS_IN_A_PAGE = 1000;
+
+  private record FirstPage(long from, Answer.Events page) {}
+
+  private final Connection connection;
+  private final Handover<FirstPage> firstPages = new Handover<>(32 << 20);
+
+  Replays(Connection connection) {
+    this.connection = connection;
+  }
+
+  /** Gives the highest number, and keeps the events for a replay that begins at {@code from}. */
+  CompletionStage<Long> highest(String id, long from) {
+    return connection.recovering(
+        id,
+        () ->
+            read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE)
+                .thenApply(
+                    page -> {
+                      if (page.highest() < from) {
+                        firstPages.drop(id);
+                        connection.withoutSnapshot().drop(id);
+                      } else {
+                        long bytes = page.events().stream().mapToLong(Stored::size).sum();
+                        firstPages.put(id, new FirstPage(from, page), bytes);
+                      }
+                      return page.highest();
+                    }));
+  }
+
+  CompletionStage<Done> replay(
+      String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
+    long first = Math.max(1, from);
+    var fetched = firstPages.take(id).filter(at -> at.from == first && at.page.highest() >= to);
+    boolean trustsSnapshots = connection.withoutSnapshot().take(id).isPresent() || first > 1;
+    if (max <= 0) {
+      return completedStage(Done.done());
+    }
+    Replay replay = new Replay(id, first, to, max, trustsSnapshots, consumer);
+    return fetched.isPresent()
+        ? replay.emit(completedStage(fetched.get().page), false)
+        : replay.goOnInTurn();
+  }
+
+  private CompletionStage<Answer.Events> read(String id, long from, long to, long max) {
+    var query = new Query.Replay(id, from, to, (int) Math.min(max, EVENTS_IN_A_PAGE));
+    return connection.requests().read(query).thenApply(Answer.Events.class::cast);
+  }
+
+  /** One replay. Its pages follow each other, so its fields need no lock. */
+  private final class Replay {
+    private final String id;
+    private final long to;
+    private final boolean trustsSnapshots;
+    private final Consumer<PersistentRepr> consumer;
+    private long next;
+    private long left;
+    private boolean hasBegun;
+
+    Replay(
+        String id,
+        long from,
+        long to,
+        long max,
+        boolean trustsSnapshots,
+        Consumer<PersistentRepr> consumer) {
+      this.id = id;
+      this.next = from;
+      this.to = to;
+      this.left = max;
+      this.trustsSnapshots = trustsSnapshots;
+      this.consumer = consumer;
+    }
+
+    CompletionStage<Done> goOnInTurn() {
+      return connection.recovering(id, this::goOn);
+    }
+
+    private CompletionStage<Done> goOn() {
+      return emit(read(id, next, to, left), true);
+    }
+
+    CompletionStage<Done> emit(CompletionStage<Answer.Events> reading, boolean hasTurn) {
+      return reading.thenComposeAsync(
+          page -> {
+            checkNotOvertaken(page);
+            hasBegun = true;
+            for (Stored event : page.events()) {
+              if (event.number() > to || left == 0) {
+                return completedStage(Done.done());
+              }
+              consumer.accept(deserialize(event));
+              next = event.number() + 1;
+              left--;
+            }
+            if (!page.more() || left == 0 || next > to) {
+              return completedStage(Done.done());
+            }
+            return hasTurn ? goOn() : goOnInTurn();
+          },
+          connection.system().executionContext());
+    }
+
+    // Without this check the entity would recover without some events, and pass the fence.
+    private void checkNotOvertaken(Answer.Events page) {
+      boolean missedASnapshot = trustsSnapshots && page.newestSnapshot() >= next;
+      if (page.deletedTo() >= next && (hasBegun || missedASnapshot)) {
+        throw new JournalException(
+            ("the replay of '%s' needs event %d, but the events up to %d have been deleted."
+                    + " Another recovery will begin with the newest snapshot")
+                .formatted(id, next, page.deletedTo()),
+            null);
+      }
+    }
+
+    private PersistentRepr deserialize(Stored event) {
+      try {
+        return connection.bodies().event(event);
+      } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
+        throw new JournalException(
+            "event %d of '%s' cannot be deserialized: %s".formatted(event.number(), id, e), e);
+      }
+    }
+  }
+}

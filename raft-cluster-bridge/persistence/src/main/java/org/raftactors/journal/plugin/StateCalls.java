@@ -1,0 +1,184 @@
+package org.raftactors.journal.plugin;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
+import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
+import org.apache.pekko.util.ByteString;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.StaleWriterException;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.journal.connection.Texts;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Change;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Stored;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Option;
+
+/**
+ * Writes, deletes and reads durable states. Pekko ignores a failed deletion, and goes on with the
+ * next revision. That revision would pass the fence if another instance had written the revision of
+ * the deletion. So after a failed deletion, every write of the id fails until the id is read again.
+ */
+final class StateCalls {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StateCalls.class);
+  private static final int MOST_FAILED_DELETIONS = 100_000;
+  private static final Change NOTHING =
+      new Change(Change.LOG_TIME, List.of(), ByteString.emptyByteString());
+
+  private final Connection connection;
+  private final Set<String> failedDeletions = ConcurrentHashMap.newKeySet();
+  private volatile boolean hasForgottenADeletion;
+
+  StateCalls(Connection connection) {
+    this.connection = connection;
+  }
+
+  CompletionStage<GetObjectResult<Object>> get(String id) {
+    return connection.recovering(
+        id,
+        () ->
+            read(id)
+                .thenApplyAsync(
+                    stored -> {
+                      var result =
+                          new GetObjectResult<>(
+                              stored.filter(state -> !state.deleted()).map(this::deserialize),
+                              stored.map(Stored::number).orElse(0L));
+                      failedDeletions.remove(id);
+                      return result;
+                    },
+                    connection.system().executionContext()));
+  }
+
+  /** Serializes the value in the caller's thread. An empty tag means that there is none. */
+  CompletionStage<Done> upsert(String id, long revision, Object value, String tag) {
+    List<String> tags = tag.isEmpty() ? List.of() : List.of(Texts.checked("tag", tag));
+    Change state = new Change(Change.LOG_TIME, tags, serialize(id, value));
+    long room = connection.settings().roomInACommandOf(id);
+    if (state.size() > room) {
+      throw new JournalException(
+          ("nothing was stored for '%s': its state has %d bytes, but may have only %d. Make the"
+                  + " state smaller, or raise %s on all nodes, up to 8 MiB")
+              .formatted(id, state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
+          null);
+    }
+    return connection.inTurn(id, () -> put(id, revision, false, state));
+  }
+
+  CompletionStage<Done> delete(String id, long revision) {
+    return deleting(id, () -> put(id, revision, true, NOTHING));
+  }
+
+  /** Deletes the revision that is stored now, so that a late copy deletes nothing newer. */
+  CompletionStage<Done> deleteNewest(String id) {
+    return deleting(
+        id,
+        () ->
+            read(id)
+                .thenCompose(
+                    stored ->
+                        stored.isEmpty() || stored.get().deleted()
+                            ? completedStage(Done.done())
+                            : send(id, stored.get().number() + 1, true, NOTHING)));
+  }
+
+  // The failure is noted within the turn, because the entity's next write may be waiting already.
+  private CompletionStage<Done> deleting(String id, Supplier<CompletionStage<Done>> deletion) {
+    return connection.inTurn(
+        id,
+        () ->
+            completedStage(id)
+                .thenCompose(same -> deletion.get())
+                .whenComplete(
+                    (done, failure) -> {
+                      if (failure != null) {
+                        noteFailedDeletion(id, Outcomes.unwrapped(failure));
+                      }
+                    }));
+  }
+
+  private void noteFailedDeletion(String id, Throwable failure) {
+    LOG.warn("The durable state of '{}' may not have been deleted: {}", id, failure.getMessage());
+    if (failedDeletions.size() < MOST_FAILED_DELETIONS) {
+      failedDeletions.add(id);
+    } else if (!failedDeletions.contains(id)) {
+      hasForgottenADeletion = true;
+    }
+  }
+
+  private CompletionStage<Done> put(String id, long revision, boolean deletes, Change state) {
+    if (revision < 1) {
+      throw notStored(id, "its revision is " + revision + ", but must be at least 1");
+    } else if (failedDeletions.contains(id)) {
+      throw notStored(id, "its deletion has failed, so the entity must recover before it writes");
+    } else if (hasForgottenADeletion) {
+      throw notStored(
+          id,
+          "more than %d deletions of durable states have failed, so this process must be restarted"
+              .formatted(MOST_FAILED_DELETIONS));
+    }
+    return send(id, revision, deletes, state);
+  }
+
+  private CompletionStage<Done> send(String id, long revision, boolean deletes, Change state) {
+    var writeId = connection.setup().newId();
+    return connection
+        .requests()
+        .write(new Command.PutState(id, writeId, revision - 1, revision, deletes, state))
+        .thenApply(
+            answer -> {
+              if (answer instanceof Answer.Fenced fenced) {
+                var stale = new StaleWriterException(id, revision, fenced.stored());
+                throw deletes ? new DeleteRevisionException(stale.getMessage()) : stale;
+              }
+              return Done.done();
+            });
+  }
+
+  private CompletionStage<Optional<Stored>> read(String id) {
+    return connection
+        .requests()
+        .read(new Query.GetState(id))
+        .thenApply(
+            answer ->
+                answer instanceof Answer.State state
+                    ? Optional.of(state.stored())
+                    : Optional.empty());
+  }
+
+  private ByteString serialize(String id, Object value) {
+    try {
+      return connection.bodies().ofValue(value, Option.empty());
+    } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
+      throw new JournalException(
+          "nothing was stored for '%s': its state cannot be serialized: %s".formatted(id, e), e);
+    }
+  }
+
+  private Object deserialize(Stored state) {
+    try {
+      return connection.bodies().value(state.change().body()).value();
+    } catch (Exception e) {
+      throw new JournalException(
+          "revision %d of '%s' cannot be deserialized: %s".formatted(state.number(), state.id(), e),
+          e);
+    }
+  }
+
+  private static JournalException notStored(String id, String reason) {
+    return new JournalException("nothing was stored for '%s': %s".formatted(id, reason), null);
+  }
+}
