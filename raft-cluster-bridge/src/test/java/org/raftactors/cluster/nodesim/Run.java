@@ -19,6 +19,7 @@ import org.raftactors.cluster.nodesim.judges.Convergence;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.judges.Explanations;
+import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.losses.AddressFault;
@@ -70,6 +71,7 @@ final class Run {
     clusters.begin(site);
     judgeProgressAnew();
     var unused = new Exits(site);
+    var unusedMaps = new Maps(site);
     var unusedOldCopies = new OldCopies(site);
     var unusedCopies = new Copies(site, Clients.KEYS);
   }

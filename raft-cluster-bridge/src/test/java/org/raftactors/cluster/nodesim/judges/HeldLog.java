@@ -39,7 +39,7 @@ final class HeldLog {
   private static final Pattern JOURNAL = Pattern.compile("([^|]+)\\|(\\d+)\\|(\\d+)");
   private static final Pattern SNAPSHOT = Pattern.compile(".*/c-([^/]+)/(\\d+)/(\\d+)/[^/]+");
 
-  private record Bytes(ByteBuffer all) implements SnapshotStore.Content {
+  record Bytes(ByteBuffer all) implements SnapshotStore.Content {
     @Override
     public long size() {
       return all.limit();

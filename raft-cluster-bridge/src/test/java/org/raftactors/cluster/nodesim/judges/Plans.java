@@ -70,6 +70,7 @@ public final class Plans {
         world.count("plan ended by " + way.name);
         return;
       }
+      asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
     }
     world.fail("plans end", asked(plan) + " still knows " + plan + " after all ways out");
     world.runFor(Duration.ZERO);
