@@ -32,6 +32,7 @@ import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.rush.Rush;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -78,7 +79,8 @@ final class Run {
 
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
-    return Guests.addTo(Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS))));
+    Schedule ordinary = Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
+    return Guests.addTo(Rush.sometimesInsteadOf(ordinary));
   }
 
   static Outcome of(Schedule schedule) {

@@ -115,6 +115,11 @@ public final class Clients {
   private void next() {
     long millis = random.nextInt(100) == 0 ? random.nextInt(2_000, 5_000) : random.nextInt(150);
     world.after(Duration.ofMillis(millis), this::next);
+    request();
+  }
+
+  /** Makes one random request, unless the load has been stopped. */
+  public void request() {
     Caller at = loading ? calls.anyCaller() : null;
     if (at != null) {
       request(at, anyKey());

@@ -90,6 +90,10 @@ public final class Exits {
     }
     site.world().count("crash of a replica");
     List<Throwable> causes = Stream.iterate(cause, Objects::nonNull, Throwable::getCause).toList();
+    if (site.marks(machine).contains(Mark.LOST_REPLICA)
+        && causes.stream().anyMatch(each -> each.toString().contains("it is empty, but node"))) {
+      return; // nodes.md: a damaged replica is replaced. It must not start with an empty journal.
+    }
     if (causes.stream().anyMatch(each -> each.getClass().getName().contains(".invariant."))
         || !(site.marks(machine).contains(Mark.STALLED) || isForLackOfSpace(machine, causes))) {
       site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);

@@ -41,6 +41,8 @@ public enum LossFault implements Action {
   @Override
   public boolean perform(Occasion on) {
     // A replica without its state is a damaged copy, so no further copy may be lost.
-    return !on.site().anyHas(Mark.LOST_SNAPSHOTS) && fault.test(on.site().part(Losses.class), on);
+    return !on.site().anyHas(Mark.LOST_SNAPSHOTS)
+        && !on.site().anyHas(Mark.LOST_REPLICA)
+        && fault.test(on.site().part(Losses.class), on);
   }
 }

@@ -46,6 +46,10 @@ public final class DiskLogs {
       return machine;
     }
 
+    public String persistenceId() {
+      return persistenceId;
+    }
+
     public long lastIndex() {
       return lastIndex;
     }

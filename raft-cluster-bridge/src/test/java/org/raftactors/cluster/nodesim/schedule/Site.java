@@ -29,6 +29,8 @@ public final class Site {
     LOST_DISK,
     /** The snapshots were deleted at some time. */
     LOST_SNAPSHOTS,
+    /** The journal of one replica was deleted at some time. */
+    LOST_REPLICA,
     /** A disk has had no space at all at some time. */
     RAN_OUT_OF_SPACE,
     /** The node was started in order to join the cluster. */
@@ -175,9 +177,9 @@ public final class Site {
     return anyHas(Mark.POWER_CUT) || hasLostData();
   }
 
-  /** Tells whether a node has lost its disk or its snapshots. */
+  /** Tells whether a node has lost its disk, its snapshots or a journal. */
   public boolean hasLostData() {
-    return anyHas(Mark.LOST_DISK) || anyHas(Mark.LOST_SNAPSHOTS);
+    return anyHas(Mark.LOST_DISK) || anyHas(Mark.LOST_SNAPSHOTS) || anyHas(Mark.LOST_REPLICA);
   }
 
   /** Tells whether any machine has a mark. */

@@ -1,9 +1,13 @@
 package org.raftactors.cluster.nodesim.store;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.raftactors.process.ProcessEnvironment;
@@ -119,6 +123,21 @@ public final class StoreDevice {
       List<Batch> lost = new ArrayList<>();
       List.copyOf(processes).forEach(process -> lost.addAll(process.end(fate)));
       return lost;
+    }
+  }
+
+  /** Deletes a persistence id from a stopped store, as a cleanup by mistake would. */
+  public void forget(Path directory, String persistenceId) {
+    synchronized (stores) {
+      try (StoreFiles files = new StoreFiles(stores, directory, directory)) {
+        Change change = new Change.Forgotten(persistenceId, Instant.EPOCH);
+        Batch last = Objects.requireNonNull(files.lastBatch());
+        Batch batch = stores.append(last, Objects.requireNonNull(files.mark()), List.of(change));
+        files.writeLastBatch(batch);
+        durable(batch);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
   }
 

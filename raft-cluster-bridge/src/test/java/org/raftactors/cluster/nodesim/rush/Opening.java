@@ -1,0 +1,25 @@
+package org.raftactors.cluster.nodesim.rush;
+
+import java.util.List;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.operator.Calls;
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Occasion;
+
+/** A call with which some rushes begin. */
+enum Opening implements Action {
+  /** Each partition gets one voter, so that no other copy can hide the mistake of a move. */
+  REPLICATE_ONCE;
+
+  @Override
+  public boolean perform(Occasion on) {
+    List<Machine> serving = on.site().serving();
+    if (serving.isEmpty() || on.site().hasRiskedCopies()) {
+      return false;
+    }
+    on.site().allowVoters(1);
+    var unused =
+        Calls.send(on.oneOf(serving), "replicateAll 1 times", cluster -> cluster.replicate(1));
+    return true;
+  }
+}
