@@ -75,4 +75,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Searches for every bug of src/test/resources/planted-bugs with the simulation of whole nodes. -->
+      <id>planted-bugs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <test>Planted*BugsTest</test>
+              <systemPropertyVariables>
+                <planted.all>true</planted.all>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,73 @@
+package org.raftactors.cluster.nodesim.planted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import javax.tools.ToolProvider;
+
+/** The production sources after some edits. Nothing is changed in the project's own files. */
+public final class Patch {
+
+  private static final Path OWN = Path.of("src/main/java/org/raftactors");
+  private static final Path LIBRARY = Path.of("../raft-actors").resolve(OWN);
+
+  private final Map<String, String> sources = new TreeMap<>();
+
+  /** Applies the edits in their order, and fails if a source is not what an edit expects. */
+  public Patch(List<NodeBug.Edit> edits) throws IOException {
+    for (NodeBug.Edit edit : edits) {
+      String source = sources.get(edit.file());
+      if (source == null) {
+        source =
+            Files.readString(
+                (edit.file().startsWith("cluster/") ? OWN : LIBRARY).resolve(edit.file()));
+      }
+      int at = source.indexOf(edit.original());
+      assertThat(at >= 0 && at == source.lastIndexOf(edit.original()))
+          .as("the text of a planted bug stands exactly once in its file: %s", edit)
+          .isTrue();
+      sources.put(edit.file(), source.replace(edit.original(), edit.replacement()));
+    }
+  }
+
+  /** Returns the paths of the changed files. */
+  public List<String> files() {
+    return List.copyOf(sources.keySet());
+  }
+
+  /** Compiles the changed files into a directory, and loads the class path anew on top of that. */
+  public URLClassLoader plant(Path directory) throws IOException {
+    String classPath = System.getProperty("java.class.path");
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("-proc:none", "-parameters", "-cp", classPath, "-d", directory.toString()));
+    for (Map.Entry<String, String> source : sources.entrySet()) {
+      Path file = directory.resolve("sources").resolve(source.getKey());
+      Files.createDirectories(file.getParent());
+      arguments.add(Files.writeString(file, source.getValue()).toString());
+    }
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    int exitCode =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, errors, errors, arguments.toArray(String[]::new));
+    assertThat(exitCode).as("the planted bugs compile: %s", errors).isZero();
+    List<URL> places = new ArrayList<>(List.of(directory.toUri().toURL()));
+    for (String place : classPath.split(File.pathSeparator, -1)) {
+      places.add(Path.of(place).toUri().toURL());
+    }
+    URLClassLoader loader =
+        new URLClassLoader(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    loader.setDefaultAssertionStatus(true);
+    return loader;
+  }
+}
