@@ -1,9 +1,12 @@
 package org.raftactors.cluster.nodesim;
 
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,17 +25,17 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
  * has the traits that they need, and each schedule counts for all bugs that are not found yet.
  *
  * <p>A bug is found if a schedule fails with only that bug, fails with a violation that the bug is
- * expected to cause, and passes without any bug. The first run of a seed shows which bugs the
- * schedule reaches, and only these bugs get a run of their own. Bugs that have passed several such
- * runs are switched on together in the first run, and get their own runs only if that run fails.
+ * expected to cause, and passes without any bug. Most runs find nothing, so the first run of a seed
+ * has all open bugs switched on. Only if that run fails do the bugs that it has reached get runs of
+ * their own.
  */
 public final class BugSearch implements Callable<List<String>> {
 
-  private static final int RUNS_ALONE = 2;
   private static final int LONGEST_VIOLATION = 240;
 
   private final long firstSeed = Long.getLong("nodes.seed", 1);
   private final int mostSchedules = Integer.getInteger("planted.schedules", 2_000);
+  private final int mostNodes = Integer.getInteger("planted.nodes", 4);
   private final String only = System.getProperty("planted.only", ".*");
   private final Path folder =
       Files.createDirectories(
@@ -57,6 +60,7 @@ public final class BugSearch implements Callable<List<String>> {
           Schedule schedule = nextFor(bug);
           runs.clear();
           results.put(bug, results.of(bug).at(schedule.seed()));
+          note("seed %d is chosen for %s".formatted(schedule.seed(), bug));
           search(schedule, bugs.stream().filter(this::isOpen).toList());
         }
       }
@@ -67,7 +71,7 @@ public final class BugSearch implements Callable<List<String>> {
   private Schedule nextFor(NodeBug bug) {
     for (long seed = Math.max(firstSeed, results.of(bug).lastSeed() + 1); ; seed++) {
       Schedule schedule = Run.draw(seed);
-      if (bug.fits(schedule) && seeds.add(seed)) {
+      if (schedule.shape().nodes() <= mostNodes && bug.fits(schedule) && seeds.add(seed)) {
         return schedule;
       }
     }
@@ -78,40 +82,40 @@ public final class BugSearch implements Callable<List<String>> {
   }
 
   private void search(Schedule schedule, List<NodeBug> due) throws IOException {
-    List<NodeBug> together =
-        due.stream().filter(bug -> results.of(bug).reached() >= RUNS_ALONE).toList();
-    Played<Run.Outcome> first = play(schedule, together);
     Map<NodeBug, String> violations = new HashMap<>();
-    List<String> reached = first.reached();
-    if (first.outcome().violation() != null) {
+    Played<Run.Outcome> last = play(schedule, due);
+    Set<String> reached = new HashSet<>(last.reached());
+    while (last.outcome().violation() != null) {
       Played<Run.Outcome> sound = play(schedule, List.of());
       if (sound.outcome().violation() != null) {
         return; // The journal shows this seed, which proves nothing about any planted bug.
       }
-      reached = sound.reached();
-      findTheCulprit(schedule, together, first.reached(), violations);
+      reached.addAll(sound.reached());
+      NodeBug suspect = suspectOf(last, due.stream().filter(not(violations::containsKey)).toList());
+      violations.put(suspect, violationBy(suspect, schedule));
+      // A bug that the sound run does not reach cannot change that run by itself.
+      List<NodeBug> rest =
+          due.stream()
+              .filter(bug -> !violations.containsKey(bug) && sound.reached().contains(bug.name()))
+              .toList();
+      last = play(schedule, rest);
     }
     for (NodeBug bug : due) {
-      boolean isReached = reached.contains(bug.name());
-      String violation =
-          isReached && !together.contains(bug)
-              ? violationBy(bug, schedule)
-              : violations.getOrDefault(bug, "");
-      results.put(bug, results.of(bug).after(schedule.seed(), isReached, violation));
+      String violation = violations.getOrDefault(bug, "");
+      results.put(
+          bug, results.of(bug).after(schedule.seed(), reached.contains(bug.name()), violation));
     }
   }
 
-  /** Tries the bugs of a failed run alone, beginning with the bug that the run reached last. */
-  private void findTheCulprit(
-      Schedule schedule, List<NodeBug> suspects, List<String> reached, Map<NodeBug, String> found)
-      throws IOException {
-    for (String name : reached) {
-      for (NodeBug bug : suspects) {
-        if (bug.name().equals(name) && found.values().stream().allMatch(String::isEmpty)) {
-          found.put(bug, violationBy(bug, schedule));
-        }
-      }
-    }
+  /** Returns the bug that a failed run reached last, preferring those that name its violation. */
+  private static NodeBug suspectOf(Played<Run.Outcome> failed, List<NodeBug> on) {
+    String violation = failed.outcome().violation().getMessage();
+    return on.stream()
+        .filter(bug -> failed.reached().contains(bug.name()))
+        .min(
+            Comparator.comparing((NodeBug bug) -> !bug.breaks().matcher(violation).lookingAt())
+                .thenComparing(bug -> failed.reached().indexOf(bug.name())))
+        .orElseThrow(() -> new IllegalStateException("a run is not repeatable: " + violation));
   }
 
   /** Returns the violation by which a schedule finds a bug, or else an empty text. */
@@ -122,7 +126,6 @@ public final class BugSearch implements Callable<List<String>> {
     }
     Files.write(folder.resolve(bug + "-" + schedule.seed() + ".txt"), outcome.trace().lines());
     return bug.breaks().matcher(outcome.violation().getMessage()).lookingAt()
-            && play(schedule, List.of()).outcome().violation() == null
         ? verdict(outcome)
         : "";
   }
@@ -137,16 +140,21 @@ public final class BugSearch implements Callable<List<String>> {
     List<NodeBug> effective = on.stream().filter(b -> played.reached().contains(b.name())).toList();
     runs.put(on, played);
     runs.put(effective, played);
-    if (effective.isEmpty() && played.outcome().violation() != null) {
-      Files.write(
-          folder.resolve("seed-" + schedule.seed() + ".txt"), played.outcome().trace().lines());
+    if (effective.isEmpty() || runs.size() <= 2) {
+      String name = "seed-" + schedule.seed() + (effective.isEmpty() ? "" : "-with-bugs") + ".txt";
+      Files.write(folder.resolve(name), played.outcome().trace().lines());
     }
-    Files.writeString(
+    long tasks = played.outcome().counters().get("tasks");
+    note("  %d tasks with %s: %s".formatted(tasks, effective, verdict(played.outcome())));
+    return played;
+  }
+
+  private void note(String line) throws IOException {
+    Files.write(
         folder.resolve("journal.txt"),
-        "seed %d with %s: %s%n".formatted(schedule.seed(), effective, verdict(played.outcome())),
+        List.of(line),
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND);
-    return played;
   }
 
   private static String verdict(Run.Outcome outcome) {

@@ -28,6 +28,7 @@ public final class Switches {
 
   /** The patched code calls this method wherever a patch says {@code BUG}. */
   public static synchronized boolean isOn(String bug) {
+    REACHED.remove(bug);
     REACHED.add(bug);
     return on.contains(bug);
   }
