@@ -91,7 +91,8 @@ public final class BugSearch implements Callable<List<String>> {
         return; // The journal shows this seed, which proves nothing about any planted bug.
       }
       reached.addAll(sound.reached());
-      NodeBug suspect = suspectOf(last, due.stream().filter(not(violations::containsKey)).toList());
+      NodeBug suspect =
+          suspectOf(last, sound, due.stream().filter(not(violations::containsKey)).toList());
       violations.put(suspect, violationBy(suspect, schedule));
       // A bug that the sound run does not reach cannot change that run by itself.
       List<NodeBug> rest =
@@ -107,13 +108,16 @@ public final class BugSearch implements Callable<List<String>> {
     }
   }
 
-  /** Returns the bug that a failed run reached last, preferring those that name its violation. */
-  private static NodeBug suspectOf(Played<Run.Outcome> failed, List<NodeBug> on) {
+  /** Returns the likeliest culprit among the bugs that a failed run has reached. */
+  private NodeBug suspectOf(
+      Played<Run.Outcome> failed, Played<Run.Outcome> sound, List<NodeBug> on) {
     String violation = failed.outcome().violation().getMessage();
     return on.stream()
         .filter(bug -> failed.reached().contains(bug.name()))
         .min(
             Comparator.comparing((NodeBug bug) -> !bug.breaks().matcher(violation).lookingAt())
+                .thenComparing(bug -> !sound.reached().contains(bug.name()))
+                .thenComparing(bug -> results.of(bug).reached())
                 .thenComparing(bug -> failed.reached().indexOf(bug.name())))
         .orElseThrow(() -> new IllegalStateException("a run is not repeatable: " + violation));
   }

@@ -105,18 +105,22 @@ public enum ProcessFault implements Action {
 
   private static boolean cutPower(Occasion on, List<Machine> machines) {
     Site site = on.site();
+    // Machines that do the same work are likely to be hit in the middle of the same write.
+    boolean tearsAll =
+        site.fewestVoters() >= 3 && !site.hasLostData() && on.random().nextInt(4) == 0;
     for (Machine machine : machines) {
       // One machine of a run may lose an acknowledged write, which is never a majority of copies.
       boolean mayLose =
           site.fewestVoters() >= 3 && !site.anyHas(Mark.LOST_WRITE) && !site.hasLostData();
       LastBatch last =
           mayLose || site.marks(machine).contains(Mark.LOST_WRITE)
-              ? on.oneOf(List.of(LastBatch.values()))
+              ? on.oneOf(List.of(LastBatch.WHOLE, LastBatch.ABSENT, LastBatch.UNREADABLE))
               : on.oneOf(List.of(LastBatch.WHOLE, LastBatch.ABSENT));
+      last = tearsAll ? LastBatch.TORN : last;
       startAgain(on, machine);
       int lost = machine.cutPower(last).size();
       on.say("cut the power of " + machine + ": last batch " + last + ", " + lost + " lost");
-      if (last == LastBatch.UNREADABLE) {
+      if (last == LastBatch.UNREADABLE || last == LastBatch.TORN) {
         site.marks(machine).add(Mark.POWER_CUT);
       }
       if (lost > 0) {

@@ -1,12 +1,10 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -60,7 +58,7 @@ public final class Maps {
     NodeProcess process = machine.process();
     // Each process records its start in the store before any of its replicas runs.
     if (process != null && process.hasNode() && followed.put(machine, process) != process) {
-      NodeState state = stateOf(process.node());
+      NodeState state = process.state();
       states.put(machine, state);
       state.listen(Runnable::run, (old, map) -> guarded(() -> applied(machine, state, old, map)));
     }
@@ -92,17 +90,6 @@ public final class Maps {
         history.applied(map);
       }
       history.checkReplicasOf(machine, state, old);
-    }
-  }
-
-  /** The public API shows neither each version of the map nor the ids of the replicas. */
-  private static NodeState stateOf(RaftNode node) {
-    try {
-      Field state = RaftNode.class.getDeclaredField("state");
-      state.setAccessible(true);
-      return (NodeState) state.get(node);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("RaftNode has no field for its NodeState", e);
     }
   }
 }

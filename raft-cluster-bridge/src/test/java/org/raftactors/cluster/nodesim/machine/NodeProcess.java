@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.machine;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.file.FileSystem;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
+import org.raftactors.cluster.state.NodeState;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
 public final class NodeProcess implements Caller {
@@ -165,6 +167,17 @@ public final class NodeProcess implements Caller {
   /** Returns the node. Call it only in a task of {@link #process}, as an application would. */
   public RaftNode node() {
     return Objects.requireNonNull(node);
+  }
+
+  /** Returns the node's own state. The public API hides the system partition and replica ids. */
+  public NodeState state() {
+    try {
+      Field state = RaftNode.class.getDeclaredField("state");
+      state.setAccessible(true);
+      return (NodeState) state.get(node());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("RaftNode has no field for its NodeState", e);
+    }
   }
 
   public RaftClient<String, String, String> client() {

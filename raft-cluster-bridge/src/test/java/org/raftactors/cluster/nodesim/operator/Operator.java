@@ -143,6 +143,9 @@ public final class Operator {
     boolean movesNothing =
         List.of(PartitionCall.CREATE, PartitionCall.CANCEL, NodeCall.STAY, NodeCall.DRAIN)
             .contains(call);
+    if (!movesNothing && call instanceof NodeCall && call != NodeCall.REPLICATE) {
+      return List.of(Trigger.COPYING, Trigger.JOINT, Trigger.JOINT, Trigger.SYSTEM_MOVES);
+    }
     return movesNothing ? List.of() : List.of(Trigger.COPYING, Trigger.JOINT, Trigger.JOINT);
   }
 

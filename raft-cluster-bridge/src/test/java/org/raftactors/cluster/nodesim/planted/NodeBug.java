@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -20,17 +24,19 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  * == name-of-the-bug
  * breaks: a regular expression for the beginning of the violations that reveal the bug
  * with: a regular expression for a trait that a schedule needs, or else it is skipped
+ * without: a regular expression for a trait that a schedule must not have
  * file: cluster/placement/MoveStep.java
  * -text that stands there exactly once
  * +what stands there instead, with the condition BUG
  * </pre>
  *
- * <p>A bug may have several edits, and any number of lines {@code with}. All bugs are compiled in
- * together, so an edit must change nothing while {@code BUG} is false. It should evaluate {@code
- * BUG} only where the value makes a difference, because the search plays a schedule again for each
- * bug that it has {@linkplain Switches reached}.
+ * <p>A bug may have several edits, and any number of lines {@code with} and {@code without}. All
+ * bugs are compiled in together, so an edit must change nothing while {@code BUG} is false. It
+ * should evaluate {@code BUG} only where the value makes a difference, because the search plays a
+ * schedule again for each bug that it has {@linkplain Switches reached}.
  */
-public record NodeBug(String name, Pattern breaks, List<Pattern> with, List<Edit> edits) {
+public record NodeBug(
+    String name, Pattern breaks, List<Pattern> with, List<Pattern> without, List<Edit> edits) {
 
   private static final Path FOLDER = Path.of("src", "test", "resources", "planted-bugs");
 
@@ -59,6 +65,7 @@ public record NodeBug(String name, Pattern breaks, List<Pattern> with, List<Edit
     String condition = Switches.class.getName() + ".isOn(\"" + name + "\")";
     Pattern breaks = null;
     List<Pattern> with = new ArrayList<>();
+    List<Pattern> without = new ArrayList<>();
     List<Edit> edits = new ArrayList<>();
     String file = "";
     for (int i = 1; i < lines.size(); i++) {
@@ -67,6 +74,8 @@ public record NodeBug(String name, Pattern breaks, List<Pattern> with, List<Edit
         breaks = Pattern.compile(line.substring("breaks: ".length()), Pattern.DOTALL);
       } else if (line.startsWith("with: ")) {
         with.add(Pattern.compile(line.substring("with: ".length())));
+      } else if (line.startsWith("without: ")) {
+        without.add(Pattern.compile(line.substring("without: ".length())));
       } else if (line.startsWith("file: ")) {
         file = line.substring("file: ".length());
       } else if (line.startsWith("-")) {
@@ -85,7 +94,7 @@ public record NodeBug(String name, Pattern breaks, List<Pattern> with, List<Edit
     if (breaks == null || edits.stream().noneMatch(edit -> edit.replacement.contains(condition))) {
       throw new IllegalArgumentException(name + " needs a line 'breaks', and an edit with BUG");
     }
-    return new NodeBug(name, breaks, with, edits);
+    return new NodeBug(name, breaks, with, without, edits);
   }
 
   private static List<String> block(List<String> lines, int first, String sign) {
@@ -98,25 +107,35 @@ public record NodeBug(String name, Pattern breaks, List<Pattern> with, List<Edit
 
   /**
    * Tells whether a schedule is worth playing for this bug. The traits of a schedule are {@code 3
-   * nodes} or the like, the names of its settings, and for each step {@code ACTION} and {@code
-   * ACTION at TRIGGER}. A step adds {@code ACTION lasting} if it outlasts a calm, and {@code ACTION
-   * at once} if it comes in the first second.
+   * nodes} or the like, its settings as {@code NAME=VALUE}, and for each step {@code ACTION} and
+   * {@code ACTION at TRIGGER}. A step adds {@code ACTION lasting} if it outlasts a calm, and {@code
+   * ACTION at once} if it comes in the first second. Each storm adds a trait that lists its steps
+   * in their order, such as {@code storm 0: MOVE at NONE; KILL at JOINT lasting;}. There, {@code
+   * long} marks a step that lasts until the end of its storm.
    */
   public boolean fits(Schedule schedule) {
-    Set<String> traits = new HashSet<>(schedule.shape().settings().keySet());
-    traits.add(schedule.shape().nodes() + " nodes");
-    for (Schedule.Step step : schedule.steps()) {
+    Set<String> traits = new HashSet<>(Set.of(schedule.shape().nodes() + " nodes"));
+    schedule.shape().settings().forEach((setting, value) -> traits.add(setting + "=" + value));
+    Map<Integer, String> storms = new HashMap<>();
+    for (Schedule.Step step :
+        schedule.steps().stream().sorted(Comparator.comparing(Schedule.Step::at)).toList()) {
       String action = step.action().name();
+      String aimed = Storm.counterOf(step.action(), step.trigger());
       traits.add(action);
-      traits.add(Storm.counterOf(step.action(), step.trigger()));
+      traits.add(aimed);
       if (step.rounds() > 0) {
         traits.add(action + " lasting");
       }
       if (step.round() == 0 && step.at().toSeconds() == 0) {
         traits.add(action + " at once");
       }
+      String end = step.lasts().compareTo(Schedule.STORM) < 0 ? ";" : " long;";
+      storms.merge(
+          step.round(), " " + aimed + (step.rounds() > 0 ? " lasting;" : end), String::concat);
     }
-    return with.stream().allMatch(wanted -> traits.stream().anyMatch(wanted.asMatchPredicate()));
+    storms.forEach((round, steps) -> traits.add("storm " + round + ":" + steps));
+    Predicate<Pattern> has = trait -> traits.stream().anyMatch(trait.asMatchPredicate());
+    return with.stream().allMatch(has) && without.stream().noneMatch(has);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.setup.Setup;
@@ -74,6 +75,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   private final List<Runnable> onEnd = new ArrayList<>();
   private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
   private @Nullable Queue<Runnable> starting;
+  private Consumer<Runnable> beforeTask = task -> {};
   private boolean alive = true;
   private boolean paused;
 
@@ -147,7 +149,15 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     }
   }
 
+  /** Shows each task to a watcher, which may pause the process before the task runs. */
+  public void beforeEachTask(Consumer<Runnable> watcher) {
+    beforeTask = watcher;
+  }
+
   private void run(Runnable task) {
+    if (isRunning()) {
+      beforeTask.accept(task);
+    }
     if (alive && paused) {
       held.add(task);
     } else if (alive) {

@@ -43,6 +43,9 @@ public final class Rush {
 
   private static final List<Trigger> OF_A_MOVE = List.of(Trigger.COPYING, Trigger.JOINT);
 
+  private static final List<Trigger> OF_A_NODE =
+      List.of(Trigger.COPYING, Trigger.JOINT, Trigger.SYSTEM_MOVES);
+
   private static final List<Change> CHANGES =
       List.of(
           new Change(PartitionCall.SPLIT, List.of(Trigger.PREPARING, Trigger.FINISHING)),
@@ -51,15 +54,16 @@ public final class Rush {
           new Change(PartitionCall.REMOVE, List.of(Trigger.PREPARING)),
           new Change(PartitionCall.MOVE, OF_A_MOVE),
           new Change(PartitionCall.REPLICATE_PARTITION, OF_A_MOVE),
-          new Change(NodeCall.LEAVE, OF_A_MOVE),
-          new Change(NodeCall.EXCHANGE, OF_A_MOVE),
-          new Change(NodeCall.GROW, OF_A_MOVE),
+          new Change(NodeCall.LEAVE, OF_A_NODE),
+          new Change(NodeCall.EXCHANGE, OF_A_NODE),
+          new Change(NodeCall.GROW, OF_A_NODE),
           new Change(ReplicaFault.DAMAGED_REPLICA, OF_A_MOVE));
 
   private static final List<Action> DISTURBANCES =
       Stream.<Action[]>of(
               AimedFault.values(),
               Surge.values(),
+              Interruption.values(),
               ReplicaFault.values(),
               new Action[] {
                 ProcessFault.KILL,
@@ -125,7 +129,8 @@ public final class Rush {
     }
     Shape shape = ordinary.shape();
     Map<String, Object> settings = new TreeMap<>(shape.settings());
-    settings.put("raft-actors.node.repair-after", "20s");
+    // With the shorter time, a repair falls into the same storm as its cause.
+    settings.put("raft-actors.node.repair-after", oneOf(List.of("5s", "20s")));
     return new Schedule(
         ordinary.seed(),
         new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings),

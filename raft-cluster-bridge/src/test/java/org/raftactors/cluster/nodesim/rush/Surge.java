@@ -11,7 +11,7 @@ import org.raftactors.cluster.nodesim.schedule.Occasion;
 enum Surge implements Action {
   /** So many requests that some of them meet each step of a change. */
   BURST_OF_REQUESTS,
-  /** All nodes are killed and start again, except for the target, which stays down. */
+  /** All nodes are killed and start again, except for one node, which stays down. */
   RESTART_OF_THE_REST;
 
   private static final int REQUESTS = 150;
@@ -28,15 +28,19 @@ enum Surge implements Action {
     }
     List<Machine> running =
         on.site().machines().stream().filter(each -> each.isWanted() && each.isUp()).toList();
-    on.say("kill " + running + ", and start them again without " + on.target());
+    if (running.isEmpty()) {
+      return false;
+    }
+    Machine absent = running.contains(on.target()) ? on.target() : on.oneOf(running);
+    on.say("kill " + running + ", and start them again without " + absent);
     for (Machine machine : running) {
       machine.kill();
-      if (machine == on.target()) {
+      if (machine == absent) {
         on.endsWith("start " + machine, machine::start);
       } else {
         machine.start();
       }
     }
-    return !running.isEmpty();
+    return true;
   }
 }

@@ -5,10 +5,14 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 
-/** The conditions of the triggers that aim at recoveries. */
+/** The longer conditions of the triggers. */
 final class Moments {
 
   private Moments() {}
+
+  static boolean knowsASystemMove(Site site, Machine machine) {
+    return serves(machine) && machine.process().state().map().system().move().isPresent();
+  }
 
   /** Tells whether a node lists a replica for itself whose log it has not begun. */
   static boolean lacksALog(Site site, Machine machine) {

@@ -20,6 +20,8 @@ public enum Trigger {
       (site, machine) -> machine.isUp() && site.machines().stream().anyMatch(m -> !m.isUp())),
   /** A log on the machine ends with a joint configuration. */
   JOINT((site, machine) -> site.logs().isJointOn(machine)),
+  /** The node knows that the members of the system partition are to change. */
+  SYSTEM_MOVES(Moments::knowsASystemMove),
   // The node knows a plan in this stage.
   PREPARING(knows(PartitionPlan.Stage.PREPARING)),
   COPYING(knows(PartitionPlan.Stage.COPYING)),

@@ -10,5 +10,7 @@ public enum LastBatch {
    * The batch that was being written is unreadable. If no batch was being written, the last synced
    * batch is unreadable, although it may have been acknowledged, unless the mark covers it.
    */
-  UNREADABLE
+  UNREADABLE,
+  /** A batch that was being written, or had only just begun, is unreadable. Synced batches stay. */
+  TORN
 }

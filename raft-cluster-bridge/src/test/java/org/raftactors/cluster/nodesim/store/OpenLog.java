@@ -89,6 +89,8 @@ final class OpenLog implements AutoCloseable {
   Optional<Batch> crash(LastBatch fate, List<Change> unsynced) throws IOException {
     if (fate == LastBatch.WHOLE && !unsynced.isEmpty()) {
       append(unsynced);
+    } else if (fate == LastBatch.TORN && files.holdStore()) {
+      files.leaveUnreadable(1);
     } else if (fate == LastBatch.UNREADABLE && files.holdStore()) {
       if (!unsynced.isEmpty()) {
         files.leaveUnreadable(1);
