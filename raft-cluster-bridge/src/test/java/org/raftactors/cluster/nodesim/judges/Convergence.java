@@ -49,8 +49,7 @@ public final class Convergence {
   /** Runs until the cluster is at rest. */
   public void demand() {
     if (!comesTrue(site.world(), () -> problems().isEmpty(), PATIENCE)) {
-      site.world().fail("convergence", problems() + ", although everything has healed");
-      site.world().runFor(Duration.ZERO);
+      Standstill.fail(site, "convergence", problems() + ", although everything has healed");
     }
   }
 

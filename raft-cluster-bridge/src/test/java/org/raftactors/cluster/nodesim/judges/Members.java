@@ -45,8 +45,7 @@ final class Members {
 
   private void demand(BooleanSupplier condition, String otherwise) {
     if (!comesTrue(condition)) {
-      world.fail("plans end", otherwise);
-      world.runFor(Duration.ZERO);
+      Standstill.fail(site, "plans end", otherwise);
     }
   }
 

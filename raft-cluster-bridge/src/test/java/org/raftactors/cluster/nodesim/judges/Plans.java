@@ -72,8 +72,7 @@ public final class Plans {
       }
       asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
     }
-    world.fail("plans end", asked(plan) + " still knows " + plan + " after all ways out");
-    world.runFor(Duration.ZERO);
+    Standstill.fail(site, "plans end", asked(plan) + " still knows " + plan + " after all ways out");
   }
 
   /** elastic.md: "You can remove a named partition even if it has no leader." */
@@ -86,8 +85,7 @@ public final class Plans {
                 .findFirst();
     for (int attempts = 0; listing.get().isPresent(); attempts++) {
       if (attempts == 2) {
-        world.fail("plans end", "the partition of " + plan + " cannot be removed");
-        world.runFor(Duration.ZERO);
+        Standstill.fail(site, "plans end", "the partition of " + plan + " cannot be removed");
       }
       world.count("removal without a majority");
       remove(listing.get().orElseThrow(), plan);

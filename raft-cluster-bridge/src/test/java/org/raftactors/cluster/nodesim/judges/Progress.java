@@ -85,8 +85,7 @@ public final class Progress {
       open.removeAll(
           List.copyOf(open).stream().filter(each -> isExcused(each, majorities)).toList());
       if (!open.isEmpty()) {
-        world.fail("progress", "no write and read of " + open + " within " + PATIENCE);
-        world.runFor(Duration.ZERO);
+        Standstill.fail(site, "progress", "no write and read of " + open + " within " + PATIENCE);
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
@@ -113,7 +112,7 @@ public final class Progress {
     view.partitions().stream().map(this::keyOf).filter(Objects::nonNull).forEach(open::add);
     for (long end = world.now() + PATIENCE.toNanos(); !open.isEmpty(); ) {
       if (world.now() > end) {
-        world.fail("explanations", "no write and read of " + open + ", although " + because);
+        Standstill.fail(site, "explanations", "no write and read of " + open + ", although " + because);
       }
       for (Machine machine : site.serving()) {
         for (String key : List.copyOf(open)) {
