@@ -1,5 +1,6 @@
 package org.raftactors.cluster.node;
 
+import org.raftactors.cluster.system.NodeStanding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -256,10 +257,30 @@ final class Upkeep {
   private void introduceSilent() {
     NodeState state = setup.state();
     Function<ClusterMap, Optional<SystemCommand>> next =
-        map -> state.releases().introductionOfSilent(map, state.presence()::isPresent);
+        map ->
+            missingAddress(map)
+                .or(() -> state.releases().introductionOfSilent(map, state.presence()::isPresent));
     if (reporting.isDone() && next.apply(state.map()).isPresent()) {
       reporting = setup.changes().change(next, PATIENCE).toCompletableFuture();
     }
+  }
+
+  /**
+   * The first map of a restored or recovered cluster may have no addresses. The map refuses every
+   * change of a node without an address, so a node that is lost before it has told its address
+   * could neither leave nor be replaced.
+   */
+  private Optional<SystemCommand> missingAddress(ClusterMap map) {
+    for (MappedNode node : map.nodes()) {
+      if (node.host().isEmpty() && node.standing() != NodeStanding.GONE && !node.id().equals(self)) {
+        RosterNode known = setup.addresses().locate(node);
+        if (!known.host().isEmpty()) {
+          MappedNode located = node.at(known.host(), known.port(), node.level());
+          return Optional.of(new SystemCommand.PutNode(map.version(), located));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<SystemCommand> introduction(ClusterMap map) {
