@@ -1,5 +1,6 @@
 package org.raftactors.cluster.placement;
 
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -174,20 +175,47 @@ public sealed interface MoveStep {
         Occupancy.voters(partition).stream()
             .filter(voter -> !sight.works(partition.id(), voter))
             .toList();
-    if (voters.size() < status.voters().size() && 2 * failing.size() >= voters.size()) {
+    List<MappedReplica> missed = unreached(partition, status, sight).orElse(failing);
+    if (voters.size() < status.voters().size() && 2 * missed.size() >= voters.size()) {
       Optional<ReplicaId> lost =
-          writtenOff(map, partition, failing, sight).filter(status.voters()::contains);
+          writtenOff(map, partition, missed, sight).filter(status.voters()::contains);
       if (lost.isPresent()) {
         return without(status, lost.get());
+      } else if (2 * failing.size() >= voters.size()) {
+        // A new leader takes every follower for alive at first, and would accept the change.
+        return new Wait("too few of the voters that stay work");
       }
-      // A new leader takes every follower for alive at first, and would accept the change.
-      return new Wait("too few of the voters that stay work");
     }
     voters.sort(null);
     learners.sort(null);
     return voters.equals(status.voters()) && learners.equals(status.learners())
         ? settle(status)
         : new Change(status.membersIndex(), voters, learners);
+  }
+
+  /**
+   * Lists the wanted voters that the leader may be unable to count on. A node can be heard although
+   * it receives or stores nothing. The result is empty if the voter that the move takes away does
+   * not keep up either, because that voter could not take the place of another voter.
+   */
+  private static Optional<List<MappedReplica>> unreached(
+      MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
+    Predicate<MappedReplica> keepsUp =
+        replica ->
+            sight.works(partition.id(), replica)
+                && status.peers().stream()
+                    .filter(peer -> peer.replica().equals(replica.id()))
+                    .allMatch(peer -> peer.matchIndex() >= status.commitIndex());
+    boolean hasSubstitute =
+        partition.replicas().stream()
+            .filter(each -> each.role() != ReplicaRole.VOTER && status.voters().contains(each.id()))
+            .anyMatch(keepsUp);
+    return hasSubstitute
+        ? Optional.of(
+            Occupancy.voters(partition).stream()
+                .filter(voter -> !keepsUp.test(voter) || sight.isSuspected(voter.node()))
+                .toList())
+        : Optional.empty();
   }
 
   /** Takes out a member that the map wants to keep, which gives the move up. */

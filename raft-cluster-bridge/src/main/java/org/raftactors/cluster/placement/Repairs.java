@@ -115,6 +115,7 @@ final class Repairs {
         Comparator.comparing((MappedReplica voter) -> !sight.isPresent(voter.node()))
             .thenComparing(voter -> sight.lacks(partition.id(), voter.node()))
             .thenComparing(voter -> sight.isDamaged(partition.id(), voter.node()))
+            .thenComparing(voter -> sight.isSuspected(voter.node()))
             .thenComparing(voter -> sight.room(voter.node()) == 0)
             .thenComparingInt(voter -> nodes.neighbours(voter.node(), all))
             .thenComparingInt(voter -> nodes.load(voter.node())));

@@ -24,6 +24,7 @@ import org.raftactors.cluster.settings.MoveLimits;
 public final class Fleet implements Planner.Sight {
   public final Set<NodeId> silent = new HashSet<>();
   public final Set<NodeId> dead = new HashSet<>();
+  public final Set<NodeId> suspected = new HashSet<>();
   public final Set<NodeId> starting = new HashSet<>();
   public final Map<NodeId, Long> room = new HashMap<>();
   public long partitionBytes;
@@ -127,6 +128,11 @@ public final class Fleet implements Planner.Sight {
                     .toList()
                     .contains(node))
         .count();
+  }
+
+  @Override
+  public boolean isSuspected(NodeId node) {
+    return suspected.contains(node);
   }
 
   @Override

@@ -177,6 +177,33 @@ class WaysBackTest {
   }
 
   @Test
+  void removalOfAVoter_takesALeavingVoterInstead_ifThatVoterIsHeardButNotReached() {
+    fleet.apply(new SystemCommand.Tune(fleet.map.version(), p(1), 2, false));
+    fleet.apply(
+        new SystemCommand.Assign(
+            fleet.map.version(), p(1), Optional.empty(), Optional.of(new ReplicaId(1))));
+    forceToLeave(3);
+    fleet.suspected.add(node(3));
+
+    advance(1);
+
+    assertThat(voters(1)).containsExactly(node(1), node(2));
+  }
+
+  @Test
+  void surplusVoter_isTheVoterThatIsHeardButNotReached() {
+    for (int number = 1; number <= 3; number++) {
+      fleet = new Fleet(1, "", "", "");
+      fleet.suspected.add(node(number));
+      fleet.apply(new SystemCommand.Tune(fleet.map.version(), p(1), 2, false));
+
+      fleet.rest(MoveLimits.NONE);
+
+      assertThat(voters(1)).hasSize(2).doesNotContain(node(number));
+    }
+  }
+
+  @Test
   void move_isGivenUp_ifItKeepsARepairWaiting() {
     fleet.join("");
     fleet.apply(move(2, 4));
