@@ -56,6 +56,12 @@ public final class Exits {
       site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
       exit.machine().restartAfterExit(); // as an operator does who has looked after the disk
+    } else if (site.marks(exit.machine()).contains(Mark.RAN_OUT_OF_SPACE)
+        && exit.code() == Machine.RESTART_CODE
+        && exit.reason().contains("could not be read or written")) {
+      // operating.md, "Exit codes": the disk has filled up after the store was opened, and before
+      // the node has written its record. The next process waits for room.
+      site.world().count("exit for a record without room");
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
     }

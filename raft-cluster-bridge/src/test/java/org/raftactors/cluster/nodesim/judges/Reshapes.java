@@ -128,7 +128,9 @@ record Reshapes(Site site, String cluster, MapHistory history) {
     MappedPartition parent = map.partition(origin.parent());
     // A parent may have applied a split that its failing disk has not stored.
     boolean stores = !site.anyHas(Mark.STALLED) && !site.anyHas(Mark.RAN_OUT_OF_SPACE);
-    if (stores && parent != null && parent.replica(replica) != null) {
+    // A seed shows that the parent has applied the split, even if its own write is still in flight.
+    boolean hasSeed = first.base().position().index() > 0;
+    if (stores && !hasSeed && parent != null && parent.replica(replica) != null) {
       AgreedLog log = history.log(parent.id());
       history.check(
           !log.hasBegun(replica.value())
