@@ -1,6 +1,5 @@
 package org.raftactors.cluster.node;
 
-import org.raftactors.cluster.system.NodeStanding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +32,7 @@ import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -272,7 +272,9 @@ final class Upkeep {
    */
   private Optional<SystemCommand> missingAddress(ClusterMap map) {
     for (MappedNode node : map.nodes()) {
-      if (node.host().isEmpty() && node.standing() != NodeStanding.GONE && !node.id().equals(self)) {
+      if (node.host().isEmpty()
+          && node.standing() != NodeStanding.GONE
+          && !node.id().equals(self)) {
         RosterNode known = setup.addresses().locate(node);
         if (!known.host().isEmpty()) {
           MappedNode located = node.at(known.host(), known.port(), node.level());

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -72,7 +71,8 @@ public final class Plans {
       }
       asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
     }
-    Standstill.fail(site, "plans end", asked(plan) + " still knows " + plan + " after all ways out");
+    Standstill.fail(
+        site, "plans end", asked(plan) + " still knows " + plan + " after all ways out");
   }
 
   /** elastic.md: "You can remove a named partition even if it has no leader." */

@@ -112,7 +112,8 @@ public final class Progress {
     view.partitions().stream().map(this::keyOf).filter(Objects::nonNull).forEach(open::add);
     for (long end = world.now() + PATIENCE.toNanos(); !open.isEmpty(); ) {
       if (world.now() > end) {
-        Standstill.fail(site, "explanations", "no write and read of " + open + ", although " + because);
+        Standstill.fail(
+            site, "explanations", "no write and read of " + open + ", although " + because);
       }
       for (Machine machine : site.serving()) {
         for (String key : List.copyOf(open)) {

@@ -77,6 +77,11 @@ public final class Recoveries {
         judge(key, owners.get(0), after);
       } else if (!owners.isEmpty() || !isOfAnUnknownApplication(key)) {
         fail(key + " belongs to the partitions " + owners);
+      } else if (!before.chronicle().value(key).isEmpty()
+          && planned.get(Majorities.SYSTEM).loss() == Loss.NONE) {
+        fail("the application of " + key + " is lost, but " + planned.get(Majorities.SYSTEM));
+      } else {
+        site.world().count("recovery without the named application");
       }
     }
     site.world().runFor(Duration.ZERO);

@@ -158,6 +158,16 @@ public enum PartitionCall implements Action {
         open.isEmpty() || calls.isCareless()
             ? calls.on().random().nextInt(1, 20)
             : calls.on().oneOf(open).id();
+    open.stream()
+        .filter(each -> each.id() == plan)
+        .findFirst()
+        .ifPresent(
+            each -> calls.on().site().world().count(counterOfCancel(each.kind(), each.stage())));
     return calls.send("cancel " + plan, cluster -> cluster.partitions().cancel(plan));
+  }
+
+  /** Returns the name of the counter that shows how often such a plan was to be cancelled. */
+  private static String counterOfCancel(PartitionPlan.Kind kind, PartitionPlan.Stage stage) {
+    return "cancel of a " + kind + " in the stage " + stage;
   }
 }
