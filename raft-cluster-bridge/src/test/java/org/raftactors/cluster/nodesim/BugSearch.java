@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
 import org.raftactors.cluster.nodesim.planted.Switches;
 import org.raftactors.cluster.nodesim.planted.Switches.Played;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Storm;
 
 /**
  * Searches for the planted bugs with random schedules. It runs in a class loader in which all bugs
@@ -61,7 +63,7 @@ public final class BugSearch implements Callable<List<String>> {
           runs.clear();
           results.put(bug, results.of(bug).at(schedule.seed()));
           note("seed %d is chosen for %s".formatted(schedule.seed(), bug));
-          search(schedule, bugs.stream().filter(this::isOpen).toList());
+          search(schedule, bug);
         }
       }
     }
@@ -81,11 +83,12 @@ public final class BugSearch implements Callable<List<String>> {
     return !results.of(bug).isFound() && results.of(bug).schedules() < mostSchedules;
   }
 
-  private void search(Schedule schedule, List<NodeBug> due) throws IOException {
+  private void search(Schedule schedule, NodeBug sought) throws IOException {
+    List<NodeBug> due = bugs.stream().filter(this::isOpen).toList();
     Map<NodeBug, String> violations = new HashMap<>();
-    Played<Run.Outcome> last = play(schedule, due);
+    Played<Run.Outcome> last = play(schedule, due, counted -> isInVain(sought, counted));
     Set<String> reached = new HashSet<>(last.reached());
-    while (last.outcome().violation() != null) {
+    while (fails(last)) {
       Played<Run.Outcome> sound = play(schedule, List.of());
       if (sound.outcome().violation() != null) {
         return; // The journal shows this seed, which proves nothing about any planted bug.
@@ -106,6 +109,16 @@ public final class BugSearch implements Callable<List<String>> {
       results.put(
           bug, results.of(bug).after(schedule.seed(), reached.contains(bug.name()), violation));
     }
+  }
+
+  private static boolean isInVain(NodeBug sought, Map<String, Long> counted) {
+    return counted.getOrDefault(Storm.BEGUN, 0L) > sought.storms()
+        && !Switches.hasReached(sought.name());
+  }
+
+  private static boolean fails(Played<Run.Outcome> run) {
+    return run.outcome().violation() != null
+        && !run.outcome().violation().judge().equals(Run.STOPPED);
   }
 
   /** Returns the likeliest culprit among the bugs that a failed run has reached. */
@@ -135,11 +148,17 @@ public final class BugSearch implements Callable<List<String>> {
   }
 
   private Played<Run.Outcome> play(Schedule schedule, List<NodeBug> on) throws IOException {
+    return play(schedule, on, counted -> false);
+  }
+
+  private Played<Run.Outcome> play(
+      Schedule schedule, List<NodeBug> on, Predicate<Map<String, Long>> isEnough)
+      throws IOException {
     if (runs.containsKey(on)) {
       return runs.get(on);
     }
     Played<Run.Outcome> played =
-        Switches.with(on.stream().map(NodeBug::name).toList(), () -> Run.of(schedule));
+        Switches.with(on.stream().map(NodeBug::name).toList(), () -> Run.until(schedule, isEnough));
     // Bugs that were not reached have had no effect, so the run also stands for the other bugs.
     List<NodeBug> effective = on.stream().filter(b -> played.reached().contains(b.name())).toList();
     runs.put(on, played);

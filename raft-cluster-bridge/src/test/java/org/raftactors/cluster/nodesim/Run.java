@@ -56,6 +56,9 @@ final class Run {
           .flatMap(Stream::of)
           .toList();
 
+  /** Takes the place of the judge if a run was ended early. */
+  static final String STOPPED = "stopped";
+
   /** The end of a run. The violation is null if the judges have found nothing. */
   record Outcome(@Nullable Violation violation, Trace trace, Map<String, Long> counters) {}
 
@@ -94,7 +97,7 @@ final class Run {
           Duration.ofMillis(250),
           () -> {
             if (isEnough.test(world.counters())) {
-              world.fail("stopped", "the run has reached what it was to reach");
+              world.fail(STOPPED, "the run has reached what it was to reach");
             }
           });
       Violation violation = null;

@@ -160,7 +160,7 @@ final class MapHistory {
           () -> machine + " deletes " + replica + ", but " + text(partition));
     } else if (partition != null && !log(id).hasBegun(replica.value())) {
       checkHome(machine, new Replica(id, replica));
-      reshapes.begins(newest, partition, replica, event);
+      reshapes.begins(machine, newest, partition, replica, event);
     }
     for (AgreedLog.Entry entry : log(id).written(machine, replica.value(), event)) {
       if (partition != null) {

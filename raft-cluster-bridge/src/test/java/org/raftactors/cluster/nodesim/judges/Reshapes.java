@@ -117,7 +117,8 @@ record Reshapes(Site site, String cluster, MapHistory history) {
   }
 
   /** G2 and G3: a child's replica waits for its parent, and is no voter without a state. */
-  void begins(ClusterMap map, MappedPartition child, ReplicaId replica, Written first) {
+  void begins(
+      Machine machine, ClusterMap map, MappedPartition child, ReplicaId replica, Written first) {
     Genesis.Origin origin = child.genesis().origin().orElse(null);
     if (origin == null || !child.genesis().isFounder(replica)) {
       return;
@@ -126,6 +127,14 @@ record Reshapes(Site site, String cluster, MapHistory history) {
         first.base().position().index() > 0 || !first.base().configuration().isVoter(replica),
         () -> replica + " of " + child.id() + " has begun as a voter without a seed");
     MappedPartition parent = map.partition(origin.parent());
+    // Only a parent that has passed the split by a snapshot gives its child no seed.
+    history.check(
+        first.base().position().index() > 0
+            || parent == null
+            || parent.replica(replica) == null
+            || site.hasLostData()
+            || savedGeneration(machine, parent.id()) >= origin.generation(),
+        () -> replica + " of " + child.id() + " has not waited for the seed from its parent");
     // A parent may have applied a split that its failing disk has not stored.
     boolean stores = !site.anyHas(Mark.STALLED) && !site.anyHas(Mark.RAN_OUT_OF_SPACE);
     // A seed shows that the parent has applied the split, even if its own write is still in flight.

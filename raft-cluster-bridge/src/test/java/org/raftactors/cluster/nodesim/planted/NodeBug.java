@@ -4,17 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
-import org.raftactors.cluster.nodesim.schedule.Storm;
 
 /**
  * A deliberate bug in the code of a node. Bugs stand in text files, in the form of the core's
@@ -23,8 +16,9 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  * <pre>
  * == name-of-the-bug
  * breaks: a regular expression for the beginning of the violations that reveal the bug
- * with: a regular expression for a trait that a schedule needs, or else it is skipped
+ * with: a regular expression for one of the {@link Traits} that a schedule needs, or else it is skipped
  * without: a regular expression for a trait that a schedule must not have
+ * storms: the number of storms after which a run that has not reached the bug is given up
  * file: cluster/placement/MoveStep.java
  * -text that stands there exactly once
  * +what stands there instead, with the condition BUG
@@ -36,7 +30,12 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  * schedule again for each bug that it has {@linkplain Switches reached}.
  */
 public record NodeBug(
-    String name, Pattern breaks, List<Pattern> with, List<Pattern> without, List<Edit> edits) {
+    String name,
+    Pattern breaks,
+    List<Pattern> with,
+    List<Pattern> without,
+    int storms,
+    List<Edit> edits) {
 
   private static final Path FOLDER = Path.of("src", "test", "resources", "planted-bugs");
 
@@ -67,6 +66,7 @@ public record NodeBug(
     List<Pattern> with = new ArrayList<>();
     List<Pattern> without = new ArrayList<>();
     List<Edit> edits = new ArrayList<>();
+    int storms = Integer.MAX_VALUE;
     String file = "";
     for (int i = 1; i < lines.size(); i++) {
       String line = lines.get(i);
@@ -76,6 +76,8 @@ public record NodeBug(
         with.add(Pattern.compile(line.substring("with: ".length())));
       } else if (line.startsWith("without: ")) {
         without.add(Pattern.compile(line.substring("without: ".length())));
+      } else if (line.startsWith("storms: ")) {
+        storms = Integer.parseInt(line.substring("storms: ".length()));
       } else if (line.startsWith("file: ")) {
         file = line.substring("file: ".length());
       } else if (line.startsWith("-")) {
@@ -94,7 +96,7 @@ public record NodeBug(
     if (breaks == null || edits.stream().noneMatch(edit -> edit.replacement.contains(condition))) {
       throw new IllegalArgumentException(name + " needs a line 'breaks', and an edit with BUG");
     }
-    return new NodeBug(name, breaks, with, without, edits);
+    return new NodeBug(name, breaks, with, without, storms, edits);
   }
 
   private static List<String> block(List<String> lines, int first, String sign) {
@@ -105,37 +107,10 @@ public record NodeBug(
         .toList();
   }
 
-  /**
-   * Tells whether a schedule is worth playing for this bug. The traits of a schedule are {@code 3
-   * nodes} or the like, its settings as {@code NAME=VALUE}, and for each step {@code ACTION} and
-   * {@code ACTION at TRIGGER}. A step adds {@code ACTION lasting} if it outlasts a calm, and {@code
-   * ACTION at once} if it comes in the first second. Each storm adds a trait that lists its steps
-   * in their order, such as {@code storm 0: MOVE at NONE; KILL at JOINT lasting;}. There, {@code
-   * long} marks a step that lasts until the end of its storm.
-   */
+  /** Tells whether a schedule is worth playing for this bug. */
   public boolean fits(Schedule schedule) {
-    Set<String> traits = new HashSet<>(Set.of(schedule.shape().nodes() + " nodes"));
-    schedule.shape().settings().forEach((setting, value) -> traits.add(setting + "=" + value));
-    Map<Integer, String> storms = new HashMap<>();
-    for (Schedule.Step step :
-        schedule.steps().stream().sorted(Comparator.comparing(Schedule.Step::at)).toList()) {
-      String action = step.action().name();
-      String aimed = Storm.counterOf(step.action(), step.trigger());
-      traits.add(action);
-      traits.add(aimed);
-      if (step.rounds() > 0) {
-        traits.add(action + " lasting");
-      }
-      if (step.round() == 0 && step.at().toSeconds() == 0) {
-        traits.add(action + " at once");
-      }
-      String end = step.lasts().compareTo(Schedule.STORM) < 0 ? ";" : " long;";
-      storms.merge(
-          step.round(), " " + aimed + (step.rounds() > 0 ? " lasting;" : end), String::concat);
-    }
-    storms.forEach((round, steps) -> traits.add("storm " + round + ":" + steps));
-    Predicate<Pattern> has = trait -> traits.stream().anyMatch(trait.asMatchPredicate());
-    return with.stream().allMatch(has) && without.stream().noneMatch(has);
+    Traits traits = new Traits(schedule);
+    return with.stream().allMatch(traits::has) && without.stream().noneMatch(traits::has);
   }
 
   @Override

@@ -33,6 +33,11 @@ public final class Switches {
     return on.contains(bug);
   }
 
+  /** Tells whether the present run has reached a bug so far. */
+  public static synchronized boolean hasReached(String bug) {
+    return REACHED.contains(bug);
+  }
+
   /** Performs a run with some bugs switched on. */
   public static <T> Played<T> with(Collection<String> bugs, Supplier<T> run) {
     var unused = change(Set.copyOf(bugs));

@@ -25,10 +25,8 @@ enum Interruption implements Action {
   /** The steps of one piece of work follow each other more closely than a controller's ticks. */
   private static final long LONGEST_GAP = Duration.ofMillis(60).toNanos();
 
-  /** An idle controller takes two steps for each tick. */
-  private static final int FIRST_BUSY_STEP = 3;
-
-  private static final int LAST_STEP = 6;
+  /** An idle controller takes two steps for each tick, and most work takes only a few more. */
+  private static final List<Integer> STEPS = List.of(3, 3, 3, 4, 5, 6);
 
   @Override
   public boolean perform(Occasion on) {
@@ -55,7 +53,7 @@ enum Interruption implements Action {
     Trap(Occasion on) {
       this.on = on;
       this.world = on.site().world();
-      this.step = on.random().nextInt(FIRST_BUSY_STEP, LAST_STEP + 1);
+      this.step = on.oneOf(STEPS);
       this.storm = endedStorms();
     }
 

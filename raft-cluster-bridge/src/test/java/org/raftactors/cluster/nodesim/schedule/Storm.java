@@ -11,6 +11,9 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 /** Performs the steps of a schedule when their triggers come, and ends the faults in their time. */
 public final class Storm {
 
+  /** The counter of the storms that have begun. */
+  public static final String BEGUN = "storms begun";
+
   /** The counter of the storms that have ended. */
   public static final String ENDED = "storms";
 
@@ -40,6 +43,7 @@ public final class Storm {
   public void rage(int round) {
     world.trace().add("schedule", "storm " + round);
     raging = round;
+    world.count(BEGUN);
     for (Step step : schedule.steps()) {
       if (step.round() == round) {
         world.after(step.at(), () -> attempt(step, world.random("step " + step.number())));
