@@ -6,18 +6,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
 import org.raftactors.cluster.nodesim.planted.Switches;
 import org.raftactors.cluster.nodesim.planted.Switches.Played;
+import org.raftactors.cluster.nodesim.planted.Traits;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 
@@ -28,25 +32,27 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  *
  * <p>A bug is found if a schedule fails with only that bug, fails with a violation that the bug is
  * expected to cause, and passes without any bug. Most runs find nothing, so the first run of a seed
- * has all open bugs switched on. Only if that run fails do the bugs that it has reached get runs of
- * their own.
+ * has the open bugs switched on together. Only if that run fails do the bugs that it has reached
+ * get runs of their own.
  */
 public final class BugSearch implements Callable<List<String>> {
 
+  private static final int DRAWS_IN_A_TURN = 50_000;
   private static final int LONGEST_VIOLATION = 240;
 
-  private final long firstSeed = Long.getLong("nodes.seed", 1);
   private final int mostSchedules = Integer.getInteger("planted.schedules", 2_000);
-  private final int mostNodes = Integer.getInteger("planted.nodes", 4);
+  private final int mostNodes = Integer.getInteger("planted.nodes", 5);
   private final String only = System.getProperty("planted.only", ".*");
   private final Path folder =
       Files.createDirectories(
           Path.of(System.getProperty("planted.results", "target/planted-bugs")));
   private final Results results = new Results(folder.resolve("results.tsv"));
-  private final List<NodeBug> bugs =
-      NodeBug.all().stream().filter(bug -> bug.name().matches(only)).toList();
+  private List<NodeBug> bugs = read();
 
-  private final Set<Long> seeds = new HashSet<>();
+  /** The seeds that fit a bug and have not been played for it, by the name of the bug. */
+  private final Map<String, Queue<Long>> waiting = new HashMap<>();
+
+  private long nextSeed = Long.getLong("nodes.seed", 1);
 
   /** The runs of the present seed, by the bugs that were switched on. */
   private final Map<List<NodeBug>, Played<Run.Outcome>> runs = new HashMap<>();
@@ -58,25 +64,42 @@ public final class BugSearch implements Callable<List<String>> {
   public List<String> call() throws IOException {
     while (bugs.stream().anyMatch(this::isOpen)) {
       for (NodeBug bug : bugs) {
-        if (isOpen(bug)) {
-          Schedule schedule = nextFor(bug);
+        Schedule schedule = isOpen(bug) ? nextFor(bug) : null;
+        if (schedule != null) {
           runs.clear();
           results.put(bug, results.of(bug).at(schedule.seed()));
           note("seed %d is chosen for %s".formatted(schedule.seed(), bug));
           search(schedule, bug);
         }
       }
+      bugs = read(); // The traits of a bug can be improved while the search goes on.
     }
     return bugs.stream().filter(bug -> !results.of(bug).isFound()).map(NodeBug::name).toList();
   }
 
-  private Schedule nextFor(NodeBug bug) {
-    for (long seed = Math.max(firstSeed, results.of(bug).lastSeed() + 1); ; seed++) {
-      Schedule schedule = Run.draw(seed);
-      if (schedule.shape().nodes() <= mostNodes && bug.fits(schedule) && seeds.add(seed)) {
-        return schedule;
+  private List<NodeBug> read() throws IOException {
+    return NodeBug.all().stream().filter(bug -> bug.name().matches(only)).toList();
+  }
+
+  /** Drawing costs time, too, so each drawn schedule is offered to all open bugs. */
+  private @Nullable Schedule nextFor(NodeBug sought) {
+    List<NodeBug> open = bugs.stream().filter(this::isOpen).toList();
+    for (int left = DRAWS_IN_A_TURN; left > 0 && waitingFor(sought).isEmpty(); left--) {
+      Schedule schedule = Run.draw(nextSeed++);
+      Traits traits = new Traits(schedule);
+      for (NodeBug bug : schedule.shape().nodes() <= mostNodes ? open : List.<NodeBug>of()) {
+        if (bug.fits(traits) && schedule.seed() > results.of(bug).lastSeed()) {
+          waitingFor(bug).add(schedule.seed());
+        }
       }
     }
+    Long seed = waitingFor(sought).poll();
+    Schedule next = seed == null ? null : Run.draw(seed);
+    return next == null || sought.fits(new Traits(next)) ? next : nextFor(sought);
+  }
+
+  private Queue<Long> waitingFor(NodeBug bug) {
+    return waiting.computeIfAbsent(bug.name(), any -> new ArrayDeque<>());
   }
 
   private boolean isOpen(NodeBug bug) {
@@ -84,7 +107,8 @@ public final class BugSearch implements Callable<List<String>> {
   }
 
   private void search(Schedule schedule, NodeBug sought) throws IOException {
-    List<NodeBug> due = bugs.stream().filter(this::isOpen).toList();
+    List<NodeBug> due =
+        bugs.stream().filter(bug -> isOpen(bug) && (bug.equals(sought) || isQuiet(bug))).toList();
     Map<NodeBug, String> violations = new HashMap<>();
     Played<Run.Outcome> last = play(schedule, due, counted -> isInVain(sought, counted));
     Set<String> reached = new HashSet<>(last.reached());
@@ -109,6 +133,11 @@ public final class BugSearch implements Callable<List<String>> {
       results.put(
           bug, results.of(bug).after(schedule.seed(), reached.contains(bug.name()), violation));
     }
+  }
+
+  /** A bug that many runs reach would change their course, and so hide what the other bugs do. */
+  private boolean isQuiet(NodeBug bug) {
+    return results.of(bug).reached() <= 2 + results.of(bug).schedules() / 10;
   }
 
   private static boolean isInVain(NodeBug sought, Map<String, Long> counted) {

@@ -118,8 +118,7 @@ final class Run {
     world.trace().add("schedule", schedule.shape().toString());
     site.addFounders();
     site.machines().forEach(Machine::start);
-    // In a third of the runs, the first storm hits the founding of the cluster.
-    if (world.random("founding").nextInt(3) > 0) {
+    if (!schedule.hitsTheFounding()) {
       awaitStarts();
     }
     Storm storm = new Storm(site, schedule);

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.raftactors.cluster.nodesim.schedule.Schedule;
 
 /**
  * A deliberate bug in the code of a node. Bugs stand in text files, in the form of the core's
@@ -108,9 +107,13 @@ public record NodeBug(
   }
 
   /** Tells whether a schedule is worth playing for this bug. */
-  public boolean fits(Schedule schedule) {
-    Traits traits = new Traits(schedule);
-    return with.stream().allMatch(traits::has) && without.stream().noneMatch(traits::has);
+  public boolean fits(Traits traits) {
+    for (Pattern wanted : with) {
+      if (!traits.has(wanted)) {
+        return false;
+      }
+    }
+    return without.stream().noneMatch(traits::has);
   }
 
   @Override

@@ -2,7 +2,9 @@ package org.raftactors.cluster.nodesim.planted;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -15,7 +17,9 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  * bug. These are the traits:
  *
  * <ul>
- *   <li>{@code 3 nodes} or the like, and each setting as {@code NAME=VALUE};
+ *   <li>the numbers of nodes and of different actions, such as {@code 3 nodes, 5 kinds}, or {@code
+ *       3 starting nodes, 5 kinds} if the first storm hits the founding;
+ *   <li>each setting as {@code NAME=VALUE};
  *   <li>for each step {@code ACTION} and {@code ACTION at TRIGGER}, also {@code ACTION lasting} if
  *       it outlasts a calm, and {@code ACTION at once} if it comes in the first second;
  *   <li>for each storm its steps in their order, such as {@code storm 0: MOVE at NONE; KILL at
@@ -24,26 +28,39 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  *
  * <p>A search looks at many thousands of schedules, so the texts are made only when needed.
  */
-record Traits(Schedule schedule) {
+public final class Traits {
 
-  /** Tells whether a trait matches. A pattern for a storm must begin with the word "storm". */
+  private final Schedule schedule;
+  private final Map<String, List<String>> made = new HashMap<>();
+
+  public Traits(Schedule schedule) {
+    this.schedule = schedule;
+  }
+
+  /**
+   * Tells whether a trait matches. A pattern must name the word "storm" or "nodes" to see those.
+   */
   boolean has(Pattern trait) {
     Matcher matcher = trait.matcher("");
-    List<String> candidates =
-        trait.pattern().startsWith("storm ")
-            ? IntStream.range(0, schedule.rounds()).mapToObj(this::storm).toList()
-            : trait.pattern().endsWith(" nodes") && !trait.pattern().contains("|")
-                ? List.of(nodes())
-                : others();
-    return candidates.stream().anyMatch(each -> matcher.reset(each).matches());
+    String text = trait.pattern();
+    String group = text.contains("storm") ? "storm" : text.contains("nodes") ? "nodes" : "";
+    for (String each : made.computeIfAbsent(group, this::make)) {
+      if (matcher.reset(each).matches()) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  private String nodes() {
-    return schedule.shape().nodes() + " nodes";
-  }
-
-  private List<String> others() {
-    List<String> traits = new ArrayList<>(List.of(nodes()));
+  private List<String> make(String group) {
+    if (group.equals("storm")) {
+      return IntStream.range(0, schedule.rounds()).mapToObj(this::storm).toList();
+    } else if (group.equals("nodes")) {
+      long kinds = schedule.steps().stream().map(Step::action).distinct().count();
+      String cluster = schedule.hitsTheFounding() ? " starting nodes, " : " nodes, ";
+      return List.of(schedule.shape().nodes() + cluster + kinds + " kinds");
+    }
+    List<String> traits = new ArrayList<>();
     schedule.shape().settings().forEach((setting, value) -> traits.add(setting + "=" + value));
     for (Step step : schedule.steps()) {
       String action = step.action().name();

@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.rush;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.dispatch.Mailbox;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
@@ -9,7 +10,6 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
-import org.raftactors.cluster.nodesim.schedule.Storm;
 
 /**
  * A pause at a point in a program, instead of a point in time. A controller checks that it is in
@@ -47,18 +47,14 @@ enum Interruption implements Action {
     private final Occasion on;
     private final World world;
     private final int step;
-    private final long storm;
+    private final BooleanSupplier isSet;
     private boolean hasSprung;
 
     Trap(Occasion on) {
       this.on = on;
       this.world = on.site().world();
       this.step = on.oneOf(STEPS);
-      this.storm = endedStorms();
-    }
-
-    private long endedStorms() {
-      return world.counters().getOrDefault(Storm.ENDED, 0L);
+      this.isSet = on.whileItsStormRages();
     }
 
     /** Counts the steps of one controller. */
@@ -83,7 +79,7 @@ enum Interruption implements Action {
         }
         steps = world.now() - lastStepAt > LONGEST_GAP ? 1 : steps + 1;
         lastStepAt = world.now();
-        if (steps == step && endedStorms() == storm) {
+        if (steps == step && isSet.getAsBoolean()) {
           on.say(controller + " on " + machine + " is at that step");
           hasSprung =
               ProcessFault.PAUSE.perform(

@@ -83,6 +83,10 @@ public final class Rush {
           .flatMap(Stream::of)
           .toList();
 
+  /** Calls that give the partitions a past before the change meets them. */
+  private static final List<Action> OPENINGS =
+      List.of(PartitionCall.MERGE, PartitionCall.CREATE, Opening.REPLICATE_ONCE);
+
   private static final List<Duration> DISTANCES =
       Stream.of(-8_000, -1_000, 1_000, 12_000).map(Duration::ofMillis).toList();
 
@@ -93,7 +97,7 @@ public final class Rush {
     this.random = random;
   }
 
-  /** Returns the schedule itself, or a rush that keeps its cluster and a quarter of its steps. */
+  /** Returns the schedule itself, or a rush that keeps its cluster and a few of its steps. */
   public static Schedule sometimesInsteadOf(Schedule schedule) {
     Rush rush = new Rush(new Randoms(schedule.seed()).of("rush"));
     return rush.random.nextInt(5) == 0 ? rush.draw(schedule) : schedule;
@@ -104,12 +108,14 @@ public final class Rush {
     List<Disturbance> disturbances = new ArrayList<>();
     for (int left = random.nextInt(1, 4); left > 0; left--) {
       Action action = oneOf(DISTURBANCES);
-      boolean waits = action.name().endsWith("NEWCOMER") || random.nextBoolean();
-      Trigger stage = waits ? oneOf(change.stages) : Trigger.NONE;
+      Trigger stage = random.nextBoolean() ? oneOf(change.stages) : Trigger.NONE;
+      stage = action.name().endsWith("NEWCOMER") ? Trigger.COPYING : stage;
       disturbances.add(new Disturbance(action, stage, oneOf(DISTANCES), random.nextBoolean()));
     }
-    if (random.nextInt(5) == 0) {
-      add(0, Duration.ofSeconds(3), Opening.REPLICATE_ONCE, Trigger.NONE, Duration.ZERO, 0);
+    for (int i = 0; i < OPENINGS.size(); i++) {
+      if (random.nextInt(4) == 0) {
+        add(0, Duration.ofSeconds(1 + i), OPENINGS.get(i), Trigger.NONE, Duration.ZERO, 0);
+      }
     }
     int times = disturbances.stream().anyMatch(Disturbance::lasting) ? 1 : 3;
     long share = Schedule.STORM.toMillis() * 3 / 4 / times;
@@ -122,7 +128,8 @@ public final class Rush {
         }
       }
     }
-    for (Step step : ordinary.steps()) {
+    // Other faults often keep the change from even beginning, so half of the rushes have none.
+    for (Step step : random.nextBoolean() ? ordinary.steps() : List.<Step>of()) {
       if (random.nextInt(4) == 0 && !step.trigger().followsARecovery()) {
         add(step.round(), step.at(), step.action(), step.trigger(), step.lasts(), step.rounds());
       }

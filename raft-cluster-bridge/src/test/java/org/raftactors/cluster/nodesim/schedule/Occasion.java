@@ -1,6 +1,8 @@
 package org.raftactors.cluster.nodesim.schedule;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -18,6 +20,13 @@ public record Occasion(
   /** Draws one of some things. */
   public <T> T oneOf(List<T> things) {
     return things.get(random.nextInt(things.size()));
+  }
+
+  /** Returns a condition that holds until the present storm ends. No fault may begin in a calm. */
+  public BooleanSupplier whileItsStormRages() {
+    Map<String, Long> counters = site.world().counters();
+    long ended = counters.getOrDefault(Storm.ENDED, 0L);
+    return () -> counters.getOrDefault(Storm.ENDED, 0L) == ended;
   }
 
   /** Writes a line about this action to the trace. */

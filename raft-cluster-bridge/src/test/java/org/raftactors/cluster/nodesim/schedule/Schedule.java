@@ -60,6 +60,11 @@ public record Schedule(long seed, Shape shape, int rounds, List<Step> steps) {
     return new Schedule(seed, shape, ROUNDS, List.copyOf(steps));
   }
 
+  /** Tells whether the first storm hits the founding of the cluster, as in a third of the runs. */
+  public boolean hitsTheFounding() {
+    return new Randoms(seed).of("founding").nextInt(3) == 0;
+  }
+
   /** Returns this schedule with only the steps of these numbers. */
   public Schedule keeping(Set<Integer> numbers) {
     return new Schedule(
