@@ -124,7 +124,7 @@ final class Causes {
     List<Machine> it = List.of(machine);
     StoreDevice device = machine.device();
     if (!machine.process().isStarted()) {
-      boolean mayBeUnknown = machine.hasMoved() && !Majorities.hasWorkingDisk(site, machine);
+      boolean mayBeUnknown = machine.hasMoved() && mayBeUnableToOpenItsStore(machine);
       add(
           mayBeUnknown ? Kind.MOVED_NODE_WAITS_FOR_ITS_DISK : Kind.NODE_WAITS_FOR_ITS_START,
           it,
@@ -138,6 +138,13 @@ final class Causes {
     } else if (device.hangs() && device.isWriteInFlight()) {
       add(Kind.WRITE_HANGS, it, null);
     }
+  }
+
+  /** A store also opens below its reserve, as long as there is any space. */
+  private boolean mayBeUnableToOpenItsStore(Machine machine) {
+    return site.marks(machine).contains(Mark.BAD_DISK)
+        || (site.marks(machine).contains(Mark.RAN_OUT_OF_SPACE)
+            && machine.room().isBelowTheReserve());
   }
 
   private void ofPartition(ClusterPartition partition) {

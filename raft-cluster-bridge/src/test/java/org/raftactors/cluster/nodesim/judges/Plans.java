@@ -1,5 +1,7 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -28,6 +30,7 @@ public final class Plans {
 
   private final Site site;
   private final World world;
+  private final List<Machine> stopped = new ArrayList<>();
   private final List<WayOut> waysOut =
       List.of(
           new WayOut("itself", (at, plan) -> true),
@@ -47,6 +50,8 @@ public final class Plans {
     for (PartitionPlan plan : View.newest(site).map(View::plans).orElse(List.of())) {
       if (asked(plan).isPresent()) {
         demandTheEnd(plan);
+        stopped.forEach(Machine::release);
+        stopped.clear();
       } else if (isOpen(plan)) {
         world.count("plan without a majority");
         demandTheRemoval(plan);
@@ -136,16 +141,24 @@ public final class Plans {
     return !dead.isEmpty() && NodeCall.leaveAnyway(site, at, dead.get(0));
   }
 
-  /** Replaces the dead nodes of the plan's partitions, or else adds a spare node. */
+  /**
+   * Replaces the dead nodes of the plan's partitions, or else adds a spare node. nodes.md,
+   * "Replacing a node": a node that is still heard must be stopped first.
+   */
   private boolean addNodes(Machine at, PartitionPlan plan) {
     List<Machine> dead = deadNodesOf(at, plan);
-    dead.forEach(machine -> NodeCall.join(site, machine));
+    for (Machine machine : dead) {
+      machine.hold();
+      stopped.add(machine);
+      NodeCall.join(site, machine);
+    }
     if (dead.isEmpty()) {
       NodeCall.join(site, null);
     }
     return true;
   }
 
+  /** placement.md, "Order of moves": a move can wait for a node that is heard but does not work. */
   private List<Machine> deadNodesOf(Machine at, PartitionPlan plan) {
     List<String> nodes =
         View.of(at).partitions().stream()
@@ -154,8 +167,17 @@ public final class Plans {
             .map(replica -> replica.node().value())
             .toList();
     return site.machines().stream()
-        .filter(each -> nodes.contains(each.nodeId()) && !site.serving().contains(each))
+        .filter(each -> nodes.contains(each.nodeId()))
+        .filter(
+            each ->
+                !site.serving().contains(each)
+                    || (plan.kind() == PartitionPlan.Kind.MOVE && isHindered(each, at)))
         .toList();
+  }
+
+  private boolean isHindered(Machine machine, Machine at) {
+    return site.marks(machine).contains(Mark.BAD_DISK)
+        || !site.network().isSound(at.name(), machine.name());
   }
 
   /** Returns a node that has the majorities for a plan, and for which the plan is still open. */
