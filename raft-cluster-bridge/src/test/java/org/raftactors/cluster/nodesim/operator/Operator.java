@@ -116,10 +116,13 @@ public final class Operator {
     if (stage == Trigger.GIVING_UP) {
       addCall(round, at, PartitionCall.CANCEL, stages.get(0));
     }
-    if (random.nextInt(4) == 0) {
+    // Three in eight changes are taken back, and a third of these also meet a fault.
+    int draw = random.nextInt(8);
+    if (draw < 3) {
       boolean leaves = call == NodeCall.LEAVE || call == NodeCall.EXCHANGE;
       addCall(round, at, leaves ? NodeCall.STAY : PartitionCall.CANCEL, stage);
-    } else {
+    }
+    if (draw >= 2) {
       Step fault = oneOf(schedule.steps());
       steps.add(
           new Step(steps.size(), round, at, fault.action(), stage, fault.lasts(), fault.rounds()));
