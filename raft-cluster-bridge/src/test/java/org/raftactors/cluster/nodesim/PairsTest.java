@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.faults.DataLoss;
 import org.raftactors.cluster.nodesim.faults.SnapshotFault;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -33,6 +34,7 @@ class PairsTest {
   private static final String PATTERN = System.getProperty("nodes.pairs");
   private static final int SEEDS = PATTERN == null ? 50_000 : 500_000;
   private static final int ATTEMPTS = 40;
+  private static final int PLACES_PER_PAIR = 10 * ATTEMPTS;
 
   private record Pair(Action action, Trigger trigger) {
     @Override
@@ -41,10 +43,13 @@ class PairsTest {
     }
   }
 
-  /** A seed whose schedule has a pair in a round. Early rounds of small clusters are cheap. */
-  private record Place(long seed, int round, int nodes, boolean unlikely) {
-    int cost() {
-      return round + nodes / 5 + (unlikely ? 10 : 0);
+  /**
+   * A seed whose schedule has a pair in a round. Early rounds of small clusters are cheap, and each
+   * earlier step can keep the trigger from coming.
+   */
+  private record Place(long seed, int round, int nodes, long earlierSteps, boolean unlikely) {
+    long cost() {
+      return round + nodes / 6 + earlierSteps / 2 + (unlikely ? 10 : 0);
     }
   }
 
@@ -57,6 +62,7 @@ class PairsTest {
   private static final Map<Pair, List<Place>> PLACES = draw();
 
   private final Set<String> reached = new HashSet<>();
+  private final List<String> violations = new ArrayList<>();
 
   private static Map<Pair, List<Place>> draw() {
     Map<Pair, List<Place>> places = new HashMap<>();
@@ -66,14 +72,30 @@ class PairsTest {
         List<Place> known =
             places.computeIfAbsent(
                 new Pair(step.action(), step.trigger()), any -> new ArrayList<>());
-        Place place =
-            new Place(seed, step.round(), schedule.shape().nodes(), isUnlikely(step, schedule));
-        if (known.size() < 3 * ATTEMPTS && place.nodes >= 3 && !known.contains(place)) {
-          known.add(place);
+        if (known.size() < PLACES_PER_PAIR && schedule.shape().nodes() >= 3) {
+          known.add(placeOf(step, schedule));
         }
       }
     }
     return places;
+  }
+
+  private static Place placeOf(Step step, Schedule schedule) {
+    long earlierSteps =
+        schedule.steps().stream()
+            .filter(other -> other.round() == step.round() && other.at().compareTo(step.at()) < 0)
+            .count();
+    return new Place(
+        schedule.seed(),
+        step.round(),
+        schedule.shape().nodes(),
+        earlierSteps,
+        isUnlikely(step, schedule) || isTooEarly(step));
+  }
+
+  /** Only a cluster that has run for some seconds has snapshots and outdated copies of disks. */
+  private static boolean isTooEarly(Step step) {
+    return step.action() instanceof DataLoss && step.round() == 0 && step.at().toSeconds() < 8;
   }
 
   /** A node lacks the log of a child for only a moment, unless it cannot write the snapshot. */
@@ -100,7 +122,12 @@ class PairsTest {
       pairs(pair -> pair.toString().matches(PATTERN)).forEach(each -> goals.add(List.of(each)));
     }
 
-    assertThat(goals).isNotEmpty().filteredOn(goal -> !reachOneOf(goal)).isEmpty();
+    assertThat(goals)
+        .as(() -> "unreached pairs, after runs with the violations " + violations)
+        .isNotEmpty()
+        .filteredOn(goal -> !reachOneOf(goal))
+        .isEmpty();
+    assertThat(violations).isEmpty();
   }
 
   private static List<Pair> pairs(Predicate<Pair> which) {
@@ -113,7 +140,7 @@ class PairsTest {
         goal.stream()
             .flatMap(pair -> PLACES.getOrDefault(pair, List.of()).stream())
             .distinct()
-            .sorted(Comparator.comparingInt(Place::cost))
+            .sorted(Comparator.comparingLong(Place::cost))
             .limit(ATTEMPTS)
             .toList();
     for (Place place : places) {
@@ -125,6 +152,9 @@ class PairsTest {
                     !Collections.disjoint(counted.keySet(), counters)
                         || counted.getOrDefault(Storm.ENDED, 0L) > place.round);
         reached.addAll(outcome.counters().keySet());
+        if (outcome.violation() != null && !outcome.violation().judge().equals(Run.STOPPED)) {
+          violations.add("seed " + place.seed + ": " + outcome.violation().getMessage());
+        }
       }
     }
     return !Collections.disjoint(reached, counters);

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges that plans end in a calm. A plan whose partitions and system partition have a working
