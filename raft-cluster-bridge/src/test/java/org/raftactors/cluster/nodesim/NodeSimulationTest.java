@@ -109,7 +109,7 @@ class NodeSimulationTest {
     return Files.write(output("seed-" + schedule.seed() + ".txt"), outcome.trace().lines());
   }
 
-  private static Path output(String name) throws IOException {
+  static Path output(String name) throws IOException {
     return Files.createDirectories(Path.of("target", "node-simulation"))
         .resolve(name)
         .toAbsolutePath();

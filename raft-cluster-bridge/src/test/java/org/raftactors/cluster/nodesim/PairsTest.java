@@ -1,7 +1,12 @@
 package org.raftactors.cluster.nodesim;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -114,7 +119,8 @@ class PairsTest {
   }
 
   @Test
-  void drawnPairs_areReached() {
+  void drawnPairs_areReached() throws IOException {
+    Files.deleteIfExists(NodeSimulationTest.output("pairs.txt"));
     List<List<Pair>> goals = new ArrayList<>();
     if (PATTERN == null) {
       Stream.of(Trigger.values()).forEach(each -> goals.add(pairs(pair -> pair.trigger == each)));
@@ -143,8 +149,10 @@ class PairsTest {
             .sorted(Comparator.comparingLong(Place::cost))
             .limit(ATTEMPTS)
             .toList();
+    int runs = 0;
     for (Place place : places) {
       if (Collections.disjoint(reached, counters)) {
+        runs++;
         Run.Outcome outcome =
             Run.until(
                 Run.draw(place.seed),
@@ -154,9 +162,21 @@ class PairsTest {
         reached.addAll(outcome.counters().keySet());
         if (outcome.violation() != null && !outcome.violation().judge().equals(Run.STOPPED)) {
           violations.add("seed " + place.seed + ": " + outcome.violation().getMessage());
+          note(violations.get(violations.size() - 1));
         }
       }
     }
-    return !Collections.disjoint(reached, counters);
+    boolean isReached = !Collections.disjoint(reached, counters);
+    note((isReached ? "reached" : "missed") + " after " + runs + " runs: " + counters);
+    return isReached;
+  }
+
+  /** A long search can be watched in this file. */
+  private static void note(String line) {
+    try {
+      Files.writeString(NodeSimulationTest.output("pairs.txt"), line + "\n", CREATE, APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
