@@ -37,7 +37,8 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  */
 public final class BugSearch implements Callable<List<String>> {
 
-  private static final int DRAWS_IN_A_TURN = 50_000;
+  private static final int DRAWS_IN_A_TURN = 20_000;
+  private static final int MOST_WAITING = 10;
   private static final int LONGEST_VIOLATION = 240;
 
   private final int mostSchedules = Integer.getInteger("planted.schedules", 2_000);
@@ -88,7 +89,7 @@ public final class BugSearch implements Callable<List<String>> {
       Schedule schedule = Run.draw(nextSeed++);
       Traits traits = new Traits(schedule);
       for (NodeBug bug : schedule.shape().nodes() <= mostNodes ? open : List.<NodeBug>of()) {
-        if (bug.fits(traits) && schedule.seed() > results.of(bug).lastSeed()) {
+        if (waitingFor(bug).size() < MOST_WAITING && bug.fits(traits) && schedule.seed() > results.of(bug).lastSeed()) {
           waitingFor(bug).add(schedule.seed());
         }
       }

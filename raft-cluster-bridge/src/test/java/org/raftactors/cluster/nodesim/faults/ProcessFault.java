@@ -107,7 +107,7 @@ public enum ProcessFault implements Action {
     Site site = on.site();
     // Machines that do the same work are likely to be hit in the middle of the same write.
     boolean tearsAll =
-        site.fewestVoters() >= 3 && !site.hasLostData() && on.random().nextInt(4) == 0;
+        site.fewestVoters() >= 3 && !site.hasLostData() && on.random().nextInt(3) == 0;
     for (Machine machine : machines) {
       // One machine of a run may lose an acknowledged write, which is never a majority of copies.
       boolean mayLose =

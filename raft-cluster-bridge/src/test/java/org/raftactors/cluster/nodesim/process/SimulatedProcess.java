@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.process;
 
+import java.util.function.ToLongFunction;
 import com.typesafe.config.Config;
 import java.nio.file.FileSystem;
 import java.nio.file.Path;
@@ -76,6 +77,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
   private @Nullable Queue<Runnable> starting;
   private Consumer<Runnable> beforeTask = task -> {};
+  private ToLongFunction<Runnable> delays = task -> 0;
   private boolean alive = true;
   private boolean paused;
 
@@ -145,8 +147,19 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     if (starting != null) {
       starting.add(task);
     } else if (alive) {
-      world.loop().execute(name, () -> run(task));
+      long delay = delays.applyAsLong(task);
+      Runnable submit = () -> world.loop().execute(name, () -> run(task));
+      if (delay > 0) {
+        world.after(delay, submit);
+      } else {
+        submit.run();
+      }
     }
+  }
+
+  /** Lets each further task wait for some nanoseconds, as if its thread were busy. */
+  public void delayTasks(ToLongFunction<Runnable> nanos) {
+    delays = nanos;
   }
 
   /** Shows each task to a watcher, which may pause the process before the task runs. */

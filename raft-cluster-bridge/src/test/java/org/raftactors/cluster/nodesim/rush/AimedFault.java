@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.rush;
 
+import org.raftactors.cluster.nodesim.faults.MachineFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -21,10 +22,12 @@ enum AimedFault implements Action {
   LAGGING_DISK_OF_NEWCOMER(DiskFault.LAGGING_DISK, AimedFault::newcomers),
   FULL_DISK_OF_NEWCOMER(SpaceFault.FULL_DISK, AimedFault::newcomers),
   FAILING_SNAPSHOTS_OF_NEWCOMER(SnapshotFault.FAILING_SNAPSHOTS, AimedFault::newcomers),
+  SLOW_MACHINES_OF_NEWCOMER(MachineFault.SLOW_MACHINES, AimedFault::newcomers),
   KILL_OF_SMALLEST(ProcessFault.KILL, AimedFault::holderOfTheFewestCopies),
   KILL_OF_MOST(ProcessFault.KILL, AimedFault::most),
   LAGGING_DISK_OF_MOST(DiskFault.LAGGING_DISK, AimedFault::most),
   FAILING_SNAPSHOTS_OF_MOST(SnapshotFault.FAILING_SNAPSHOTS, AimedFault::most),
+  SLOW_MACHINES_OF_MOST(MachineFault.SLOW_MACHINES, AimedFault::most),
   FULL_SNAPSHOT_DISK_OF_MOST(SpaceFault.FULL_SNAPSHOT_DISK, AimedFault::most);
 
   @SuppressWarnings("ImmutableEnumChecker") // The actions are constants.

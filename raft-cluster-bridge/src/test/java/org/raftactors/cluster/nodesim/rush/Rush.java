@@ -29,8 +29,13 @@ import org.raftactors.testkit.actors.Randoms;
  */
 public final class Rush {
 
-  /** A call of the operator or a cause for a repair, and the triggers that it can bring about. */
-  private record Change(Action call, List<Trigger> stages) {}
+  /**
+   * A call of the operator, or a cause for a repair.
+   *
+   * @param stages the triggers that it can bring about
+   * @param near half of its disturbances are drawn from these, and the other half from all
+   */
+  private record Change(Action call, List<Trigger> stages, List<Action> near) {}
 
   /**
    * An action that comes with each change.
@@ -41,6 +46,26 @@ public final class Rush {
    */
   private record Disturbance(Action action, Trigger stage, Duration distance, boolean lasting) {}
 
+  /** The disturbances that concern splits, merges and removals most. */
+  private static final List<Action> NEAR_A_PLAN =
+      List.of(
+          PartitionCall.CANCEL,
+          PartitionCall.REPLICATE_PARTITION,
+          Surge.BURST_OF_REQUESTS,
+          AimedFault.KILL_OF_SMALLEST,
+          AimedFault.FAILING_SNAPSHOTS_OF_MOST);
+
+  private static final List<Action> NEAR_A_MOVE =
+      List.of(
+          PartitionCall.CANCEL,
+          ProcessFault.WIDE_POWER_CUT,
+          AimedFault.KILL_OF_NEWCOMER,
+          AimedFault.SLOW_MACHINES_OF_NEWCOMER);
+
+  private static final List<Action> NEAR_A_NODE =
+      List.of(
+          ProcessFault.WIDE_POWER_CUT, Surge.RELAY_OF_ABSENCES, Interruption.PAUSE_OF_CONTROLLER);
+
   private static final List<Trigger> OF_A_MOVE = List.of(Trigger.COPYING, Trigger.JOINT);
 
   private static final List<Trigger> OF_A_NODE =
@@ -48,16 +73,16 @@ public final class Rush {
 
   private static final List<Change> CHANGES =
       List.of(
-          new Change(PartitionCall.SPLIT, List.of(Trigger.PREPARING, Trigger.FINISHING)),
+          new Change(PartitionCall.SPLIT, List.of(Trigger.PREPARING, Trigger.FINISHING), NEAR_A_PLAN),
           new Change(
-              PartitionCall.MERGE, List.of(Trigger.COPYING, Trigger.ABSORBING, Trigger.FINISHING)),
-          new Change(PartitionCall.REMOVE, List.of(Trigger.PREPARING)),
-          new Change(PartitionCall.MOVE, OF_A_MOVE),
-          new Change(PartitionCall.REPLICATE_PARTITION, OF_A_MOVE),
-          new Change(NodeCall.LEAVE, OF_A_NODE),
-          new Change(NodeCall.EXCHANGE, OF_A_NODE),
-          new Change(NodeCall.GROW, OF_A_NODE),
-          new Change(ReplicaFault.DAMAGED_REPLICA, OF_A_MOVE));
+              PartitionCall.MERGE, List.of(Trigger.COPYING, Trigger.ABSORBING, Trigger.FINISHING), NEAR_A_PLAN),
+          new Change(PartitionCall.REMOVE, List.of(Trigger.PREPARING), NEAR_A_PLAN),
+          new Change(PartitionCall.MOVE, OF_A_MOVE, NEAR_A_MOVE),
+          new Change(PartitionCall.REPLICATE_PARTITION, OF_A_MOVE, NEAR_A_MOVE),
+          new Change(NodeCall.LEAVE, OF_A_NODE, NEAR_A_NODE),
+          new Change(NodeCall.EXCHANGE, OF_A_NODE, NEAR_A_NODE),
+          new Change(NodeCall.GROW, OF_A_NODE, NEAR_A_NODE),
+          new Change(ReplicaFault.DAMAGED_REPLICA, OF_A_MOVE, NEAR_A_MOVE));
 
   private static final List<Action> DISTURBANCES =
       Stream.<Action[]>of(
@@ -83,9 +108,11 @@ public final class Rush {
           .flatMap(Stream::of)
           .toList();
 
-  /** Calls that give the partitions a past before the change meets them. */
+  /** Steps that give the cluster a past before the change meets it. */
   private static final List<Action> OPENINGS =
-      List.of(PartitionCall.MERGE, PartitionCall.CREATE, Opening.REPLICATE_ONCE);
+      List.of(PartitionCall.MERGE, PartitionCall.CREATE, Opening.REPLICATE_ONCE, Opening.KILL_OF_THE_FIRST);
+
+  private static final Duration ELECTION = Duration.ofMillis(2_500);
 
   private static final List<Duration> DISTANCES =
       Stream.of(-8_000, -1_000, 1_000, 12_000).map(Duration::ofMillis).toList();
@@ -107,14 +134,14 @@ public final class Rush {
     Change change = oneOf(CHANGES);
     List<Disturbance> disturbances = new ArrayList<>();
     for (int left = random.nextInt(1, 4); left > 0; left--) {
-      Action action = oneOf(DISTURBANCES);
+      Action action = oneOf(random.nextBoolean() ? change.near : DISTURBANCES);
       Trigger stage = random.nextBoolean() ? oneOf(change.stages) : Trigger.NONE;
       stage = action.name().endsWith("NEWCOMER") ? Trigger.COPYING : stage;
       disturbances.add(new Disturbance(action, stage, oneOf(DISTANCES), random.nextBoolean()));
     }
     for (int i = 0; i < OPENINGS.size(); i++) {
       if (random.nextInt(4) == 0) {
-        add(0, Duration.ofSeconds(1 + i), OPENINGS.get(i), Trigger.NONE, Duration.ZERO, 0);
+        add(0, Duration.ofSeconds(1 + i), OPENINGS.get(i), Trigger.NONE, ELECTION, 0);
       }
     }
     int times = disturbances.stream().anyMatch(Disturbance::lasting) ? 1 : 3;

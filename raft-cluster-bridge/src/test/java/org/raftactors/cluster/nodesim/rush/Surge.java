@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.rush;
 
+import java.util.function.Function;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,7 +16,7 @@ enum Surge implements Action {
   BURST_OF_REQUESTS,
   /** All nodes are killed and start again, except for one node, which stays down. */
   RESTART_OF_THE_REST,
-  /** A node is away for some seconds, and returns just when another node goes and all restart. */
+  /** A node is away for some seconds, and returns just when the oldest other node goes and all restart. */
   RELAY_OF_ABSENCES;
 
   private static final int REQUESTS = 150;
@@ -25,7 +26,7 @@ enum Surge implements Action {
   public boolean perform(Occasion on) {
     return switch (this) {
       case BURST_OF_REQUESTS -> burst(on);
-      case RESTART_OF_THE_REST -> restartAllButOne(on);
+      case RESTART_OF_THE_REST -> restartAllButOne(on, on::oneOf);
       case RELAY_OF_ABSENCES -> relay(on);
     };
   }
@@ -46,22 +47,22 @@ enum Surge implements Action {
     BooleanSupplier rages = on.whileItsStormRages();
     Runnable handOver =
         () -> {
-          if (rages.getAsBoolean() && !on.target().isWanted() && restartAllButOne(on)) {
+          if (rages.getAsBoolean() && !on.target().isWanted() && restartAllButOne(on, running -> running.get(0))) {
             on.say("start " + on.target());
             on.target().start();
           }
         };
-    on.site().world().after(Duration.ofMillis(on.random().nextInt(4_000, 10_000)), handOver);
+    on.site().world().after(Duration.ofMillis(on.random().nextInt(6_000, 10_000)), handOver);
     return true;
   }
 
-  private static boolean restartAllButOne(Occasion on) {
+  private static boolean restartAllButOne(Occasion on, Function<List<Machine>, Machine> choice) {
     List<Machine> running =
         on.site().machines().stream().filter(each -> each.isWanted() && each.isUp()).toList();
     if (running.isEmpty()) {
       return false;
     }
-    Machine absent = running.contains(on.target()) ? on.target() : on.oneOf(running);
+    Machine absent = choice.apply(running);
     on.say("kill " + running + ", and start them again without " + absent);
     for (Machine machine : running) {
       machine.kill();
