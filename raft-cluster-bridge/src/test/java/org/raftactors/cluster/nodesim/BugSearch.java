@@ -89,7 +89,9 @@ public final class BugSearch implements Callable<List<String>> {
       Schedule schedule = Run.draw(nextSeed++);
       Traits traits = new Traits(schedule);
       for (NodeBug bug : schedule.shape().nodes() <= mostNodes ? open : List.<NodeBug>of()) {
-        if (waitingFor(bug).size() < MOST_WAITING && bug.fits(traits) && schedule.seed() > results.of(bug).lastSeed()) {
+        if (waitingFor(bug).size() < MOST_WAITING
+            && bug.fits(traits)
+            && schedule.seed() > results.of(bug).lastSeed()) {
           waitingFor(bug).add(schedule.seed());
         }
       }

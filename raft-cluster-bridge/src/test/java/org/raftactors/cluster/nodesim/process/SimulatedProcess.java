@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.process;
 
-import java.util.function.ToLongFunction;
 import com.typesafe.config.Config;
 import java.nio.file.FileSystem;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -1,11 +1,11 @@
 package org.raftactors.cluster.nodesim.rush;
 
-import org.raftactors.cluster.nodesim.faults.MachineFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
+import org.raftactors.cluster.nodesim.faults.MachineFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.faults.SnapshotFault;

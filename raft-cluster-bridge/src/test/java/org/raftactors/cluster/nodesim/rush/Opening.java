@@ -1,7 +1,7 @@
 package org.raftactors.cluster.nodesim.rush;
 
-import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import java.util.List;
+import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.schedule.Action;
@@ -11,7 +11,9 @@ import org.raftactors.cluster.nodesim.schedule.Occasion;
 enum Opening implements Action {
   /** Each partition gets one voter, so that no other copy can hide the mistake of a move. */
   REPLICATE_ONCE,
-  /** The first node is down for an election. Otherwise it nearly always leads the system partition. */
+  /**
+   * The first node is down for an election. Otherwise it nearly always leads the system partition.
+   */
   KILL_OF_THE_FIRST;
 
   @Override

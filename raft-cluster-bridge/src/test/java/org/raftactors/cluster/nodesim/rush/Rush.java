@@ -73,9 +73,12 @@ public final class Rush {
 
   private static final List<Change> CHANGES =
       List.of(
-          new Change(PartitionCall.SPLIT, List.of(Trigger.PREPARING, Trigger.FINISHING), NEAR_A_PLAN),
           new Change(
-              PartitionCall.MERGE, List.of(Trigger.COPYING, Trigger.ABSORBING, Trigger.FINISHING), NEAR_A_PLAN),
+              PartitionCall.SPLIT, List.of(Trigger.PREPARING, Trigger.FINISHING), NEAR_A_PLAN),
+          new Change(
+              PartitionCall.MERGE,
+              List.of(Trigger.COPYING, Trigger.ABSORBING, Trigger.FINISHING),
+              NEAR_A_PLAN),
           new Change(PartitionCall.REMOVE, List.of(Trigger.PREPARING), NEAR_A_PLAN),
           new Change(PartitionCall.MOVE, OF_A_MOVE, NEAR_A_MOVE),
           new Change(PartitionCall.REPLICATE_PARTITION, OF_A_MOVE, NEAR_A_MOVE),
@@ -110,7 +113,11 @@ public final class Rush {
 
   /** Steps that give the cluster a past before the change meets it. */
   private static final List<Action> OPENINGS =
-      List.of(PartitionCall.MERGE, PartitionCall.CREATE, Opening.REPLICATE_ONCE, Opening.KILL_OF_THE_FIRST);
+      List.of(
+          PartitionCall.MERGE,
+          PartitionCall.CREATE,
+          Opening.REPLICATE_ONCE,
+          Opening.KILL_OF_THE_FIRST);
 
   private static final Duration ELECTION = Duration.ofMillis(2_500);
 

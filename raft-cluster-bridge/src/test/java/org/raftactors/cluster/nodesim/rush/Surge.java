@@ -1,9 +1,9 @@
 package org.raftactors.cluster.nodesim.rush;
 
-import java.util.function.Function;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -16,7 +16,10 @@ enum Surge implements Action {
   BURST_OF_REQUESTS,
   /** All nodes are killed and start again, except for one node, which stays down. */
   RESTART_OF_THE_REST,
-  /** A node is away for some seconds, and returns just when the oldest other node goes and all restart. */
+  /**
+   * A node is away for some seconds, and returns just when the oldest other node goes and all
+   * restart.
+   */
   RELAY_OF_ABSENCES;
 
   private static final int REQUESTS = 150;
@@ -47,7 +50,9 @@ enum Surge implements Action {
     BooleanSupplier rages = on.whileItsStormRages();
     Runnable handOver =
         () -> {
-          if (rages.getAsBoolean() && !on.target().isWanted() && restartAllButOne(on, running -> running.get(0))) {
+          if (rages.getAsBoolean()
+              && !on.target().isWanted()
+              && restartAllButOne(on, running -> running.get(0))) {
             on.say("start " + on.target());
             on.target().start();
           }
