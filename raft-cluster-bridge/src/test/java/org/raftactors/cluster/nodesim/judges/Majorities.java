@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,9 +57,7 @@ final class Majorities {
     }
 
     Optional<ClusterPartition> ownerOf(String key) {
-      return partitions.stream()
-          .filter(each -> each.range().filter(range -> range.contains(key)).isPresent())
-          .findAny();
+      return partitions.stream().filter(each -> SecondLedger.holds(each, key)).findAny();
     }
 
     /** Returns the ids of the partitions, including the system partition. */

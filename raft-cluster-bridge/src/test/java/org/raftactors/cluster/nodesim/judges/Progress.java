@@ -233,7 +233,10 @@ public final class Progress {
         || majorities.groupToChange(List.of(Majorities.SYSTEM), any -> true).contains(machine)) {
       return false;
     }
-    ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElseThrow();
+    ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElse(null);
+    if (known == null) {
+      return true; // The node has yet to learn that the key's named application was created.
+    }
     long generation = known.generation();
     return majorities.logs(known.id()).configurations().stream()
             .anyMatch(each -> !each.fence().admits(generation))
