@@ -42,6 +42,8 @@ public final class Exits {
         && exit.reason().equals("ClusterDowningReason after the resolver's verdict")) {
       // existing-application.md: a guest that the application's resolver downs ends with code 75.
       site.world().count("exit of a guest that the resolver has downed");
+    } else if (exit.code() == Machine.RESTART_CODE && isOnTheSmallerSide(exit)) {
+      site.world().count("exit of a guest whose resolver has downed most nodes");
     } else if (exit.reason().equals("ClusterDowningReason")
         && site.marks(exit.machine()).contains(Mark.DISMISSED)) {
       // The others down an unreachable node that has left. Its supervisor restarts it after code
@@ -65,6 +67,15 @@ public final class Exits {
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
     }
+  }
+
+  /**
+   * existing-application.md: a guest also ends if half of the nodes that hold voters were downed in
+   * its Pekko cluster. One voter may be on a node that is leaving, which does not count.
+   */
+  private boolean isOnTheSmallerSide(Machine.Exit exit) {
+    return exit.reason().equals("ClusterDowningReason")
+        && 2 * exit.downed() >= Math.max(1, site.fewestVoters() - 1);
   }
 
   /** nodes.md: a node that has left stops with code 78, and so does a node that may not join. */

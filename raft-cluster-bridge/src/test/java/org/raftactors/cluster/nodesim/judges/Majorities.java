@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;

@@ -32,8 +32,12 @@ public final class Machine {
   public static final int RESTART_CODE = 75;
   static final String SYSTEM_NAME = "simulated";
 
-  /** A node has ended by itself or on request, rather than being killed. */
-  public record Exit(Machine machine, int code, String reason, boolean requested) {}
+  /**
+   * A node has ended by itself or on request, rather than being killed.
+   *
+   * @param downed the number of other nodes that its Pekko cluster has lost to resolvers
+   */
+  public record Exit(Machine machine, int code, String reason, boolean requested, long downed) {}
 
   private final World world;
   private final Network network;
@@ -269,10 +273,10 @@ public final class Machine {
     crashListeners.forEach(listener -> listener.accept(cause));
   }
 
-  void exited(int code, String reason, boolean requested) {
+  void exited(int code, String reason, boolean requested, long downed) {
     world.trace().add(name, "exits with " + code);
     world.trace().remark(name, reason);
-    Exit exit = new Exit(this, code, reason, requested);
+    Exit exit = new Exit(this, code, reason, requested, downed);
     wanted &= requested || code == RESTART_CODE;
     exitListeners.forEach(listener -> listener.accept(exit));
     world.after(

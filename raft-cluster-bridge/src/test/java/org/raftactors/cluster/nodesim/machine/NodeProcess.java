@@ -241,8 +241,10 @@ public final class NodeProcess implements Caller {
             .getShutdownReason()
             .orElse(CoordinatedShutdown.unknownReason());
     int code = ExitCodes.of(reason, system.settings().config());
-    boolean resolved = SimulatedMembership.of(endpoint).wasDownedByResolver();
+    SimulatedMembership membership = SimulatedMembership.of(endpoint);
+    String verdict = membership.wasDownedByResolver() ? " after the resolver's verdict" : "";
+    long lost = membership.lostToResolvers();
     kill();
-    machine.exited(code, reason + (resolved ? " after the resolver's verdict" : ""), stopRequested);
+    machine.exited(code, reason + verdict, stopRequested, lost);
   }
 }

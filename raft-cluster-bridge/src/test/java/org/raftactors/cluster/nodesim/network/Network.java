@@ -2,11 +2,13 @@ package org.raftactors.cluster.nodesim.network;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
@@ -50,6 +52,7 @@ public final class Network {
   private final long usualDelay;
   private final Map<Address, Endpoint> listening = new HashMap<>();
   private final List<Fault> faults = new ArrayList<>();
+  private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
 
   /** Creates a network without faults, in which a message takes at most the given time. */
   public Network(World world, long usualDelayNanos) {
@@ -139,5 +142,10 @@ public final class Network {
 
   RandomGenerator random() {
     return random;
+  }
+
+  /** Returns the processes that any resolver has downed, which the caller may change. */
+  Set<UniqueAddress> downedByResolvers() {
+    return downedByResolvers;
   }
 }

@@ -67,7 +67,6 @@ public final class SimulatedMembership implements Membership {
   private long joinAt;
   private boolean terminated;
   private boolean guest;
-  private boolean downedByResolver;
 
   private SimulatedMembership(Endpoint endpoint) {
     this.endpoint = endpoint;
@@ -103,7 +102,16 @@ public final class SimulatedMembership implements Membership {
 
   /** Tells whether any member's resolver has downed this process, even if it does not know. */
   public boolean wasDownedByResolver() {
-    return downedByResolver;
+    return endpoint.network().downedByResolvers().contains(self);
+  }
+
+  /** Returns the number of addresses at which this process has removed a downed process. */
+  public long lostToResolvers() {
+    return endpoint.network().downedByResolvers().stream()
+        .filter(member -> states.get(member) == State.REMOVED)
+        .map(UniqueAddress::address)
+        .distinct()
+        .count();
   }
 
   /** Waits until the leader lets this member exit. The time-out of the phase limits the wait. */
@@ -185,10 +193,7 @@ public final class SimulatedMembership implements Membership {
         .count(losers.contains(self) ? "resolver downs its own side" : "resolver downs others");
     for (UniqueAddress loser : losers) {
       markDown(loser.address());
-      Endpoint there = endpoint.network().at(loser.address());
-      if (there != null && of(there).self.equals(loser)) {
-        of(there).downedByResolver = true;
-      }
+      endpoint.network().downedByResolvers().add(loser);
     }
     gossipWithAll();
   }
