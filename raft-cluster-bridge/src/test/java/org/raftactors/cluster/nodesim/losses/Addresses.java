@@ -22,7 +22,6 @@ final class Addresses {
 
   private final Site site;
   private final List<String> vacated = new ArrayList<>();
-  private final Set<Machine> lenders = new HashSet<>();
   private int newHosts;
   private int costlyFaults;
 
@@ -78,27 +77,49 @@ final class Addresses {
   boolean lendToSecondCluster(Occasion on) {
     // The only node of a second cluster has replicas with the same ids as the first founder.
     Machine lender = on.random().nextBoolean() ? on.target() : site.machines().get(0);
-    if (!isFounded() || lenders.contains(lender) || ++costlyFaults > MOST_COSTLY_FAULTS) {
+    if (!isFounded()
+        || site.marks(lender).contains(Mark.LENDS_ITS_ADDRESS)
+        || site.machines().stream().anyMatch(this::seeksACluster)
+        || ++costlyFaults > MOST_COSTLY_FAULTS) {
       return false;
     }
-    lenders.add(lender);
+    site.marks(lender).add(Mark.LENDS_ITS_ADDRESS);
     lender.hold();
     SecondCluster second = new SecondCluster(on, lender);
     on.endsWith(
         "the second cluster at the address of " + lender + " ends",
         () -> {
           second.end();
-          lenders.remove(lender);
+          site.marks(lender).remove(Mark.LENDS_ITS_ADDRESS);
+          List<Machine> all = site.machines();
+          all.subList(all.indexOf(lender) + 1, all.size()).forEach(each -> list(lender, each));
           lender.release();
         });
     return true;
+  }
+
+  /** nodes.md: a new node joins whichever cluster answers at an address in its list. */
+  private boolean seeksACluster(Machine machine) {
+    return site.marks(machine).contains(Mark.JOINER)
+        && !site.marks(machine).contains(Mark.GONE)
+        && !machine.isRetired()
+        && (machine.hasLostItsDisk() || !site.logs().hasHadLogs(machine));
+  }
+
+  /** Adds a machine to the list of a node that has joined while the machine's address was lent. */
+  private static void list(Machine lender, Machine later) {
+    List<Object> entries = new ArrayList<>((List<?>) later.settings().get(INITIAL_NODES));
+    if (!entries.contains(lender.rosterEntry())) {
+      entries.add(lender.rosterEntry());
+      later.settings().put(INITIAL_NODES, entries);
+    }
   }
 
   private boolean mayMove(Machine machine) {
     return isFounded()
         && !machine.isRetired()
         && !machine.hasLostItsDisk()
-        && !lenders.contains(machine)
+        && !site.marks(machine).contains(Mark.LENDS_ITS_ADDRESS)
         && site.logs().hasHadLogs(machine)
         && !site.marks(machine).contains(Mark.GONE);
   }

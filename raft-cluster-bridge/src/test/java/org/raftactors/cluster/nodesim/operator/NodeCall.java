@@ -50,7 +50,11 @@ public enum NodeCall implements Action {
 
   /** Starts a new machine that joins the cluster, in place of another machine if one is given. */
   public static Machine join(Site site, @Nullable Machine replaced) {
-    List<String> known = site.machines().stream().map(Machine::rosterEntry).toList();
+    List<String> known =
+        site.machines().stream()
+            .filter(each -> !site.marks(each).contains(Mark.LENDS_ITS_ADDRESS))
+            .map(Machine::rosterEntry)
+            .toList();
     Machine machine = site.addMachine();
     machine.settings().put("raft-actors.node.join", true);
     machine.settings().put("raft-actors.node.initial-nodes", known);

@@ -39,6 +39,8 @@ public final class Site {
     DISMISSED,
     /** The node has ended because it has left, or because its cluster has not taken it in. */
     GONE,
+    /** A second cluster uses the address of the machine at present. */
+    LENDS_ITS_ADDRESS,
     /** The disk is failing, hanging or slow at present. */
     BAD_DISK,
     /** The disk has failed or hung at some time, or the process has stood still. */
