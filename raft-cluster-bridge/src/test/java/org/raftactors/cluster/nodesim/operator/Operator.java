@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.faults.DataLoss;
+import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.faults.SnapshotFault;
 import org.raftactors.cluster.nodesim.faults.SpaceFault;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -124,9 +126,23 @@ public final class Operator {
     }
     if (draw >= 2) {
       Step fault = oneOf(schedule.steps());
+      Duration from = stage == Trigger.LACKS_A_LOG ? delayASeed(round, at, fault.action()) : at;
       steps.add(
-          new Step(steps.size(), round, at, fault.action(), stage, fault.lasts(), fault.rounds()));
+          new Step(
+              steps.size(), round, from, fault.action(), stage, fault.lasts(), fault.rounds()));
     }
+  }
+
+  /**
+   * Lets a node fail to write the seed of a split, and returns the time for the fault that aims at
+   * this node. A disk has one fault at a time, so another fault of the disk comes afterwards, while
+   * the node waits for its next attempt.
+   */
+  private Duration delayASeed(int round, Duration at, Action aimed) {
+    Duration lasts = Duration.ofMillis(random.nextInt(1_000, 5_000));
+    Action failing = SnapshotFault.FAILING_SNAPSHOTS;
+    steps.add(new Step(steps.size(), round, at, failing, Trigger.NONE, lasts, 0));
+    return aimed instanceof DiskFault ? at.plus(lasts).plusMillis(1) : at;
   }
 
   /** Returns the triggers that a call can bring about, beginning with the first stage. */
