@@ -1,5 +1,6 @@
 package org.raftactors.snapshot;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -47,10 +48,16 @@ public final class LocalSnapshotStore implements SnapshotStore {
   /** Tells the openings of a draft apart; no name contains one. */
   private static final char OPENING = '_';
 
+  /** With less free space, a file system may be unable to create a directory. */
+  private static final long ROOM_FOR_DIRECTORIES = 1 << 20;
+
   private final ProcessEnvironment process;
   private final Path directory;
   private final FileOperations files;
   private final long minFreeDisk;
+
+  /** The disk had no room for the directory. A new replica needs it only for its first snapshot. */
+  private volatile boolean mayLackDirectory;
 
   private LocalSnapshotStore(
       ProcessEnvironment process, Path directory, FileOperations files, long minFreeDisk) {
@@ -68,7 +75,14 @@ public final class LocalSnapshotStore implements SnapshotStore {
       long minFreeDisk)
       throws IOException {
     LocalSnapshotStore store = at(process, root, spec, files, minFreeDisk);
-    files.createDirectories(store.directory);
+    try {
+      files.createDirectories(store.directory);
+    } catch (IOException e) {
+      if (!store.isDiskFull()) {
+        throw e;
+      }
+      store.mayLackDirectory = true;
+    }
     if (!store.names().isEmpty()) {
       // A killed process may have left a name unsynced, and the log may soon rely on that snapshot.
       files.syncDirectory(store.directory);
@@ -141,6 +155,22 @@ public final class LocalSnapshotStore implements SnapshotStore {
     return name;
   }
 
+  private boolean isDiskFull() {
+    Path existing = directory.toAbsolutePath();
+    while (Files.notExists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    try {
+      return files.usableBytes(existing) < ROOM_FOR_DIRECTORIES;
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  private List<String> list() throws IOException {
+    return mayLackDirectory && Files.notExists(directory) ? List.of() : files.list(directory);
+  }
+
   Path directory() {
     return directory;
   }
@@ -151,7 +181,7 @@ public final class LocalSnapshotStore implements SnapshotStore {
 
   @Override
   public List<String> names() throws IOException {
-    return files.list(directory).stream()
+    return list().stream()
         .filter(file -> file.endsWith(SNAPSHOT))
         .map(file -> file.substring(0, file.length() - SNAPSHOT.length()))
         .filter(LocalSnapshotStore::isName)
@@ -164,7 +194,7 @@ public final class LocalSnapshotStore implements SnapshotStore {
   }
 
   private List<String> draftFiles() throws IOException {
-    return files.list(directory).stream()
+    return list().stream()
         .filter(file -> file.endsWith(DRAFT) && isName(draftOf(file)))
         .toList();
   }
@@ -186,6 +216,10 @@ public final class LocalSnapshotStore implements SnapshotStore {
 
   @Override
   public Draft draft(String name) throws IOException {
+    if (mayLackDirectory) {
+      files.createDirectories(directory);
+      mayLackDirectory = false;
+    }
     String opening = Long.toString(process.nextNumber());
     Path file = directory.resolve(checked(name) + OPENING + opening + DRAFT);
     FileOperations.Handle handle = null;
@@ -211,6 +245,9 @@ public final class LocalSnapshotStore implements SnapshotStore {
 
   /** Durably removes the directories of the replica and its partition, if they are empty. */
   void deleteDirectories() throws IOException {
+    if (mayLackDirectory && Files.notExists(directory)) {
+      return;
+    }
     Path lowest = directory;
     try {
       for (int level = 0; level < 2; level++) {

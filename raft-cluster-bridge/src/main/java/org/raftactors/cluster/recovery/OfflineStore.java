@@ -1,5 +1,9 @@
 package org.raftactors.cluster.recovery;
 
+import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.snapshot.ReadOnlySnapshots;
+import java.util.Objects;
+import java.nio.file.Path;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.util.List;
@@ -102,6 +106,28 @@ final class OfflineStore implements AutoCloseable {
         process.join(cleanup.forget(id));
       }
     }
+  }
+
+  /**
+   * Deletes all snapshots of a cluster. A replica that a split or a backup has given a snapshot has
+   * no journal until its first write, so {@link #delete} would not find that snapshot.
+   */
+  void deleteSnapshots(String cluster) throws IOException {
+    Path root = process.path(settings.snapshots().directory());
+    Path any = new ReadOnlySnapshots(root, spec(cluster, 0, 1)).directory();
+    Path all = Objects.requireNonNull(Objects.requireNonNull(any.getParent()).getParent());
+    for (long partition : numbersIn(all)) {
+      for (long replica : numbersIn(all.resolve(Long.toString(partition)))) {
+        Snapshots.deleteAll(system, settings, spec(cluster, partition, replica));
+      }
+    }
+  }
+
+  private static List<Long> numbersIn(Path directory) throws IOException {
+    return NodeDirectory.entries(directory).stream()
+        .filter(name -> name.matches("[1-9][0-9]{0,17}"))
+        .map(Long::valueOf)
+        .toList();
   }
 
   @Override

@@ -73,6 +73,9 @@ final class OldLogs {
     if (count > 0) {
       try (OfflineStore store = new OfflineStore(config, firstReplica)) {
         store.requireUnchanged(RecordActor.PERSISTENCE_ID, recordEvents);
+        for (String earlier : cluster.recoveredFrom().orElse(List.of())) {
+          store.deleteSnapshots(earlier);
+        }
         store.delete(cluster::supersedes);
       }
     }

@@ -1,0 +1,96 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.files.Volume;
+import org.raftactors.cluster.nodesim.losses.Clusters;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.operator.Recovering;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/** A single node keeps its snapshots on a second disk. */
+@Tag("long")
+class SnapshotDirectoriesTest {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final String SNAPSHOTS = "/second/snapshots";
+
+  private final Clusters clusters = new Clusters();
+  private World world;
+  private Site site;
+  private Machine node;
+
+  @BeforeEach
+  void start() {
+    world = new World(1);
+    Map<String, Object> settings =
+        Map.of("raft-actors.node.partitions", 1, Room.SNAPSHOT_SETTING, SNAPSHOTS);
+    site = new Site(world, new Shape(1, 0, 1_000_000, settings), clusters::observer);
+    clusters.begin(site);
+    site.addFounders();
+    node = site.machines().get(0);
+    runAndKill();
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  private void runAndKill() {
+    node.start();
+    assertThat(world.runUntil(() -> site.serving().contains(node), PATIENCE)).isTrue();
+    world.runFor(Duration.ofSeconds(20)); // The node saves a map that has lasted.
+    node.kill();
+  }
+
+  @Test
+  void newReplica_servesWithoutRoomForItsDirectory_andSavesItsStateLater() {
+    node.room().ofTheSnapshots().setFreeSpace(0);
+    node.settings().put(SecondLedger.SETTING, true);
+    node.settings().put("raft-actors.partition.snapshot-after-entries", 1);
+    node.start();
+    world.runFor(Duration.ofSeconds(10));
+
+    var served = clusters.clients().writeAndRead(node.process(), "m0");
+
+    assertThat(world.runUntil(served::isDone, PATIENCE) && served.join()).isTrue();
+    node.room().ofTheSnapshots().setFreeSpace(Volume.DEFAULT_CAPACITY);
+    world.runFor(PATIENCE);
+    assertThat(node.disk().files(SNAPSHOTS)).anyMatch(file -> file.matches(".*/[23]/1/.*snapshot"));
+  }
+
+  /** The child of a split has such a snapshot from its birth until its first write. */
+  @Test
+  void cleaningAfterARecovery_deletesASnapshotThatHasNoJournal() throws IOException {
+    String saved =
+        node.disk().files(SNAPSHOTS).stream()
+            .filter(file -> file.endsWith(".snapshot"))
+            .findFirst()
+            .orElseThrow();
+    Path seed = node.disk().path(saved.replaceFirst("/\\d+/1/", "/5/1/"));
+    Files.createDirectories(seed.getParent());
+    Files.write(seed, node.disk().read(saved));
+    new Recovering(site, List.of(node), world.random("recovery")).recover();
+    runAndKill();
+    assertThat(node.disk().files(SNAPSHOTS)).contains(seed.toString());
+
+    assertThat(Recovering.clean(node, world.random("cleaning"))).isTrue();
+
+    assertThat(node.disk().files(SNAPSHOTS)).doesNotContain(seed.toString());
+  }
+}
