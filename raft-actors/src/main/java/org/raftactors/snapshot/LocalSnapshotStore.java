@@ -1,10 +1,10 @@
 package org.raftactors.snapshot;
 
-import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -194,9 +194,7 @@ public final class LocalSnapshotStore implements SnapshotStore {
   }
 
   private List<String> draftFiles() throws IOException {
-    return list().stream()
-        .filter(file -> file.endsWith(DRAFT) && isName(draftOf(file)))
-        .toList();
+    return list().stream().filter(file -> file.endsWith(DRAFT) && isName(draftOf(file))).toList();
   }
 
   private static String draftOf(String file) {

@@ -1,12 +1,10 @@
 package org.raftactors.cluster.recovery;
 
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.snapshot.ReadOnlySnapshots;
-import java.util.Objects;
-import java.nio.file.Path;
 import com.typesafe.config.Config;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,6 +16,7 @@ import org.raftactors.cluster.environment.NodeStores;
 import org.raftactors.cluster.environment.StoreCleanup;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -25,6 +24,7 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.recovery.JournalAppender;
 import org.raftactors.recovery.ReplicaWriter;
+import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.Snapshots;
 
 /**

@@ -59,7 +59,7 @@ class SnapshotDirectoriesTest {
   }
 
   @Test
-  void newReplica_servesWithoutRoomForItsDirectory_andSavesItsStateLater() {
+  void newReplica_serves_whileTheDiskHasNoRoomForItsDirectory() {
     node.room().ofTheSnapshots().setFreeSpace(0);
     node.settings().put(SecondLedger.SETTING, true);
     node.settings().put("raft-actors.partition.snapshot-after-entries", 1);

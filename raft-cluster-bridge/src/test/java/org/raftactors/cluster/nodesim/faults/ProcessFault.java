@@ -140,6 +140,7 @@ public enum ProcessFault implements Action {
   private static boolean jump(Occasion on) {
     Duration by = Duration.ofSeconds(on.oneOf(List.of(-86_400, -60, -2, 2, 60, 86_400)));
     on.say("the wall clock of " + on.target() + " jumps by " + by);
+    on.site().marks(on.target()).add(Mark.CLOCK_JUMPED);
     on.target().clock().jump(by);
     on.endsWith("the wall clock is set right", () -> on.target().clock().jump(by.negated()));
     return true;

@@ -111,6 +111,10 @@ public final class Exits {
         && causes.stream().anyMatch(each -> each.toString().contains("it is empty, but node"))) {
       return; // nodes.md: a damaged replica is replaced. It must not start with an empty journal.
     }
+    if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
+        && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
+      return; // operating.md, "Later starts": a write waits for the answers of the other nodes.
+    }
     if (causes.stream().anyMatch(each -> each.getClass().getName().contains(".invariant."))
         || !(site.marks(machine).contains(Mark.STALLED) || isForLackOfSpace(machine, causes))) {
       site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);

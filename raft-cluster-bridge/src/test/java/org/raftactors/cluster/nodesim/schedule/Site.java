@@ -43,6 +43,8 @@ public final class Site {
     LENDS_ITS_ADDRESS,
     /** The disk is failing, hanging or slow at present. */
     BAD_DISK,
+    /** The wall clock has jumped at some time, which a node takes for a pause. */
+    CLOCK_JUMPED,
     /** The disk has failed or hung at some time, or the process has stood still. */
     STALLED
   }
