@@ -1,9 +1,13 @@
 package org.raftactors.cluster.hosting;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,8 @@ final class Deletions {
 
   private final Map<StoredReplica, Failure> failures = new HashMap<>();
 
+  private CompletableFuture<List<StoredReplica>> unwritten = new CompletableFuture<>();
+
   /** Number of intervals so far. */
   private long now;
 
@@ -52,6 +58,37 @@ final class Deletions {
     this.context = context;
     this.self = self;
     this.ending = ending;
+  }
+
+  /**
+   * Looks for replicas that an earlier process started, and that never wrote a journal. The map
+   * that named such a replica may be gone, and its snapshot and its storage would then stay.
+   */
+  void lookForUnwritten(String cluster, Set<StoredReplica> journals) {
+    unwritten =
+        ending
+            .traces(cluster)
+            .<List<StoredReplica>>thenApply(
+                all ->
+                    all.stream()
+                        .filter(each -> !ending.endedEarlier(each.persistenceId()))
+                        .map(each -> StoredReplica.of(each.partition(), each.self()))
+                        .filter(each -> !journals.contains(each))
+                        .collect(Collectors.toCollection(ArrayList::new)))
+            .toCompletableFuture();
+  }
+
+  /** Returns each such replica once, when it has left and the node does not know it otherwise. */
+  List<StoredReplica> unwrittenThatHaveLeft(ClusterMap map) {
+    if (!unwritten.isDone() || unwritten.isCompletedExceptionally()) {
+      return List.of();
+    }
+    List<StoredReplica> open = unwritten.join();
+    open.removeIf(stored::contains);
+    List<StoredReplica> left =
+        open.stream().filter(each -> HostingRules.hasLeft(map, each)).toList();
+    open.removeAll(left);
+    return left;
   }
 
   /** An interval is over. */

@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -21,7 +23,9 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.storage.SnapshotOwners;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.snapshot.LocalSnapshotStore;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +104,28 @@ public final class EndedReplicas implements ReplicaEnding {
                 system, settings, replica, logStore, factory.get(), Optional.of(self.value()))
             : RaftPartition.end(system, settings, replica, logStore);
     return deleted.thenApplyAsync(done -> note(replica), SnapshotLimits.get(system).blocking());
+  }
+
+  @Override
+  public CompletionStage<List<ReplicaSpec>> traces(String cluster) {
+    return CompletableFuture.supplyAsync(
+        () -> withSnapshotDirectory(cluster), SnapshotLimits.get(system).blocking());
+  }
+
+  private List<ReplicaSpec> withSnapshotDirectory(String cluster) {
+    if (!settings.snapshots().store().equals(LocalSnapshotStore.Factory.class.getName())) {
+      return List.of();
+    }
+    Path root = file.getFileSystem().getPath(settings.snapshots().directory());
+    try {
+      return SnapshotOwners.in(root, cluster);
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot be listed, so a replica that has ended without a journal is not deleted: {}",
+          root,
+          NodeDirectory.describe(e));
+      return List.of();
+    }
   }
 
   private Done note(ReplicaSpec replica) {

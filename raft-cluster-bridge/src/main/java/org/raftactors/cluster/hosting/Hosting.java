@@ -151,6 +151,7 @@ public final class Hosting {
     journals.stream().filter(each -> !endedEarlier(each)).forEach(stored::add);
     withJournal = journals;
     children.open(journals);
+    deletions.lookForUnwritten(of.clusterId(), journals);
     follow();
     context
         .getLog()
@@ -270,6 +271,9 @@ public final class Hosting {
       found();
       state.arrivals().tick();
       deletions.tick();
+      List<StoredReplica> unwritten = deletions.unwrittenThatHaveLeft(state.map());
+      stored.addAll(unwritten);
+      left.addAll(unwritten);
       deleteNext();
       starts.tick(Monitor.get(context.getSystem())::active);
     }

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.hosting;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.raftactors.ReplicaSpec;
@@ -21,5 +23,10 @@ public interface ReplicaEnding {
   /** Tells whether an earlier run of the node has completed the end of a replica. */
   default boolean endedEarlier(String persistenceId) {
     return false;
+  }
+
+  /** Finds the replicas that have left a trace on this node, whether or not they have a journal. */
+  default CompletionStage<List<ReplicaSpec>> traces(String cluster) {
+    return CompletableFuture.completedStage(List.of());
   }
 }

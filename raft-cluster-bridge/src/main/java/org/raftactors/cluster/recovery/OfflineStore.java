@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -16,7 +15,7 @@ import org.raftactors.cluster.environment.NodeStores;
 import org.raftactors.cluster.environment.StoreCleanup;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.rollback.StoredReplica;
-import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.storage.SnapshotOwners;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -24,7 +23,6 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.recovery.JournalAppender;
 import org.raftactors.recovery.ReplicaWriter;
-import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.Snapshots;
 
 /**
@@ -114,20 +112,9 @@ final class OfflineStore implements AutoCloseable {
    */
   void deleteSnapshots(String cluster) throws IOException {
     Path root = process.path(settings.snapshots().directory());
-    Path any = new ReadOnlySnapshots(root, spec(cluster, 0, 1)).directory();
-    Path all = Objects.requireNonNull(Objects.requireNonNull(any.getParent()).getParent());
-    for (long partition : numbersIn(all)) {
-      for (long replica : numbersIn(all.resolve(Long.toString(partition)))) {
-        Snapshots.deleteAll(system, settings, spec(cluster, partition, replica));
-      }
+    for (ReplicaSpec replica : SnapshotOwners.in(root, cluster)) {
+      Snapshots.deleteAll(system, settings, replica);
     }
-  }
-
-  private static List<Long> numbersIn(Path directory) throws IOException {
-    return NodeDirectory.entries(directory).stream()
-        .filter(name -> name.matches("[1-9][0-9]{0,17}"))
-        .map(Long::valueOf)
-        .toList();
   }
 
   @Override

@@ -12,11 +12,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.files.Volume;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
@@ -75,16 +77,41 @@ class SnapshotDirectoriesTest {
   }
 
   /** The child of a split has such a snapshot from its birth until its first write. */
-  @Test
-  void cleaningAfterARecovery_deletesASnapshotThatHasNoJournal() throws IOException {
+  private Path addASnapshotWithoutAJournal(String partitionAndReplica) throws IOException {
     String saved =
         node.disk().files(SNAPSHOTS).stream()
             .filter(file -> file.endsWith(".snapshot"))
             .findFirst()
             .orElseThrow();
-    Path seed = node.disk().path(saved.replaceFirst("/\\d+/1/", "/5/1/"));
+    Path seed = node.disk().path(saved.replaceFirst("/\\d+/1/", partitionAndReplica));
     Files.createDirectories(seed.getParent());
     Files.write(seed, node.disk().read(saved));
+    return seed;
+  }
+
+  @Test
+  void replicaWithoutAJournal_isDeleted_whenItHasLeftWhileItsNodeWasDown() throws IOException {
+    node.start();
+    world.runUntil(() -> site.serving().contains(node), PATIENCE);
+    var unused = Calls.send(node, "create", cluster -> cluster.partitions().create("one"));
+    world.runFor(Duration.ofSeconds(2));
+    unused = Calls.send(node, "remove", cluster -> cluster.partitions().remove("one"));
+    runAndKill();
+    Path ofARemovedPartition = addASnapshotWithoutAJournal("/2/7/");
+    Path ofAFuturePartition = addASnapshotWithoutAJournal("/3/1/");
+    node.discarded().clear();
+
+    runAndKill();
+
+    assertThat(node.disk().files(SNAPSHOTS))
+        .doesNotContain(ofARemovedPartition.toString())
+        .contains(ofAFuturePartition.toString());
+    assertThat(node.discarded()).containsExactly(new PartitionId(2));
+  }
+
+  @Test
+  void cleaningAfterARecovery_deletesASnapshotThatHasNoJournal() throws IOException {
+    Path seed = addASnapshotWithoutAJournal("/5/1/");
     new Recovering(site, List.of(node), world.random("recovery")).recover();
     runAndKill();
     assertThat(node.disk().files(SNAPSHOTS)).contains(seed.toString());
