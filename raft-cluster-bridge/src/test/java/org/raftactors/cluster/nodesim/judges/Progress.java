@@ -235,7 +235,10 @@ public final class Progress {
     }
     ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElse(null);
     if (known == null) {
-      return true; // The node has yet to learn that the key's named application was created.
+      // The node has yet to learn that the key's named application was created.
+      return site.serving().stream()
+          .filter(each -> site.network().isSound(each.name(), machine.name()))
+          .allMatch(each -> View.of(each).ownerOf(demand.key()).isEmpty());
     }
     long generation = known.generation();
     return majorities.logs(known.id()).configurations().stream()
