@@ -268,6 +268,7 @@ final class RollbackGuard {
 
   /** Takes in which replicas have a journal; those that have lost theirs will not take part. */
   void journalsSeen(NodeRecord cluster, NodeCommand.JournalsSeen seen) {
+    memory.foundedBy(List.copyOf(cluster.stores().keySet()));
     Set<StoredReplica> lost = new TreeSet<>(memory.holdings().journals(seen.found()));
     lost.addAll(seen.forgotten());
     for (StoredReplica replica : lost) {

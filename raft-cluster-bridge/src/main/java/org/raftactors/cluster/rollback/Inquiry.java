@@ -46,6 +46,14 @@ final class Inquiry {
     answered.removeIf(node -> !quorums.counts(node));
   }
 
+  /**
+   * Lets a majority of the founders suffice as long as no map is known. The settings may also list
+   * nodes that have yet to join, and these cannot answer before this node has taken them in.
+   */
+  void alsoAmong(List<String> founders) {
+    quorums = quorums.or(Quorums.of(own, founders));
+  }
+
   void begin(long now) {
     quietSince = now;
   }

@@ -3,6 +3,7 @@ package org.raftactors.cluster.rollback;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
@@ -48,6 +49,12 @@ record Quorums(List<String> awaited, List<List<String>> groups) {
 
   private static List<String> others(String own, List<NodeId> nodes) {
     return nodes.stream().map(NodeId::value).filter(each -> !each.equals(own)).toList();
+  }
+
+  /** Returns quorums that await the same nodes, and also accept the majorities of other quorums. */
+  Quorums or(Quorums other) {
+    return new Quorums(
+        awaited, Stream.concat(groups.stream(), other.groups.stream()).distinct().toList());
   }
 
   /** Tells whether the answer of a node counts. */

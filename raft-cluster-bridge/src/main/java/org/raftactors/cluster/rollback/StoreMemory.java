@@ -116,6 +116,13 @@ public final class StoreMemory {
     return holdings;
   }
 
+  /** Notes the nodes with which the cluster was created. They count until a map is known. */
+  public void foundedBy(List<String> founders) {
+    if (holdings.whereabouts().isEmpty() && founders.contains(own.node())) {
+      inquiry.alsoAmong(founders);
+    }
+  }
+
   /** The cluster of this node may have other nodes than before. */
   public void follow(Whereabouts newest) {
     urgent |= holdings.follow(newest);

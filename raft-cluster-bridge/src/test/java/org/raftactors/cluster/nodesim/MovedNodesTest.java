@@ -54,4 +54,27 @@ class MovedNodesTest {
       assertThat(site.serving()).contains(joiner);
     }
   }
+
+  @Test
+  void founderWithoutAMap_doesNotWaitForListedNodesThatHaveYetToJoin() {
+    try (World world = new World(1)) {
+      Clusters clusters = new Clusters();
+      Shape shape = new Shape(1, 0, 1_000_000, Map.of("raft-actors.node.partitions", 1));
+      Site site = new Site(world, shape, clusters::observer);
+      clusters.begin(site);
+      site.addFounders();
+      Machine founder = site.machines().get(0);
+      founder.start();
+      world.runUntil(() -> site.serving().contains(founder), PATIENCE);
+      founder.kill();
+      NodeCall.join(site, null);
+      NodeCall.join(site, null);
+
+      List<String> roster = site.machines().stream().map(Machine::rosterEntry).toList();
+      founder.settings().put("raft-actors.node.initial-nodes", roster);
+      founder.start();
+
+      assertThat(world.runUntil(() -> site.serving().size() == 3, PATIENCE)).isTrue();
+    }
+  }
 }
