@@ -47,6 +47,7 @@ public final class Copies {
   }
 
   private void look(View view, List<String> keys) {
+    LastView.of(site).note(view);
     for (DiskLogs.Partition logs : site.logs().of(view.cluster())) {
       if (!logs.id().equals(Majorities.SYSTEM)) {
         checkShrinking(logs, view.cluster());

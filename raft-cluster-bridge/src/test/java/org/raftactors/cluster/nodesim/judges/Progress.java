@@ -58,6 +58,7 @@ public final class Progress {
     this.world = site.world();
     this.keys = keys;
     this.probe = probe;
+    LastView.of(site).forget();
   }
 
   /** Demands progress, and demands it again after one of the serving nodes has been restarted. */
@@ -137,7 +138,7 @@ public final class Progress {
   }
 
   private List<Demand> demands() {
-    view = View.newest(site).orElse(view);
+    view = View.newest(site).or(LastView.of(site)::get).orElse(view);
     Majorities majorities = new Majorities(site, view);
     List<Demand> demands = new ArrayList<>();
     for (ClusterPartition partition : view.partitions()) {

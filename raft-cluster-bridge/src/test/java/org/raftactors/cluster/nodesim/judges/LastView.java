@@ -1,0 +1,34 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import org.raftactors.cluster.nodesim.schedule.Site;
+import java.util.Optional;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+
+/**
+ * The view that {@link Copies} has seen last. A judge needs it if a storm ends while no node
+ * serves, because the nodes that wait for their start may be a majority.
+ */
+final class LastView {
+
+  private Optional<View> view = Optional.empty();
+
+  static LastView of(Site site) {
+    if (site.part(LastView.class) == null) {
+      site.addPart(LastView.class, new LastView());
+    }
+    return site.part(LastView.class);
+  }
+
+  void note(View seen) {
+    view = Optional.of(seen);
+  }
+
+  /** Forgets the view, because its cluster has been replaced. */
+  void forget() {
+    view = Optional.empty();
+  }
+
+  Optional<View> get() {
+    return view;
+  }
+}
