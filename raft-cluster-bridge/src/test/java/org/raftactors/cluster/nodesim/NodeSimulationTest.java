@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -32,6 +33,7 @@ class NodeSimulationTest {
       Boolean.parseBoolean(System.getProperty("nodes.shrink", String.valueOf(STEPS == null)));
 
   @Test
+  @DisplayName("113: ranges tile the key space, and all other promises hold")
   void randomSchedules_breakNoPromise() throws IOException {
     run(FIRST_SEED, SCHEDULES);
   }

@@ -107,6 +107,21 @@ class MoveStepTest {
   }
 
   @Test
+  void endedMove_isNotOpen_whileAnotherMoveIs() {
+    map.assign(1, 4, 3);
+    MappedPartition decidedOn = map.partition(1);
+    assertThat(MoveStep.isStillOpen(map.now(), decidedOn)).isTrue();
+
+    for (int steps = 0; steps < 3; steps++) {
+      take(next());
+    }
+    assertThat(MoveStep.isStillOpen(map.now(), decidedOn)).isFalse();
+
+    assertThat(map.assign(1, 5, 2)).isInstanceOf(SystemAnswer.Done.class);
+    assertThat(MoveStep.isStillOpen(map.now(), decidedOn)).isFalse();
+  }
+
+  @Test
   void move_isGivenUp_whenTheNewNodeLeaves() {
     map.assign(1, 4, 3);
     put(4, NodeStanding.LEAVING);

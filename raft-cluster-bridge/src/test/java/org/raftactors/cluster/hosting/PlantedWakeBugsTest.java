@@ -1,4 +1,4 @@
-package org.raftactors.cluster.simulation;
+package org.raftactors.cluster.hosting;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,9 +7,12 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.cluster.nodesim.planted.NodeBug;
+import org.raftactors.cluster.nodesim.planted.Patch;
 
 /** Bugs in the rules of waking that belong to the node, and the scenario that finds each. */
 class PlantedWakeBugsTest {
@@ -27,10 +30,9 @@ class PlantedWakeBugsTest {
   void plantedBug_failsItsScenario(
       String name, String original, String replacement, String scenario, @TempDir Path directory)
       throws IOException, ReflectiveOperationException {
-    var bug =
-        new ClusterBug(name, Promise.CONVERGENCE, "hosting/Sleepers.java", original, replacement);
-    try (URLClassLoader buggy = bug.plant(directory)) {
-      Class<?> scenarios = buggy.loadClass("org.raftactors.cluster.hosting.SleepersTest");
+    var bug = new NodeBug.Edit("cluster/hosting/Sleepers.java", original, replacement);
+    try (URLClassLoader buggy = new Patch(List.of(bug)).plant(directory)) {
+      Class<?> scenarios = buggy.loadClass(SleepersTest.class.getName());
       Constructor<?> constructor = scenarios.getDeclaredConstructor();
       constructor.setAccessible(true);
       Object nodes = constructor.newInstance();
