@@ -37,6 +37,7 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  */
 public final class BugSearch implements Callable<List<String>> {
 
+  private static final int MOST_DRAWS = 50_000_000;
   private static final int DRAWS_IN_A_TURN = 20_000;
   private static final int MOST_WAITING = 10;
   private static final int LONGEST_VIOLATION = 240;
@@ -63,7 +64,8 @@ public final class BugSearch implements Callable<List<String>> {
   /** Searches until each bug is found or has had its schedules, and returns the missed bugs. */
   @Override
   public List<String> call() throws IOException {
-    while (bugs.stream().anyMatch(this::isOpen)) {
+    long end = nextSeed + MOST_DRAWS; // Perhaps no schedule has the traits of a bug.
+    while (bugs.stream().anyMatch(this::isOpen) && nextSeed < end) {
       for (NodeBug bug : bugs) {
         Schedule schedule = isOpen(bug) ? nextFor(bug) : null;
         if (schedule != null) {
