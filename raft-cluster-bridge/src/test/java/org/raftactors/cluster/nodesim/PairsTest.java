@@ -37,7 +37,8 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 class PairsTest {
 
   private static final String PATTERN = System.getProperty("nodes.pairs");
-  private static final int SEEDS = PATTERN == null ? 50_000 : 500_000;
+  private static final int MOST_SEEDS = 500_000;
+  private static final int SEEDS = PATTERN == null ? 50_000 : MOST_SEEDS;
   private static final int ATTEMPTS = 40;
   private static final int PLACES_PER_PAIR = 10 * ATTEMPTS;
 
@@ -71,7 +72,10 @@ class PairsTest {
 
   private static Map<Pair, List<Place>> draw() {
     Map<Pair, List<Place>> places = new HashMap<>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    // The rarest pairs come only a few times in these seeds, so one of them may need further seeds.
+    for (long seed = 1;
+        seed <= SEEDS || (seed <= MOST_SEEDS && !places.keySet().containsAll(POSSIBLE));
+        seed++) {
       Schedule schedule = Run.draw(seed);
       for (Step step : schedule.steps()) {
         List<Place> known =

@@ -1,8 +1,8 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.cluster.nodesim.schedule.Site;
 import java.util.Optional;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
  * The view that {@link Copies} has seen last. A judge needs it if a storm ends while no node

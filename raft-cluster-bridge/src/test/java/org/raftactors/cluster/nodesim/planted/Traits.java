@@ -24,7 +24,8 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  *   <li>for each step {@code ACTION} and {@code ACTION at TRIGGER}, also {@code ACTION lasting} if
  *       it outlasts a calm, and {@code ACTION at once} if it comes in the first second;
  *   <li>for each storm its steps in their order, such as {@code storm 0: MOVE at NONE; KILL at
- *       JOINT lasting;}, where {@code long} marks a step that lasts until the end of the storm. Each {@code wait;} stands for three seconds without a step.
+ *       JOINT lasting;}, where {@code long} marks a step that lasts until the end of the storm.
+ *       Each {@code wait;} stands for three seconds without a step.
  * </ul>
  *
  * <p>A search looks at many thousands of schedules, so the texts are made only when needed.
@@ -80,7 +81,11 @@ public final class Traits {
   private String storm(int round) {
     StringBuilder text = new StringBuilder("storm " + round + ":");
     Duration before = Duration.ZERO;
-    for (Step step : schedule.steps().stream().filter(step -> step.round() == round).sorted(Comparator.comparing(Step::at)).toList()) {
+    for (Step step :
+        schedule.steps().stream()
+            .filter(step -> step.round() == round)
+            .sorted(Comparator.comparing(Step::at))
+            .toList()) {
       text.append(waits(step.at().minus(before))).append(' ');
       text.append(Storm.counterOf(step.action(), step.trigger())).append(endOf(step));
       before = step.at();
