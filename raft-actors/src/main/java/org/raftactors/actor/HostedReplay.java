@@ -47,11 +47,13 @@ final class HostedReplay<C, Q, R> {
    * @param seeds of the splits, whose children may not have started
    * @param missing a merge whose hosted state is lost, or null. The replay has ended before it, and
    *     the state machine, which is further, must not be used
+   * @param unsaved what a rebuildable state has applied after its newest snapshot; else null
    */
   record Ahead(
       long savedGeneration,
       List<SnapshotHeader> seeds,
-      ShellMessage.@Nullable SourceMissing missing) {}
+      ShellMessage.@Nullable SourceMissing missing,
+      SnapshotSource.@Nullable Unsaved unsaved) {}
 
   private final Incarnation<C, Q, R> incarnation;
   private final DurableState durable;
@@ -94,22 +96,33 @@ final class HostedReplay<C, Q, R> {
         !durable.mayBeHosted(durable.base())
             && !mayHaveBegunHosted(own.blueprint())
             && durable.base().configuration().fence().equals(Fence.INITIAL);
+    long base = durable.base().position().index();
     if (durable.lastHostedIndex() == 0
+        && own.hosted().writes().lastRefused() <= base
         && own.origin().configuration().fence().equals(Fence.INITIAL)
         && (emptyAtBase || withinLog.stream().anyMatch(info -> !info.hosted()))) {
       // The table is empty somewhere in a log in which nothing fills or asks it.
       return new Origin(own.hosted(), goal, null);
     }
     for (SnapshotInfo info : withinLog) {
-      if (info.position().index() <= goal) {
+      if (info.position().index() <= goal
+          && own.hosted().knowsRefusalsAfter(info.position().index())) {
         try {
-          return new Origin(snapshots.hostedState(info), info.position().index(), info);
+          HostedState state = snapshots.hostedState(info);
+          boolean staysAsItIs =
+              durable.lastHostedIndex() <= info.position().index()
+                  && own.hosted().writes().lastRefused() <= info.position().index()
+                  && state.fence().equals(own.origin().configuration().fence())
+                  && state.holdsNothing();
+          return new Origin(state, staysAsItIs ? goal : info.position().index(), info);
         } catch (UnusableSnapshotException e) {
           damaged.add(e);
         }
       }
     }
-    return emptyAtBase ? new Origin(own.hosted(), durable.base().position().index(), null) : null;
+    return emptyAtBase && own.hosted().knowsRefusalsAfter(base)
+        ? new Origin(own.hosted(), base, null)
+        : null;
   }
 
   /** The journal knows nothing of the snapshot that a founder was given before its first start. */
@@ -151,8 +164,8 @@ final class HostedReplay<C, Q, R> {
   }
 
   private void replay(long from, List<LogEntry> entries) {
-    if (incarnation.tenancy().isLeft()) {
-      throw new IllegalStateException("the replica has ended");
+    if (incarnation.tenancy().isLeftOrFailed()) {
+      throw new IllegalStateException("the replica has ended, or its storage has failed");
     }
     if (entries.isEmpty()) {
       throw new IllegalStateException("the journal does not have them");
@@ -197,10 +210,15 @@ final class HostedReplay<C, Q, R> {
   private void finish(LogPosition position, ShellMessage.@Nullable SourceMissing missing) {
     RecoveredStateMachine<C, Q, R> start = outcome.start();
     start.hosted().compactedTo(durable.base().position().index());
-    boolean isOwnState = position.index() > 0 && start.origin().sizeBytes() == 0;
+    boolean isOwnState = position.index() > 0 && !start.origin().isSnapshot();
+    SnapshotSource.Unsaved unsaved =
+        start.traits().rebuildable()
+            ? SnapshotSource.Unsaved.of(outcome.newest(), position.index(), durable)
+            : null;
     done.complete(
         isOwnState
-            ? outcome.ahead(position, new Ahead(savedGeneration, List.copyOf(seeds), missing))
+            ? outcome.ahead(
+                position, new Ahead(savedGeneration, List.copyOf(seeds), missing, unsaved))
             : outcome);
   }
 

@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -66,8 +68,10 @@ final class StateMachineHost<C, Q, R> {
    *
    * @param leads true while the replica leads
    * @param sized told the size of the state, null while that is unknown
+   * @param stored told the bytes that the state machine's own storage takes
    */
-  record Surroundings(BooleanSupplier leads, Consumer<@Nullable StateSize> sized) {}
+  record Surroundings(
+      BooleanSupplier leads, Consumer<@Nullable StateSize> sized, LongConsumer stored) {}
 
   private static final Logger logger = LoggerFactory.getLogger(StateMachineHost.class);
 
@@ -81,10 +85,12 @@ final class StateMachineHost<C, Q, R> {
   private final SnapshotSource source;
   private final CommandCalls<C, R> calls;
   private final HostedApplier<C, R> hosted;
+  private final DigestReports digests;
   private final HostViews views;
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
   private final Surroundings replica;
+  private final MachineFacts facts;
   private final boolean divisible;
 
   /** Position of the last entry that is applied. */
@@ -115,10 +121,15 @@ final class StateMachineHost<C, Q, R> {
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
     this.calls = new CommandCalls<>(blueprint, progress);
     this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
+    this.digests = new DigestReports(start, shell);
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.replica = replica;
+    this.facts = new MachineFacts(blueprint, replica.stored());
+    if (start.traits().rebuildable()) {
+      source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
+    }
     this.divisible = start.traits().divisible();
     this.position = start.position();
     this.stateMachine = start.stateMachine();
@@ -149,7 +160,7 @@ final class StateMachineHost<C, Q, R> {
   private Behavior<HostMessage> begin(HostedReplay.@Nullable Ahead ahead) {
     blueprint.reshapeWatch().started(divisible);
     if (ahead != null) {
-      source.beganAheadOf(ahead.savedGeneration());
+      source.beganAheadOf(ahead.savedGeneration(), ahead.unsaved());
       ahead.seeds().forEach(reshaper::takeUp);
     }
     if (ahead != null && ahead.missing() != null) {
@@ -157,6 +168,8 @@ final class StateMachineHost<C, Q, R> {
       lack(ahead.missing());
     } else if (position.index() > 0
         || source.fence().equals(Fence.INITIAL)) { // else its state is lost
+      facts.tellRange(Objects.requireNonNull(stateMachine), hosted.state());
+      digests.startAt(position.index(), hosted.state().writes());
       fenceApplied();
     }
     review();
@@ -186,6 +199,7 @@ final class StateMachineHost<C, Q, R> {
       onTakeView(take);
     } else if (message instanceof HostMessage.Saved saved) {
       source.saved(saved.sizeBytes());
+      facts.askSize(stateMachine);
       review();
     } else if (message instanceof HostMessage.Install install) {
       onInstall(install);
@@ -230,7 +244,7 @@ final class StateMachineHost<C, Q, R> {
         LogEntry entry = entries.get(count);
         results[count] = apply(machine, context.at(entry), entry, batch.waiters()[count]);
         count++;
-        tellDigestIfDue(entry.index());
+        digests.applied(entry.index(), source, hosted.state().writes());
       }
       if (count > 0) {
         applied(machine, batch, results, count, count == results.length ? batch.sizeBytes() : 0);
@@ -258,7 +272,7 @@ final class StateMachineHost<C, Q, R> {
     }
     hosted.state().pass(entry);
     return entry.kind() == EntryKind.COMMAND
-        ? calls.apply(machine, at, entry, command(entry, waiter))
+        ? hosted.applyPlain(machine, at, entry, command(entry, waiter))
         : null;
   }
 
@@ -325,8 +339,10 @@ final class StateMachineHost<C, Q, R> {
 
   private void reshaped(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     boolean isLast = batch.entries().size() == 1;
-    tellDigestIfDue(batch.firstIndex());
+    digests.applied(batch.firstIndex(), source, hosted.state().writes());
+    digests.compareNow();
     hosted.reshaped();
+    facts.tellRange(machine, hosted.state());
     applied(machine, batch, new Object[1], 1, isLast ? batch.sizeBytes() : 0);
     fenceApplied();
     review();
@@ -386,12 +402,6 @@ final class StateMachineHost<C, Q, R> {
     return calls.decode(entry, payload.bytes(), payload.offset(), payload.length());
   }
 
-  private void tellDigestIfDue(long index) {
-    if (index % blueprint.settings().compareStateEvery() == 0) {
-      source.digest().ifPresent(value -> shell.tell(new ShellMessage.Digested(index, value)));
-    }
-  }
-
   /** Ends the batch behind the entries that were applied, and answers their proposers. */
   private void applied(
       StateMachine<C, Q, R> machine,
@@ -400,8 +410,9 @@ final class StateMachineHost<C, Q, R> {
       int count,
       long bytes) {
     position = batch.entries().get(count - 1).position();
+    byte[] digest = digests.endBatch(position.index(), hosted.state());
     try {
-      machine.endBatch(position.index());
+      machine.endBatch(position.index(), digest);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
@@ -410,6 +421,7 @@ final class StateMachineHost<C, Q, R> {
     hosted.publish();
     answers.tellProposers(batch, results, count);
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
+    facts.batchEnded(machine, bytes);
   }
 
   private void onQuery(Read read) {
@@ -421,7 +433,7 @@ final class StateMachineHost<C, Q, R> {
       answers.tellReader(
           read, Answers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
     } else {
-      answers.tellReader(read, answers.query(read, machine, position));
+      answers.tellReader(read, answers.query(read, machine, position, hosted::notOwned));
     }
   }
 
@@ -473,6 +485,8 @@ final class StateMachineHost<C, Q, R> {
       blocked = false;
       hosted.installed(state.hosted(), position.index());
       source.restored(state.snapshot());
+      facts.tellRange(state.machine(), hosted.state());
+      digests.startAt(position.index(), hosted.state().writes());
       fenceApplied();
       review();
       shell.tell(new SnapshotEvent.Installed(state.snapshot()));

@@ -19,11 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.codec.StoredEvents;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -72,9 +77,18 @@ class ReplicaDataTest {
     private String state = "";
     private long durable;
     private int closed;
+    private final List<KeyRange> ranges = new ArrayList<>();
+
+    @Override
+    public void onKeyRange(KeyRange range) {
+      ranges.add(range);
+    }
 
     @Override
     public String apply(ApplyContext context, String command) {
+      if (command.equals("!")) {
+        throw new KeyNotOwnedException(command);
+      }
       state += command;
       return state;
     }
@@ -206,6 +220,37 @@ class ReplicaDataTest {
   }
 
   @Test
+  void factory_learnsTheReplicaAndItsKeys() throws IOException {
+    KeySpace space = new KeySpace(3);
+    KeyRange initial = new KeyRange(new KeySpace(9), 5, 6);
+    Letters machine = new Letters();
+    List<ReplicaContext> contexts = new ArrayList<>();
+    var factory =
+        new StateMachineFactory<String, String, String>() {
+          @Override
+          public Letters create(PartitionId partition) {
+            throw new AssertionError("the context is missing");
+          }
+
+          @Override
+          public Letters create(ReplicaContext replica) {
+            contexts.add(replica);
+            return machine;
+          }
+        };
+    ReplicaData data = replica().withKeySpace(() -> space);
+
+    data.asOf(0, TEXT, factory).close();
+    data.withInitialRange(() -> Optional.of(initial)).asOf(0, TEXT, factory).close();
+
+    assertThat(contexts).extracting(ReplicaContext::spec).containsOnly(SPEC);
+    assertThat(contexts)
+        .extracting(ReplicaContext::keySpace)
+        .containsExactly(space, initial.space());
+    assertThat(machine.ranges).containsExactly(new KeyRange(space, 0, -1), initial);
+  }
+
+  @Test
   void uncommittedEntry_isRefused_unlessAskedFor() throws IOException {
     assertThatThrownBy(() -> asOf(4))
         .hasMessageContaining("not known here to be committed. Possible are 0 to 3, and up to 4");
@@ -295,6 +340,22 @@ class ReplicaDataTest {
         .hasMessageContaining("storage of its own");
     assertThat(machine.state).isEmpty();
     assertThat(machine.closed).isOne();
+  }
+
+  @Test
+  void state_leavesOutTheRestOfARefusedEntry() throws IOException {
+    Body body = Body.listOf(List.of(Command.of(new byte[] {'!'}), Command.of(new byte[] {'e'})));
+    Payload batch = Payload.of(new HostedEntry.Plain(5, body).encode());
+    add(
+        new Written(
+            new HardState(2, SELF),
+            new SnapshotBase(base, MEMBERS),
+            new LogPosition(4, 2),
+            List.of(new LogEntry(5, 2, 5000, EntryKind.HOSTED, batch)),
+            5));
+    append(new LogPosition(5, 2), 2, "!f", 7);
+
+    assertThat(asOf(7)).isEqualTo("abcdf");
   }
 
   @Test

@@ -50,6 +50,18 @@ enum Code {
   DISK_FULL,
   /** The node's store cannot be opened or written. */
   DISK_FAILING,
+  /**
+   * The state store, which holds the rows of the node's state machines on disk, has failed for lack
+   * of room. The replicas that have rows on that node apply no commands.
+   */
+  STATE_STORE_FULL,
+  /** The node's state store has failed for another reason, and is opened again after a pause. */
+  STATE_STORE_FAILING,
+  /**
+   * A file of the node's state store was damaged. The replicas on that node are rebuilding their
+   * rows from their snapshots and logs.
+   */
+  STATE_STORE_DAMAGED,
   /** Recent disk syncs took 100 ms or more on average, or a sync has not returned for 1 s. */
   DISK_SLOW,
   /**
@@ -59,8 +71,13 @@ enum Code {
   DISK_SLOWER_THAN_PEERS,
   /** The node's store has found damaged records. */
   DATA_DAMAGED,
-  /** Replicas have applied different log entries up to the same index. */
+  /**
+   * Replicas have applied different log entries up to the same index, or have computed different
+   * rows from the same entries. In the second case the finding names the first entry that differs.
+   */
   STATES_DIFFER,
+  /** The node's replicas have refused commands that touched a key of another partition. */
+  KEY_NOT_OWNED,
   /**
    * The node's budget for request ids, tickets, timers and sessions is used up, or a partition has
    * reached one of its limits for them.

@@ -21,6 +21,7 @@ import org.raftactors.cluster.NodeId;
  * @param belonging empty from release 0.2.0
  * @param formation empty from release 0.2.0
  * @param steering empty from release 0.2.0, and if the node does not balance leaders
+ * @param stateStore empty unless the node has a state store that is in trouble
  */
 public record NodeFacts(
     NodeId node,
@@ -34,7 +35,16 @@ public record NodeFacts(
     Optional<PlacementFacts> placement,
     Optional<Belonging> belonging,
     Optional<Formation> formation,
-    Optional<SteeringFacts> steering) {
+    Optional<SteeringFacts> steering,
+    Optional<StateStore> stateStore) {
+
+  /**
+   * The trouble of the database that holds the rows of the node's state machines.
+   *
+   * @param condition the name of a {@code StateStoreSample.Condition}, perhaps of a later release
+   * @param problem the latest failure
+   */
+  public record StateStore(String directory, String condition, String problem) {}
 
   /**
    * The node's place in its Pekko cluster.
@@ -75,6 +85,8 @@ public record NodeFacts(
    * @param mapVersion of the map that it goes by
    * @param overloaded requests that it has rejected as overloaded in the last half minute
    * @param stateDifferences as in {@link org.raftactors.Alarms}
+   * @param writesDiffer the last alarm about different writes, which names replica and entry
+   * @param refusedEntries entries that its replicas have refused for a key of another partition
    */
   public record Life(
       boolean started,
@@ -83,7 +95,31 @@ public record NodeFacts(
       boolean stoodStill,
       long mapVersion,
       long overloaded,
-      long stateDifferences) {}
+      long stateDifferences,
+      Optional<String> writesDiffer,
+      long refusedEntries) {
+
+    /** The life of a node whose state machines have given no cause for a finding. */
+    public static Life of(
+        boolean started,
+        boolean stopped,
+        String reason,
+        boolean stoodStill,
+        long mapVersion,
+        long overloaded,
+        long stateDifferences) {
+      return new Life(
+          started,
+          stopped,
+          reason,
+          stoodStill,
+          mapVersion,
+          overloaded,
+          stateDifferences,
+          Optional.empty(),
+          0);
+    }
+  }
 
   /**
    * Another node, as this one hears it.
@@ -173,7 +209,7 @@ public record NodeFacts(
 
   /** Stands for a node that has told nothing itself; its replicas may have. */
   public static NodeFacts untold(NodeId node, List<ReplicaFacts> replicas) {
-    Life life = new Life(false, false, "", false, -1, 0, 0);
+    Life life = Life.of(false, false, "", false, -1, 0, 0);
     return new NodeFacts(
         node,
         life,
@@ -186,12 +222,13 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
   /** Returns all that a node tells another cluster: who it is. */
   public static NodeFacts ofStranger(NodeId node, String cluster) {
-    Life life = new Life(false, false, "", false, -1, 0, 0);
+    Life life = Life.of(false, false, "", false, -1, 0, 0);
     Optional<Belonging> belonging = Optional.of(new Belonging(cluster, List.of()));
     return new NodeFacts(
         node,
@@ -204,6 +241,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -35,6 +35,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.monitoring.TableBudget;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -96,7 +97,12 @@ record OwnFacts(
                         new NodeFacts.Formation(
                             HostCluster.signsOfAnotherCluster(system.settings().config()),
                             state.apart())),
-                    state.steering().own()));
+                    state.steering().own(),
+                    Health.troubledStateStore(system)
+                        .map(
+                            each ->
+                                new NodeFacts.StateStore(
+                                    each.directory(), each.condition().name(), each.problem()))));
   }
 
   /**
@@ -130,6 +136,7 @@ record OwnFacts(
 
   private NodeFacts.Life life(long overloadedBefore) {
     boolean stopped = state.stopped().isDone();
+    WriteAlarms alarms = WriteAlarms.get(system);
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
@@ -137,7 +144,9 @@ record OwnFacts(
         !state.standstill().isRuledOut(),
         state.map().version(),
         overloaded() - overloadedBefore,
-        Alarms.of(system).stateDifferences());
+        Alarms.of(system).stateDifferences(),
+        Optional.of(alarms.lastWriteDifference()).filter(text -> !text.isEmpty()),
+        alarms.refusedEntries());
   }
 
   private List<NodeFacts.Peer> peers() {

@@ -214,7 +214,7 @@ class DiagnosisTest {
 
   @Test
   void longMessage_isCutOff() {
-    n3.life = new NodeFacts.Life(true, true, "x".repeat(100_000), false, 0, 0, 0);
+    n3.life = NodeFacts.Life.of(true, true, "x".repeat(100_000), false, 0, 0, 0);
 
     assertThat(text()).hasSizeLessThan(2_100).endsWith("x...");
   }
@@ -279,6 +279,20 @@ class DiagnosisTest {
   }
 
   @Test
+  void troubledStateStores_areNamedWithTheirCause() {
+    n1.stateStore = Optional.of(new NodeFacts.StateStore("/d/state", "FULL", "no room"));
+    n2.stateStore = Optional.of(new NodeFacts.StateStore("/d/state", "DAMAGED", "bad checksum"));
+    n3.stateStore = Optional.of(new NodeFacts.StateStore("/d/state", "FAILING", "locked"));
+
+    assertThat(found())
+        .containsExactly(
+            "WARNING state-store-full n1",
+            "WARNING state-store-failing n3",
+            "WARNING state-store-damaged n2");
+    assertThat(text()).isEqualTo("n1 has no room for its rows: no room.");
+  }
+
+  @Test
   void troubledDisks_areNamed() {
     n1.disk =
         Optional.of(
@@ -327,7 +341,7 @@ class DiagnosisTest {
 
   @Test
   void alarmsOfANode_areNamed() {
-    n2.life = new NodeFacts.Life(true, false, "", true, 5, 0, 1);
+    n2.life = NodeFacts.Life.of(true, false, "", true, 5, 0, 1);
 
     assertThat(found())
         .containsExactly(
@@ -335,6 +349,13 @@ class DiagnosisTest {
             "WARNING node-suspended n2",
             "WARNING no-spare-voter",
             "INFO stale-map n1");
+  }
+
+  @Test
+  void differentWritesAndRefusedCommands_areNamed() {
+    n2.life = new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3);
+
+    assertThat(found()).containsExactly("CRITICAL states-differ n2", "INFO key-not-owned n2");
   }
 
   @Test

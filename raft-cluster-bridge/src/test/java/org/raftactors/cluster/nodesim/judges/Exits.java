@@ -115,6 +115,9 @@ public final class Exits {
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
       return; // operating.md, "Later starts": a write waits for the answers of the other nodes.
     }
+    if (machine.state().explains(causes)) {
+      return; // state-on-disk.md: a failure of the state store restarts all its replicas.
+    }
     if (causes.stream().anyMatch(each -> each.getClass().getName().contains(".invariant."))
         || !(site.marks(machine).contains(Mark.STALLED) || isForLackOfSpace(machine, causes))) {
       site.world().fail("exits", "a replica on " + machine + " crashed without a cause: " + cause);

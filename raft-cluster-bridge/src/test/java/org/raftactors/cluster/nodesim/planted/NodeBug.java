@@ -41,7 +41,8 @@ public record NodeBug(
   /**
    * One change of one file.
    *
-   * @param file the path below {@code org/raftactors}, in this module or in {@code raft-actors}
+   * @param file the path below {@code org/raftactors}, in this module, the state module or {@code
+   *     raft-actors}
    */
   public record Edit(String file, String original, String replacement) {}
 

@@ -20,6 +20,7 @@ public final class Patch {
 
   private static final Path OWN = Path.of("src/main/java/org/raftactors");
   private static final Path LIBRARY = Path.of("../raft-actors").resolve(OWN);
+  private static final Path STATE = Path.of("state").resolve(OWN);
 
   private final Map<String, String> sources = new TreeMap<>();
 
@@ -28,9 +29,7 @@ public final class Patch {
     for (NodeBug.Edit edit : edits) {
       String source = sources.get(edit.file());
       if (source == null) {
-        source =
-            Files.readString(
-                (edit.file().startsWith("cluster/") ? OWN : LIBRARY).resolve(edit.file()));
+        source = Files.readString(moduleOf(edit.file()).resolve(edit.file()));
       }
       int at = source.indexOf(edit.original());
       assertThat(at >= 0 && at == source.lastIndexOf(edit.original()))
@@ -38,6 +37,13 @@ public final class Patch {
           .isTrue();
       sources.put(edit.file(), source.replace(edit.original(), edit.replacement()));
     }
+  }
+
+  private static Path moduleOf(String file) {
+    if (file.startsWith("state/")) {
+      return STATE;
+    }
+    return file.startsWith("cluster/") ? OWN : LIBRARY;
   }
 
   /** Returns the paths of the changed files. */

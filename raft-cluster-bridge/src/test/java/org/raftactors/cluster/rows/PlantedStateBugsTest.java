@@ -1,0 +1,86 @@
+package org.raftactors.cluster.rows;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.cluster.nodesim.planted.NodeBug;
+import org.raftactors.cluster.nodesim.planted.Patch;
+import org.raftactors.testkit.SimulationFailure;
+import org.slf4j.LoggerFactory;
+
+/** Bugs in the state on disk, each of which the simulation of a {@code DiskMachine} must find. */
+@Tag("long")
+class PlantedStateBugsTest {
+
+  static List<Named<NodeBug.Edit>> bugs() {
+    return List.of(
+        bug(
+            "record-in-a-batch-of-its-own",
+            "rows/StoredState.java",
+            "write.put(Layout.record(replica), next.encode());",
+            "catalog.write(own -> own.put(Layout.record(replica), next.encode()));"),
+        bug(
+            "scan-misses-its-own-batch",
+            "rows/KeyRows.java",
+            "call.reader.cursor(",
+            "call.access.catalog().database().cursor("),
+        bug(
+            "parent-deletes-the-rows-of-its-child",
+            "rows/RowsMachine.java",
+            "open.detached.add(detached);",
+            "open.detached.add(detached); open.dropped.addAll(moved.extents());"),
+        bug(
+            "storage-failure-is-swallowed",
+            "rows/Access.java",
+            "if (earlier != null) {",
+            "if (earlier != null && closed) {"),
+        bug(
+            "database-reopens-under-a-sleeping-replica",
+            "store/SharedDatabase.java",
+            "holder.replica.restart(failure);",
+            "holder.close();"));
+  }
+
+  private static Named<NodeBug.Edit> bug(
+      String name, String file, String original, String replacement) {
+    return Named.of(name, new NodeBug.Edit("state/" + file, original, replacement));
+  }
+
+  /**
+   * Runs in the class loader of a bug, which has a log and a {@link SimulationFailure} of its own.
+   */
+  public static final class QuietSearch implements Runnable {
+    @Override
+    public void run() {
+      ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
+      new StateOnDiskTest.Search().run();
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("bugs")
+  void plantedBug_isFound(NodeBug.Edit bug, @TempDir Path directory)
+      throws IOException, ReflectiveOperationException {
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    try (URLClassLoader buggy = new Patch(List.of(bug)).plant(directory)) {
+      Thread.currentThread().setContextClassLoader(buggy);
+      Runnable search =
+          (Runnable) buggy.loadClass(QuietSearch.class.getName()).getConstructor().newInstance();
+
+      assertThatThrownBy(search::run)
+          .isInstanceOf(buggy.loadClass(SimulationFailure.class.getName()));
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package org.raftactors.state.rows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.Reader;
+
+/** Collects one atomic write of the database, and chooses how its ranges are deleted. */
+final class Write implements AutoCloseable {
+
+  /**
+   * A range with at most this many rows is deleted row by row. Every read of RocksDB has to look at
+   * the range tombstones in memory, which are sorted anew after each addition. So a state machine
+   * that deletes a small range with each command would otherwise slow down the whole node.
+   */
+  static final int MOST_SINGLE_DELETIONS = 256;
+
+  private final Database database;
+  private final Database.Batch batch;
+  private final List<Extent> freed = new ArrayList<>(0);
+  private final EmptyRanges empty;
+  private final List<Map.Entry<byte[], byte[]>> cleared = new ArrayList<>(0);
+  private final List<byte[]> written = new ArrayList<>();
+
+  Write(Database database, EmptyRanges empty) {
+    this.empty = empty;
+    this.database = database;
+    this.batch = database.batch();
+  }
+
+  void put(byte[] address, byte[] value) {
+    batch.put(address, value);
+    written.add(address);
+  }
+
+  void delete(byte[] address) {
+    batch.delete(address);
+  }
+
+  /** Deletes the rows that the database has in a range, which nobody else may write meanwhile. */
+  void deleteRange(byte[] start, byte[] end) {
+    byte[] from = empty.skip(start);
+    if (Layout.isBefore(from, end)) {
+      deleteRows(from, end);
+      cleared.add(Map.entry(start, end));
+    }
+  }
+
+  /** Returns false if the range has no rows. */
+  private boolean deleteRows(byte[] start, byte[] end) {
+    List<byte[]> found = new ArrayList<>();
+    try (Reader.Cursor rows = database.cursor(start, end, false)) {
+      while (found.size() <= MOST_SINGLE_DELETIONS && rows.next()) {
+        found.add(rows.key());
+      }
+    }
+    if (found.size() > MOST_SINGLE_DELETIONS) {
+      // Beginning at the first row keeps the tombstones of a queue from overlapping each other.
+      batch.deleteRange(found.get(0), end);
+    } else {
+      found.forEach(batch::delete);
+    }
+    return !found.isEmpty();
+  }
+
+  /** Deletes extents for good, and has their disk space given back after the write. */
+  void drop(List<Extent> extents) {
+    for (Extent extent : extents) {
+      if (deleteRows(extent.start(), extent.end())) {
+        freed.add(extent);
+      }
+    }
+  }
+
+  void commit() {
+    batch.write();
+    empty.written(cleared, written);
+    for (Extent extent : freed) {
+      database.reclaim(extent.start(), extent.end());
+    }
+  }
+
+  @Override
+  public void close() {
+    batch.close();
+  }
+}
