@@ -109,8 +109,9 @@ public interface StateMachine<C, Q, R> {
    * them. The factory must implement {@link StateMachineFactory#discard(ReplicaContext)}.
    *
    * <p>The replica discards a rebuildable state and restores a snapshot if the state is ahead of
-   * the log, or has applied a split that no snapshot includes. A split does not wait until the new
-   * partition's snapshot is written, and the periodic snapshot obeys {@code snapshot-growth}.
+   * the log, has applied other entries than the log holds, or has applied a split that no snapshot
+   * includes. A split does not wait until the new partition's snapshot is written, and the periodic
+   * snapshot obeys {@code snapshot-growth}.
    *
    * @return false by default; the same for all instances. True counts only with {@link
    *     #hasOwnStorage()}
@@ -144,7 +145,8 @@ public interface StateMachine<C, Q, R> {
    * Ends a batch, and hands over the digest of all that is applied. The replica calls this method,
    * which by default calls {@link #endBatch(long)}. A state machine with storage of its own stores
    * the digest in the same atomic write as the index, and returns it from {@link #durableDigest()}.
-   * Otherwise its replica compares no digests after a restart. A wrapper passes both methods on.
+   * Otherwise its replica compares no digests after a restart, and cannot check the term of the
+   * last applied entry. A wrapper passes both methods on.
    *
    * @param index the log index of the batch's last entry
    * @param digest opaque bytes, which the state machine may keep. They are a few dozen bytes, and

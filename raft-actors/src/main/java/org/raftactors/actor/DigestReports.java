@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.WriteDigest;
 
@@ -77,14 +78,14 @@ final class DigestReports {
   }
 
   /** Tells the shell what the batch has written. Returns the digest for the state machine. */
-  byte[] endBatch(long index, HostedState hosted) {
+  byte[] endBatch(LogPosition last, HostedState hosted) {
     if (count > 0) {
       long origin = hosted.writes().origin();
-      shell.tell(new ShellMessage.Wrote(origin, index, Arrays.copyOf(values, count), due));
+      shell.tell(new ShellMessage.Wrote(origin, last.index(), Arrays.copyOf(values, count), due));
       values = NO_VALUES; // a sleeping replica keeps no buffer
       count = 0;
     }
     due = false;
-    return ownStorage ? hosted.toStore(entries).encode() : NOTHING;
+    return ownStorage ? hosted.toStore(last.term(), entries).encode() : NOTHING;
   }
 }

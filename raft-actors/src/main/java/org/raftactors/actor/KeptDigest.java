@@ -2,7 +2,6 @@ package org.raftactors.actor;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.OptionalLong;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -49,7 +48,7 @@ final class KeptDigest {
     for (SnapshotInfo info : withinLog) {
       if (info.position().equals(own.position())) {
         try {
-          own.hosted().adopt(snapshots.hostedState(info).toStore(OptionalLong.empty()));
+          own.hosted().adopt(snapshots.hostedState(info));
           return origin.with(AppliedDigest.of(info.header().digest()));
         } catch (UnusableSnapshotException e) {
           return origin; // whoever needs its hosted state reports the damage

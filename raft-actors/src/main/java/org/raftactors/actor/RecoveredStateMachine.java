@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -150,13 +149,16 @@ record RecoveredStateMachine<C, Q, R>(
       return born;
     }
     RecoveredStateMachine<C, Q, R> own = withOwnState(blueprint, tenancy, durable);
+    if (StateFit.isContradicted(own, snapshots)) {
+      own = own.discarded(durable, "was restored from a snapshot that the log has lost");
+    }
     long base = durable.base().position().index();
     if (own.position().index() > 0 && own.position().index() >= base) {
       Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
       if (kept != null && !(kept.mustReshapeAgain() && own.canBeRebuilt(durable, snapshots))) {
         return kept;
       } else if (kept != null) {
-        own = own.discarded(durable);
+        own = own.discarded(durable, "has applied a split or merge that no snapshot includes");
       }
     }
     RestoreOutcome<StateMachine<C, Q, R>> outcome =
@@ -214,11 +216,8 @@ record RecoveredStateMachine<C, Q, R>(
     }
   }
 
-  private RecoveredStateMachine<C, Q, R> discarded(DurableState durable) {
-    logger.info(
-        "{} discards its state, which has applied a split or merge that no snapshot includes, and"
-            + " rebuilds it",
-        blueprint.label());
+  private RecoveredStateMachine<C, Q, R> discarded(DurableState durable, String reason) {
+    logger.info("{} discards its state, which {}, and rebuilds it", blueprint.label(), reason);
     discard(blueprint, tenancy);
     return withOwnState(blueprint, tenancy, durable);
   }
@@ -278,7 +277,7 @@ record RecoveredStateMachine<C, Q, R>(
       if (from == null || within.stream().anyMatch(info -> isReshapedAhead(info, from))) {
         return null;
       }
-      from.state().adopt(hosted.toStore(OptionalLong.empty()));
+      from.state().adopt(hosted);
       long timestamp =
           within.stream().mapToLong(info -> info.header().timestampMillis()).max().orElse(0);
       RecoveredStateMachine<C, Q, R> start =
@@ -405,26 +404,6 @@ record RecoveredStateMachine<C, Q, R>(
     }
   }
 
-  private static <C, Q, R> long claimOf(
-      ReplicaBlueprint<C, Q, R> blueprint,
-      StateMachine<C, Q, R> stateMachine,
-      DurableState durable) {
-    long claimed = ask(blueprint, stateMachine::durableIndex);
-    if (claimed < 0 || claimed > durable.last().index()) {
-      throw new StateMachineFailure(
-          blueprint.label()
-              + ": the state machine claims to have applied index "
-              + claimed
-              + ", but the log ends at "
-              + durable.last()
-              + ". Either a power cut has destroyed the last write of the log, or the storage was"
-              + " left by an earlier replica of the partition. Stop the node, move this partition's"
-              + " storage aside, and start the node. Implement StateMachineFactory.discard to"
-              + " delete the storage of earlier replicas");
-    }
-    return claimed;
-  }
-
   /**
    * One that starts from its own storage, or from nothing. If that is behind the log's base, it is
    * at position zero: it waits for a snapshot of the leader, and is given nothing before.
@@ -435,25 +414,24 @@ record RecoveredStateMachine<C, Q, R>(
       discard(blueprint, tenancy);
     }
     StateMachine<C, Q, R> stateMachine = make(blueprint, tenancy);
-    if (isRebuildableAheadOfLog(blueprint, stateMachine, durable)) {
-      logger.warn(
-          "{} discards its state, which is ahead of the log's end at {}, and rebuilds it",
-          blueprint.label(),
-          durable.last());
+    String misfit = misfitOf(blueprint, stateMachine, durable);
+    if (misfit != null
+        && ask(blueprint, stateMachine::isRebuildable)
+        && ask(blueprint, stateMachine::hasOwnStorage)) {
+      logger.warn("{} discards its state and rebuilds it: {}", blueprint.label(), misfit);
       discard(blueprint, tenancy);
       stateMachine = make(blueprint, tenancy);
+      misfit = misfitOf(blueprint, stateMachine, durable);
+    }
+    if (misfit != null) {
+      throw StateFit.failure(blueprint.label(), misfit);
     }
     return startingWith(blueprint, tenancy, durable, stateMachine);
   }
 
-  private static boolean isRebuildableAheadOfLog(
+  private static @Nullable String misfitOf(
       ReplicaBlueprint<?, ?, ?> blueprint, StateMachine<?, ?, ?> machine, DurableState durable) {
-    return ask(
-        blueprint,
-        () ->
-            machine.isRebuildable()
-                && machine.hasOwnStorage()
-                && machine.durableIndex() > durable.last().index());
+    return ask(blueprint, () -> StateFit.misfit(machine, durable)).orElse(null);
   }
 
   private static <C, Q, R> RecoveredStateMachine<C, Q, R> startingWith(
@@ -461,7 +439,7 @@ record RecoveredStateMachine<C, Q, R>(
       Tenancy tenancy,
       DurableState durable,
       StateMachine<C, Q, R> stateMachine) {
-    long claimed = claimOf(blueprint, stateMachine, durable);
+    long claimed = ask(blueprint, stateMachine::durableIndex);
     boolean usable = claimed >= durable.base().position().index();
     LogPosition position =
         usable && claimed > 0

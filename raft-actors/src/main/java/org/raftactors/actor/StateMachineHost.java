@@ -410,7 +410,7 @@ final class StateMachineHost<C, Q, R> {
       int count,
       long bytes) {
     position = batch.entries().get(count - 1).position();
-    byte[] digest = digests.endBatch(position.index(), hosted.state());
+    byte[] digest = digests.endBatch(position, hosted.state());
     try {
       machine.endBatch(position.index(), digest);
     } catch (Throwable e) {

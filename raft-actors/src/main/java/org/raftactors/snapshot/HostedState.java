@@ -129,14 +129,20 @@ public final class HostedState {
   }
 
   /** Returns what a state machine with storage of its own keeps. It shares the refused entries. */
-  public StoredDigest toStore(OptionalLong entries) {
-    return new StoredDigest(entries, writes, refused);
+  public StoredDigest toStore(long term, OptionalLong entries) {
+    return new StoredDigest(term, entries, writes, refused);
   }
 
   /** Takes over the digest of a state machine that is ahead, before its entries are replayed. */
   public void adopt(StoredDigest stored) {
     writes = stored.writes();
     refused = stored.refused();
+  }
+
+  /** Takes over the digest and the refused entries of another state of the same replica. */
+  public void adopt(HostedState other) {
+    writes = other.writes;
+    refused = other.refused;
   }
 
   /**

@@ -82,6 +82,9 @@ public final class Restoring {
       throws IOException {
     Throwable thrown = null;
     try {
+      if (input.holdsRows() && !machine.isRebuildable()) {
+        throw new SnapshotOfDiskMachineException();
+      }
       machine.restore(input);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);

@@ -51,6 +51,11 @@ final class SnapshotInput extends InputStream implements SnapshotReader {
     return this;
   }
 
+  /** Tells whether a {@code DiskMachine} wrote the state. Nothing must have been read before. */
+  boolean holdsRows() throws IOException {
+    return more() && SnapshotOfDiskMachineException.appliesTo(rest.slice(), frames.writes());
+  }
+
   /** The failure that ended reading, also if the reader has caught it; null if there was none. */
   @Nullable IOException failure() {
     return failure;

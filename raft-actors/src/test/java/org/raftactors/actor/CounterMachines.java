@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
@@ -27,7 +28,10 @@ import org.raftactors.StorageFailure;
  */
 final class CounterMachines implements StateMachineFactory<String, String, String> {
 
-  private record Stored(long index, Map<String, Long> counts) {}
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  private record Stored(long index, byte[] digest, Map<String, Long> counts) {}
+
+  private static final byte[] NO_DIGEST = new byte[0];
 
   /** Stands for the partition of an instance that has no storage. */
   private static final long TEMPORARY = -1;
@@ -52,6 +56,9 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
   /** The last range that each partition was told. */
   final Map<Long, KeyRange> ranges = new ConcurrentHashMap<>();
+
+  /** Gives what a state machine returns of its stored digest. By default it keeps none. */
+  volatile UnaryOperator<byte[]> readDigest = stored -> NO_DIGEST;
 
   volatile boolean rebuildable;
   volatile boolean opens = true;
@@ -124,7 +131,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     }
 
     Stored stored() {
-      return disk.getOrDefault(partition, new Stored(0, Map.of()));
+      return disk.getOrDefault(partition, new Stored(0, NO_DIGEST, Map.of()));
     }
 
     @Override
@@ -141,19 +148,24 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     }
 
     @Override
-    public void endBatch(long index) {
+    public void endBatch(long index, byte[] digest) {
       mayFail("endBatch");
       if (!writes) {
         throw new StorageFailure("the storage is read-only");
       }
       if (ownStorage && partition != TEMPORARY && !unflushed.contains(partition)) {
-        disk.put(partition, new Stored(index, Map.copyOf(state.counts)));
+        disk.put(partition, new Stored(index, digest, Map.copyOf(state.counts)));
       }
     }
 
     @Override
     public long durableIndex() {
       return stored().index();
+    }
+
+    @Override
+    public byte[] durableDigest() {
+      return readDigest.apply(stored().digest());
     }
 
     @Override
@@ -234,7 +246,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
       mayFail("restore");
       restores.incrementAndGet();
       state.restore(in);
-      endBatch(in.index());
+      endBatch(in.index(), NO_DIGEST);
     }
 
     @Override

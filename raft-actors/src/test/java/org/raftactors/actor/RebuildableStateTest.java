@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Tag;
@@ -30,12 +31,19 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
+import org.raftactors.SnapshotView;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.reshape.MergeSource;
+import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.Snapshots;
 import org.raftactors.testkit.InMemorySnapshots;
 
 /** Real replicas with a state whose storage is only a cache, and may fail. */
@@ -272,6 +280,101 @@ class RebuildableStateTest {
       assertThat(node.status(1).state()).isEqualTo(PartitionStatus.State.RUNNING);
       assertThat(node.state(1, 1)).isEqualTo(once(STAYS, MOVES));
       assertThat(node.machines.failsOnce).isEmpty();
+    }
+  }
+
+  /**
+   * Leaves a crashed node whose state has counted {@code TAKEN}, while its log has entries of an
+   * earlier term at those indexes, which count {@code MOVES} twice more.
+   *
+   * @return the position of the state
+   */
+  private static LogPosition loseReplacementOfTail(ReshapingCluster cluster) {
+    ReshapingNode node = cluster.node(1);
+    TestStore log = TestStore.of(node.spec(1).persistenceId());
+    int common = log.events().size();
+    node.machines.unflushed.add(1L);
+    propose(cluster, 1, MOVES);
+    propose(cluster, 1, MOVES);
+    node.crash();
+    var replaced = log.events().subList(common, log.events().size());
+    replaced.forEach(event -> log.loseLastEvent());
+    node.start(1);
+    propose(cluster, 1, TAKEN); // the new leader's first entry precedes it
+    node.state(1, 1);
+    PartitionStatus status = node.status(1);
+    node.crash();
+    while (log.events().size() > common) {
+      log.loseLastEvent();
+    }
+    replaced.forEach(log::forge);
+    return new LogPosition(status.commitIndex(), status.term());
+  }
+
+  /** Stores a snapshot as a leader has sent it, without the write that puts the log on it. */
+  private static void receive(ReshapingCluster cluster, LogPosition position) throws IOException {
+    ReplicaSpec spec = cluster.node(1).spec(1);
+    SnapshotBase base = new SnapshotBase(position, Configuration.ofVoters(cluster.ids));
+    try (Snapshots snapshots = Snapshots.open(kit.system(), cluster.settings, spec)) {
+      snapshots.write(
+          new SnapshotHeader(spec.clusterId(), FIRST, base, 0, OptionalLong.empty()),
+          SnapshotView.of(new byte[0]),
+          () -> false);
+    }
+  }
+
+  /** A state has no digest after a restore, so only the snapshot tells its term. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void state_isDiscarded_whenTheLogHasAnotherTermAtItsIndex(boolean hasDigest) throws IOException {
+    try (ReshapingCluster cluster = filled(1)) {
+      ReshapingNode node = cluster.node(1);
+      LogPosition applied = loseReplacementOfTail(cluster);
+      if (hasDigest) {
+        node.machines.readDigest = stored -> stored;
+      } else {
+        receive(cluster, applied);
+      }
+
+      node.start(1);
+
+      assertThat(node.state(1, 1)).isEqualTo(new TreeMap<>(Map.of(STAYS, 1, MOVES, 3)).toString());
+    }
+  }
+
+  @Test
+  void stateThatIsNoCache_stopsTheReplica_whenTheLogHasAnotherTermAtItsIndex() {
+    try (ReshapingCluster cluster = filled(1)) {
+      ReshapingNode node = cluster.node(1);
+      node.machines.readDigest = stored -> stored;
+      loseReplacementOfTail(cluster);
+      node.machines.rebuildable = false;
+
+      node.start(1);
+
+      await(() -> node.status(1).state() != PartitionStatus.State.RESTORING);
+      assertThat(node.status(1).state()).isEqualTo(PartitionStatus.State.FAILED);
+      assertThat(node.status(1).detail())
+          .contains("claims to have applied index", "but the log has term");
+    }
+  }
+
+  @Test
+  void state_isKeptOnlyIfThisReleaseReadsItsDigest() {
+    try (ReshapingCluster cluster = filled(1)) {
+      ReshapingNode node = cluster.node(1);
+      node.machines.failsOnce.add("discard");
+      node.machines.readDigest = stored -> stored;
+      node.restart();
+      assertThat(node.state(1, 1)).isEqualTo(once(STAYS, MOVES));
+      assertThat(node.machines.failsOnce).containsOnly("discard");
+
+      node.machines.readDigest = stored -> new byte[] {2};
+      node.restart();
+
+      await(() -> node.status(1).state() != PartitionStatus.State.RESTORING);
+      assertThat(node.machines.failsOnce).isEmpty();
+      assertThat(node.state(1, 1)).isEqualTo(once(STAYS, MOVES));
     }
   }
 

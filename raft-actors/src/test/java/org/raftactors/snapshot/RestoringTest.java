@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +20,8 @@ import org.raftactors.StateMachine;
 
 /** The newest good snapshot, else an older one, else a word that there is none. */
 class RestoringTest {
+
+  private static final byte[] ROWS = "RAFTROWS and more".getBytes(StandardCharsets.US_ASCII);
 
   @TempDir private Path root;
 
@@ -93,6 +98,49 @@ class RestoringTest {
       raw[at < 0 ? raw.length + at : at] ^= 4;
       Files.write(file, raw);
     }
+  }
+
+  private void write(byte[] state, WriteDigest writes) throws IOException {
+    snapshots.write(
+        Fixtures.header(40), new DigestedView(writes, SnapshotView.of(state)), () -> false);
+  }
+
+  @Test
+  void rowsOfDiskMachine_areRestoredOnlyByRebuildableState() throws IOException {
+    write(ROWS, WriteDigest.NONE.wrote(7, 1, 1));
+
+    assertThatThrownBy(() -> restoreUpTo(40))
+        .isInstanceOf(RestoreFailedException.class)
+        .hasMessageContaining("written by a DiskMachine");
+    Bytes rebuildable =
+        new Bytes() {
+          @Override
+          public boolean isRebuildable() {
+            return true;
+          }
+        };
+    Restoring.restore(snapshots, info -> true, () -> rebuildable, bytes -> {}, () -> false);
+    assertThat(rebuildable.state).isEqualTo(ROWS);
+  }
+
+  @Test
+  void snapshotOfDiskMachine_isRefused_beforeItsFirstCommand() throws IOException {
+    ByteBuffer empty = ByteBuffer.allocate(31).put(ROWS, 0, 8).put((byte) 1).putInt(4).putLong(0);
+    for (int part = 0; part < 2; part++) { // no seed, and no rows
+      CRC32C checksum = new CRC32C();
+      checksum.update(empty.put((byte) 0).array(), 0, empty.position());
+      empty.putInt((int) checksum.getValue());
+    }
+    write(empty.array(), WriteDigest.NONE);
+
+    assertThatThrownBy(() -> restoreUpTo(40)).hasMessageContaining("written by a DiskMachine");
+  }
+
+  @Test
+  void stateOfReleasedMachine_mayBeginLikeRows() throws IOException {
+    write(ROWS, WriteDigest.NONE);
+
+    assertThat(((RestoreOutcome.Restored<Bytes>) restoreUpTo(40)).machine().state).isEqualTo(ROWS);
   }
 
   @Test

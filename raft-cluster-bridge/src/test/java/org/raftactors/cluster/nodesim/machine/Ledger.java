@@ -121,6 +121,12 @@ public final class Ledger implements StateMachine<String, String, String> {
     return read;
   }
 
+  /** Lets judges read snapshots of rows. Without storage of its own, it has no other effect. */
+  @Override
+  public boolean isRebuildable() {
+    return true;
+  }
+
   @Override
   public boolean isDivisible() {
     return true;
