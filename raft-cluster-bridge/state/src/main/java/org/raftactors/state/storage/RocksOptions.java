@@ -24,14 +24,23 @@ final class RocksOptions implements AutoCloseable {
 
   static final long FILE_SIZE = 64L << 20;
 
-  /** One flush and two compactions. */
-  private static final int BACKGROUND_JOBS = 3;
+  /**
+   * One flush and one compaction. The logs share the disk, and a second compaction doubles the time
+   * that their syncs wait for it.
+   */
+  private static final int BACKGROUND_JOBS = 2;
 
   /** Enough for 32 GiB. With a limit, an opening also reads only a few of the files. */
   private static final int OPEN_FILES = 512;
 
   /** Deleted ranges slow down every read while they are in a write buffer. */
   private static final int RANGES_IN_A_BUFFER = 1000;
+
+  /**
+   * A compaction of level 0 rewrites the whole level after it, however small the new files are, and
+   * each snapshot flushes such a small file. Twice RocksDB's default halves that work.
+   */
+  private static final int FILES_THAT_START_A_COMPACTION = 8;
 
   private static final long BLOCK_SIZE = 8 << 10;
   private static final double FILTER_BITS_PER_KEY = 10;
@@ -101,6 +110,7 @@ final class RocksOptions implements AutoCloseable {
         .setWriteBufferManager(buffers)
         .setWriteBufferSize(settings.writeBufferSize())
         .setMaxWriteBufferNumber(RocksSettings.WRITE_BUFFERS)
+        .setLevel0FileNumCompactionTrigger(FILES_THAT_START_A_COMPACTION)
         // A slowdown that begins with the stop never happens. See Stalls for the reason.
         .setLevel0SlowdownWritesTrigger(Stalls.FILES_THAT_STOP)
         .setLevel0StopWritesTrigger(Stalls.FILES_THAT_STOP)
