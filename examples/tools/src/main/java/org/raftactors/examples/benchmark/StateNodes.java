@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +19,11 @@ import org.raftactors.examples.process.FreePorts;
 final class StateNodes {
 
   private static final int PATIENCE_SECONDS = 3_600;
+
+  /** A node is at rest if it writes at most {@link #REST_BYTES} in this time. */
+  private static final int REST_SECONDS = 3;
+
+  private static final int REST_BYTES = 1 << 20;
 
   private final Options options;
   private final Path root;
@@ -83,6 +89,21 @@ final class StateNodes {
     String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
     String answer = processes.get(0).ask(line, "done", PATIENCE_SECONDS).get(1);
     return (ObjectNode) new ObjectMapper().readTree(answer);
+  }
+
+  /**
+   * Waits until the first node has ended its compactions and snapshots, and returns the seconds.
+   */
+  long awaitRest() throws IOException, InterruptedException {
+    long pid = processes.get(0).pid();
+    long seconds = 0;
+    long before;
+    do {
+      before = Machine.writtenBytes(pid);
+      TimeUnit.SECONDS.sleep(REST_SECONDS);
+      seconds += REST_SECONDS;
+    } while (Machine.writtenBytes(pid) - before > REST_BYTES && seconds < PATIENCE_SECONDS);
+    return seconds;
   }
 
   long peakResidentMib() throws IOException {

@@ -85,6 +85,11 @@ final class StateScenario {
         atMost(
             "write_time_to_tenth", disk.at("/all/write/p50_us"), disk.at("/tenth/write/p50_us"), 2);
         atMost(
+            "write_time_at_rest_to_tenth",
+            disk.at("/all/at_rest/write/p50_us"),
+            disk.at("/tenth/at_rest/write/p50_us"),
+            2);
+        atMost(
             "live_heap_to_tenth", disk.at("/all/live_heap_mb"), disk.at("/tenth/live_heap_mb"), 2);
       }
     }
@@ -175,6 +180,9 @@ final class StateScenario {
     figures.put("fill_s", Results.thousandths(seconds));
     figures.set("read", warmed("read", to, bytes, BUSY_WINDOW));
     figures.set("write", warmed("write", to, bytes, 1));
+    ObjectNode atRest = figures.putObject("at_rest").put("after_s", nodes.awaitRest());
+    atRest.set("read", warmed("read", to, bytes, BUSY_WINDOW));
+    atRest.set("write", warmed("write", to, bytes, 1));
     figures.setAll(nodes.ask("heap"));
     return figures.put("rows_mb", nodes.diskMib("state")).put("disk_mb", nodes.diskMib(""));
   }
