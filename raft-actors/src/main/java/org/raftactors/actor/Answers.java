@@ -184,7 +184,7 @@ final class Answers {
         switch (refusal) {
           case NOT_LEADER -> SnapshotResult.Reason.NO_LEADER;
           case OVERLOADED, TOO_LARGE -> SnapshotResult.Reason.OVERLOADED;
-          case TRANSFERRING, STORAGE_STALLED, FENCED, STOPPED -> SnapshotResult.Reason.UNAVAILABLE;
+          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, FENCED, STOPPED -> SnapshotResult.Reason.UNAVAILABLE;
         };
     notTaken(request, reason, "what it must include was not confirmed: " + refusal);
   }
@@ -214,7 +214,7 @@ final class Answers {
       case TRANSFERRING -> soon;
       case FENCED -> Fencing.RETRY_AFTER;
       case TOO_LARGE -> Duration.ZERO;
-      case STORAGE_STALLED, STOPPED -> afterElection;
+      case STORAGE_STALLED, NO_SPACE, STOPPED -> afterElection;
     };
   }
 
@@ -239,6 +239,7 @@ final class Answers {
       case TOO_LARGE -> RejectCause.COMMAND_TOO_LARGE;
       case TRANSFERRING -> RejectCause.LEADER_TRANSFER;
       case STORAGE_STALLED -> RejectCause.STORAGE_STALLED;
+      case NO_SPACE -> RejectCause.NO_SPACE;
       case FENCED -> RejectCause.RESHAPING;
       case STOPPED -> RejectCause.REPLICA_STOPPED;
     };

@@ -166,6 +166,16 @@ final class ProposalIntake {
     return true;
   }
 
+  /**
+   * Called after each input of the core. Admitted proposals wait until the previous batch has been
+   * committed, which may take long. If the disk fills up meanwhile, the journal would refuse them.
+   */
+  void stepEnded(RaftCore core, long now) {
+    if (core.hasGathered() && !blueprint.logStore().hasRoomToFinish(system)) {
+      core.refuseGatheredForSpace(now);
+    }
+  }
+
   private boolean admits(RaftCore core) {
     if (core.role() != Role.LEADER) {
       return true; // the core names the leader

@@ -361,6 +361,7 @@ final class RunningReplica<C, Q, R> {
   /** After each input: does what the core wants, asks for the next write, sets the timer. */
   private void settle(long now) {
     firstElection.stepEnded(now);
+    proposalIntake.stepEnded(core, now);
     hosted.stepEnded(now);
     effects.execute(now);
     writeChecks.stepEnded(now);

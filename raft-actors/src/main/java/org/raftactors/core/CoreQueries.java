@@ -270,6 +270,11 @@ public abstract class CoreQueries {
     return replica.reads.size();
   }
 
+  /** {@return true if proposals were admitted that are not in the log yet} */
+  public boolean hasGathered() {
+    return replica.proposals.hasGathered();
+  }
+
   /** {@return true if something gathered that {@link RaftCore#drained} would send on its way} */
   public boolean wantsDrain() {
     boolean wantsBatch =

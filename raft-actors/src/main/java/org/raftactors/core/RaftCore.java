@@ -137,6 +137,15 @@ public final class RaftCore extends CoreOptions {
   }
 
   /**
+   * The disk has no room for commands. Refuses the proposals that are not in the log yet.
+   *
+   * @param now monotonic nanoseconds
+   */
+  public void refuseGatheredForSpace(long now) {
+    step(now, () -> replica.proposals.refuseGathered(Refusal.NO_SPACE));
+  }
+
+  /**
    * A linearizable read. Its waiter is handed back exactly once: with an {@link Effect.ServeRead}
    * or an {@link Effect.RejectRead}.
    *

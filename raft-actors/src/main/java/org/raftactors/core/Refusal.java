@@ -3,8 +3,7 @@ package org.raftactors.core;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The reason of a refusal: what was refused has not happened and never will. A full disk is none of
- * these: {@code ProposalIntake} refuses proposals for it before the core sees them.
+ * The reason of a refusal: what was refused has not happened and never will.
  */
 @InternalApi
 public enum Refusal {
@@ -18,6 +17,8 @@ public enum Refusal {
   TOO_LARGE,
   /** The replica's disk does not answer. */
   STORAGE_STALLED,
+  /** The disk has filled up while the proposal waited for its batch. */
+  NO_SPACE,
   /** The request names another generation than the log, or the partition is sealed. */
   FENCED,
   /** The replica stops. */

@@ -79,6 +79,31 @@ class FullDiskTest {
   }
 
   @Test
+  void leader_rejectsWaitingProposals_whenItsDiskFillsUp() {
+    TestPartition partition = TestPartition.started(kit, 3);
+    partition.commit("a");
+    partition.awaitConverged();
+    ReplicaId leader = partition.awaitLeader();
+    long last = partition.describe(leader).lastIndex();
+    partition.ids().forEach(id -> partition.brimful(id, !id.equals(leader)));
+    var appended = partition.propose(leader, "b");
+    TestPartition.await(() -> partition.describe(leader).lastIndex() > last);
+    var waiting = partition.propose(leader, "never");
+    assertThat(partition.describe(leader).lastIndex()).isEqualTo(last + 1);
+
+    partition.brimful(leader, true);
+
+    assertThat(TestPartition.join(waiting))
+        .isInstanceOfSatisfying(
+            ProposalResult.Rejected.class,
+            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.NO_SPACE));
+    partition.ids().forEach(id -> partition.brimful(id, false));
+    assertThat(TestPartition.join(appended)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(partition.awaitConverged()).contains("a", "b").doesNotContain("never");
+    partition.stopAll();
+  }
+
+  @Test
   void nearlyFullFollowers_takeEntriesInFlight() {
     TestPartition partition = TestPartition.started(kit, 3);
     partition.commit("a");
