@@ -127,6 +127,7 @@ public final class ClusterRecovery {
    */
   public SurvivorReport collect() throws IOException {
     try (NodeFiles files = open()) {
+      UnsyncedFiles.sync(files); // The report must also hold after a power cut.
       return new SurvivorReport(new Survey(files).survivor());
     }
   }
@@ -183,6 +184,7 @@ public final class ClusterRecovery {
     try (NodeFiles files = open()) {
       application = PlanApplication.prepare(plan, files).orElse(null);
       if (application == null) {
+        UnsyncedFiles.sync(files); // The earlier call may have been killed before its last sync.
         return false;
       }
       entries = EntrySpool.of(ProcessEnvironment.ofCaller(), directory, application.logs());
@@ -234,6 +236,7 @@ public final class ClusterRecovery {
 
   private OldLogs oldLogs() throws IOException {
     try (NodeFiles files = open()) {
+      UnsyncedFiles.sync(files); // An interrupted cleaning may have deleted files without a sync.
       return new OldLogs(files);
     }
   }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.recovery;
 
+import org.raftactors.cluster.storage.SnapshotOwners;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.util.List;
@@ -23,6 +24,7 @@ final class OldLogs {
   private final int recordEvents;
   private final long firstReplica;
   private int count;
+  private boolean anyIsLeft;
 
   /** Finds them, and refuses if one of them may still be needed. Changes nothing. */
   OldLogs(NodeFiles files) throws IOException {
@@ -31,8 +33,10 @@ final class OldLogs {
     firstReplica = OfflineStore.firstReplica(files);
     for (String earlier : cluster.recoveredFrom().orElse(List.of())) {
       count += files.replicas(earlier).size();
+      // A node that has only just imported a backup has snapshots, and no journal yet.
+      anyIsLeft |= count > 0 || !SnapshotOwners.in(files.snapshotDirectory(), earlier).isEmpty();
     }
-    String need = count == 0 ? "" : need(files);
+    String need = anyIsLeft ? need(files) : "";
     if (!need.isEmpty()) {
       throw new RecoveryRefusedException(
           "node " + files.node() + " keeps its logs from before the recovery: " + need);
@@ -70,7 +74,7 @@ final class OldLogs {
 
   /** Deletes them, after the node's files were closed. */
   void delete(Config config) throws IOException {
-    if (count > 0) {
+    if (anyIsLeft) {
       try (OfflineStore store = new OfflineStore(config, firstReplica)) {
         store.requireUnchanged(RecordActor.PERSISTENCE_ID, recordEvents);
         for (String earlier : cluster.recoveredFrom().orElse(List.of())) {

@@ -1,5 +1,10 @@
 package org.raftactors.cluster.nodesim;
 
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.machine.Tool;
+import org.raftactors.cluster.recovery.ClusterRecovery;
+import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.util.PosixFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -119,5 +124,25 @@ class SnapshotDirectoriesTest {
     assertThat(Recovering.clean(node, world.random("cleaning"))).isTrue();
 
     assertThat(node.disk().files(SNAPSHOTS)).doesNotContain(seed.toString());
+  }
+
+  @Test
+  void reportForARecovery_describesFilesThatAPowerCutCannotChange() throws IOException {
+    Path deleted = addASnapshotWithoutAJournal("/1/9/");
+    NodeDirectory.create(deleted.getParent());
+    PosixFiles.syncDirectory(deleted.getParent());
+    Files.delete(deleted);
+
+    Tool.run(
+        node,
+        "recover collect",
+        files ->
+            ClusterRecovery.of(
+                    files.getPath(NodeConfiguration.DIRECTORY),
+                    NodeConfiguration.with(node.settings()))
+                .collect());
+    node.disk().powerCut(() -> 0); // This outcome undoes all that has not been synced.
+
+    assertThat(node.disk().files(SNAPSHOTS)).isNotEmpty().doesNotContain(deleted.toString());
   }
 }
