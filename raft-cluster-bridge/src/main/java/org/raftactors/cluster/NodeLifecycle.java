@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import org.raftactors.cluster.storage.RoomWait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -193,7 +194,11 @@ final class NodeLifecycle {
     // Before there is a store: a node that is refused for its backup leaves the directory empty.
     restoration =
         NodeRestoration.find(
-            system, settings, this::partitionSettings, directory, this::isStopping);
+            system,
+            settings,
+            this::partitionSettings,
+            directory,
+            () -> isStopping() || state.stopped().isDone());
     store = stores.store(system, path); // also one that does not open has something to say
     RocksDbStore opened =
         new StoreOpening<>(
@@ -204,7 +209,12 @@ final class NodeLifecycle {
                 StorageSettings.closeTimeout(system.settings().config()))
             .await();
     partitionSettings =
-        StorageSettings.settled(system.settings().config(), opened.directory(), initialReplica());
+        new RoomWait(process, this::isStopping, state::waitFor)
+            .retry(
+                "to create the directory of its snapshots",
+                () ->
+                    StorageSettings.settled(
+                        system.settings().config(), opened.directory(), initialReplica()));
     return opened;
   }
 

@@ -1,5 +1,8 @@
 package org.raftactors.cluster.backup;
 
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.cluster.storage.RoomWait;
+import org.raftactors.util.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -76,6 +79,7 @@ public final class NodeRestoration implements Restoration {
   private final String problem;
   private final OptionalInt partitions;
   private final BooleanSupplier stopping;
+  private volatile String waitsFor = "";
 
   private NodeRestoration(
       ActorSystem<?> system,
@@ -122,6 +126,7 @@ public final class NodeRestoration implements Restoration {
     try {
       area = area(directory);
       if (area.isFilled()) {
+        PosixFiles.syncNameOfExisting(area.file()); // The node's record is going to name it.
         BackupLabel label = BackupFile.look(area.file());
         partitions =
             OptionalInt.of(
@@ -206,22 +211,26 @@ public final class NodeRestoration implements Restoration {
   @Override
   public CompletionStage<Map<Long, RestoredAt>> takeOver(NodeRecord cluster) {
     Executor blocking = SnapshotLimits.get(system).blocking();
+    RoomWait wait =
+        new RoomWait(ProcessEnvironment.of(system), stopping, reason -> waitsFor = reason);
     return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return write(cluster);
-          } catch (IOException e) {
-            throw new UncheckedIOException(
-                "node "
-                    + settings.self()
-                    + " cannot take over the restored backup "
-                    + area.file()
-                    + ", so it does not start: "
-                    + e.getMessage(),
-                e);
-          }
-        },
-        blocking);
+        () -> wait.retry("to take over the restored backup", () -> attempt(cluster)), blocking);
+  }
+
+  @Override
+  public String waitsFor() {
+    return waitsFor;
+  }
+
+  private Map<Long, RestoredAt> attempt(NodeRecord cluster) {
+    try {
+      return write(cluster);
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "node %s cannot take over the restored backup %s, so it does not start: %s"
+              .formatted(settings.self(), area.file(), e.getMessage()),
+          e);
+    }
   }
 
   private Map<Long, RestoredAt> write(NodeRecord cluster) throws IOException {

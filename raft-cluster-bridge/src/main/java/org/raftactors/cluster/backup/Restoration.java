@@ -30,12 +30,18 @@ public interface Restoration {
   String problem();
 
   /**
-   * Gives the replicas of this node its snapshots, as those of a new cluster. Does not block.
+   * Gives the replicas of this node its snapshots, as those of a new cluster. Waits while a disk
+   * has no room for them. Does not block.
    *
    * @return the position of each partition, by its id, once all are durable; fails with a message
    *     that says what is wrong and what to do
    */
   CompletionStage<Map<Long, RestoredAt>> takeOver(NodeRecord cluster);
+
+  /** Returns the reason why {@link #takeOver} waits, or an empty text if it does not wait. */
+  default String waitsFor() {
+    return "";
+  }
 
   /** It is needed no more, now or since an earlier run. Does nothing if there is none. */
   void remove();

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.backup;
 
+import org.raftactors.cluster.storage.RoomWait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -43,10 +43,6 @@ final class SnapshotSearch {
 
   /** Attempts at a node without room. The deletion of an older snapshot may still free some. */
   private static final int MOST_WITHOUT_ROOM = 3;
-
-  /** Marks of a lack of room. Other nodes, also of older releases, send their reason as text. */
-  private static final Pattern NO_ROOM =
-      Pattern.compile("snapshot-min-free-disk|No space left on device");
 
   private final ProcessEnvironment process;
   private final PartitionId partition;
@@ -126,7 +122,7 @@ final class SnapshotSearch {
     }
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
-    if (NO_ROOM.matcher(reason).find()) {
+    if (RoomWait.NO_ROOM.matcher(reason).find()) {
       withoutRoom.merge(node, 1, Integer::sum);
       asksAll = true;
     }

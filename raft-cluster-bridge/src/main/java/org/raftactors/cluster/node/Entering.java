@@ -369,7 +369,8 @@ final class Entering {
       return "it has no data, and listens for raft-actors.node.founding-delay = %d ms before it creates a cluster, in case an existing cluster knows this node"
           .formatted(foundingDelay.toMillis());
     }
-    String reason = entry.waitsFor(now);
+    String takeOver = setup.restoration().waitsFor();
+    String reason = takeOver.isEmpty() ? entry.waitsFor(now) : takeOver;
     if (reason.isEmpty() || !entry.isSeeking()) {
       return reason;
     }

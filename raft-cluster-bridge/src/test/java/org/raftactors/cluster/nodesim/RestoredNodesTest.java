@@ -28,9 +28,9 @@ class RestoredNodesTest {
 
   @Test
   void nodeThatIsLostBeforeItHasToldItsAddress_canBeReplaced() throws IOException {
-    byte[] backup = backupAfterASplit();
+    byte[] backup = SampleBackups.AFTER_A_SPLIT;
     try (World world = new World(1)) {
-      Site site = siteOf(world, 3);
+      Site site = SampleBackups.siteOf(world, 3, Map.of());
       for (Machine machine : site.machines()) {
         Restoring.atOnce(machine, backup);
         machine.start();
@@ -45,28 +45,5 @@ class RestoredNodesTest {
       assertThat(site.serving()).hasSize(3);
       assertThat(Quorums.isMember(site, lost)).isFalse();
     }
-  }
-
-  private static byte[] backupAfterASplit() {
-    try (World world = new World(1)) {
-      Site site = siteOf(world, 1);
-      Machine only = site.machines().get(0);
-      only.start();
-      world.runUntil(() -> site.serving().equals(List.of(only)), PATIENCE);
-      var unused = Calls.send(only, "split", cluster -> cluster.partitions().splitAt("k1"));
-      world.runFor(Duration.ofSeconds(10));
-      BackupAction.BACKUP.perform(new Occasion(site, only, world.random("backup"), end -> {}));
-      world.runFor(Duration.ofSeconds(5));
-      return site.part(Clusters.class).clients().finishedBackups().get(0).bytes();
-    }
-  }
-
-  private static Site siteOf(World world, int nodes) {
-    Clusters clusters = new Clusters();
-    Shape shape = new Shape(nodes, 0, 1_000_000, Map.of("raft-actors.node.partitions", 1));
-    Site site = new Site(world, shape, clusters::observer);
-    clusters.begin(site);
-    site.addFounders();
-    return site;
   }
 }

@@ -22,6 +22,16 @@ record Hindrances(Site site, String cluster) {
             .anyMatch(file -> file.endsWith(".log.unreadable"));
   }
 
+  /**
+   * disks.md, "Snapshots that are lost or have no room": a node does not start until it has room to
+   * import a restored backup.
+   */
+  static boolean lacksRoomForItsBackup(Machine machine) {
+    return !machine.room().isEnoughForSnapshots()
+        && (machine.process() == null || !machine.process().isStarted())
+        && !machine.disk().files(NodeConfiguration.DIRECTORY + "/restored").isEmpty();
+  }
+
   /** Tells whether a replica's log begins at a snapshot that is no longer on its disk. */
   boolean hasLostItsState(Machine machine, PartitionId partition) {
     String directory = "%s/c-%s/%d";

@@ -106,7 +106,8 @@ final class Majorities {
   static boolean hasWorkingDisk(Site site, Machine machine) {
     return !site.marks(machine).contains(Mark.BAD_DISK)
         && !site.marks(machine).contains(Mark.LOST_DISK)
-        && machine.room().isEnoughForTheStore();
+        && machine.room().isEnoughForTheStore()
+        && !Hindrances.lacksRoomForItsBackup(machine);
   }
 
   /** Tells whether requests or their answers are all lost between two machines. */
