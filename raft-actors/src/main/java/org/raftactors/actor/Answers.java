@@ -184,7 +184,8 @@ final class Answers {
         switch (refusal) {
           case NOT_LEADER -> SnapshotResult.Reason.NO_LEADER;
           case OVERLOADED, TOO_LARGE -> SnapshotResult.Reason.OVERLOADED;
-          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, FENCED, STOPPED -> SnapshotResult.Reason.UNAVAILABLE;
+          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, FENCED, STOPPED ->
+              SnapshotResult.Reason.UNAVAILABLE;
         };
     notTaken(request, reason, "what it must include was not confirmed: " + refusal);
   }

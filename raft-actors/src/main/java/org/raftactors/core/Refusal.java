@@ -2,9 +2,7 @@ package org.raftactors.core;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/**
- * The reason of a refusal: what was refused has not happened and never will.
- */
+/** The reason of a refusal: what was refused has not happened and never will. */
 @InternalApi
 public enum Refusal {
   /** This replica does not lead. */

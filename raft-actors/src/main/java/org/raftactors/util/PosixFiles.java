@@ -40,16 +40,16 @@ public final class PosixFiles {
   }
 
   /**
-   * Makes the name of an existing directory durable, since a process may have been killed between
-   * creating the directory and syncing its parent. Call this for the lowest directory that exists
-   * before you rely on it or create directories below it.
+   * Makes the name of an existing file or directory durable, since a process may have been killed
+   * between creating it and syncing its parent. Call this before you rely on it. Before you create
+   * directories, call this for the lowest directory that exists.
    */
-  public static void syncNameOfExisting(Path directory) {
+  public static void syncNameOfExisting(Path existing) {
     try {
-      syncDirectory(directory.getParent());
+      syncDirectory(existing.getParent());
     } catch (IOException e) {
       // The parent may be read-only or closed to this user, and then holds nothing that we created.
-      LOG.debug("The name of {} cannot be synced.", directory, e);
+      LOG.debug("The name of {} cannot be synced.", existing, e);
     }
   }
 }

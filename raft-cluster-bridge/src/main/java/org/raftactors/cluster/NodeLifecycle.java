@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import org.raftactors.cluster.storage.RoomWait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -54,6 +53,7 @@ import org.raftactors.cluster.storage.EmptyStart;
 import org.raftactors.cluster.storage.MissedEnd;
 import org.raftactors.cluster.storage.PassingFailure;
 import org.raftactors.cluster.storage.RocksDbLogStore;
+import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;

@@ -58,6 +58,7 @@ public final class Restore {
     for (RestoreArea area : List.of(node.restored(), node.earlierRestored())) {
       if (area.isFilled()) {
         if (BackupFile.look(area.file()).id().equals(contents.label().id())) {
+          BackupFile.syncDirectory(area.directory()); // The earlier call may have been killed.
           handOver(area, node);
           return contents; // that was all, and it was done before
         }

@@ -71,6 +71,8 @@ public final class Standby {
       throw new BackupRefusedException(
           "the standby at %s follows cluster %s, and takes nothing of cluster %s: name the right archive, or a new directory for the standby"
               .formatted(directory.root(), bound.get(), clusterId));
+    } else {
+      directory.sync();
     }
   }
 
@@ -87,6 +89,7 @@ public final class Standby {
     if (isPromoted()) {
       return status();
     }
+    directory.sync(); // The status reports copies, and older copies are deleted in their favor.
     List<BackupName> offered = BackupArchive.list(store);
     bindTo(store, offered);
     SortedSet<BackupName> all = new TreeSet<>(Comparator.reverseOrder());
@@ -235,6 +238,7 @@ public final class Standby {
   /** The choice is durable first, so that the attempt after a crash makes the same one. */
   private BackupContents restore(BackupName name, Path storeDirectory) throws IOException {
     check(name);
+    directory.sync();
     Optional<String> before = directory.note(StandbyDirectory.PROMOTED);
     directory.setNote(StandbyDirectory.PROMOTED, Optional.of(name.toString()));
     try {

@@ -1,8 +1,5 @@
 package org.raftactors.cluster.backup;
 
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.cluster.storage.RoomWait;
-import org.raftactors.util.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -37,6 +34,7 @@ import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
+import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.RestoredMap;
@@ -45,12 +43,14 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.recovery.ReplicaWriter;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
+import org.raftactors.util.PosixFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

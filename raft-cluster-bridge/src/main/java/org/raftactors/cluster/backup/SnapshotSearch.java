@@ -1,6 +1,5 @@
 package org.raftactors.cluster.backup;
 
-import org.raftactors.cluster.storage.RoomWait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,6 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.snapshot.SnapshotStore;

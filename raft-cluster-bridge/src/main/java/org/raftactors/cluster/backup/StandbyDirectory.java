@@ -55,6 +55,18 @@ public record StandbyDirectory(Path root) {
         .toList();
   }
 
+  /**
+   * Makes the names of the notes and copies durable. A process that was killed may have left a name
+   * that the next process can see, and that a power cut would still take away.
+   */
+  public void sync() throws IOException {
+    for (Path each : List.of(root, copies())) {
+      if (Files.isDirectory(each)) {
+        BackupFile.syncDirectory(each);
+      }
+    }
+  }
+
   /** Reads and checks all of a copy. */
   public BackupLabel verify(BackupName name) throws IOException {
     return fitting(name, BackupFile.verify(file(name)).label());

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.recovery;
 
-import org.raftactors.cluster.storage.SnapshotOwners;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.storage.SnapshotOwners;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.ReplicaRole;

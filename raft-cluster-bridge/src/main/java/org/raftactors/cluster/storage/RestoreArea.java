@@ -53,10 +53,16 @@ public record RestoreArea(Path directory) {
     }
   }
 
-  /** Removes the backup. Does nothing if there is none. */
+  /**
+   * Removes the backup. Does nothing if there is none. An interrupted restore may have left the
+   * backup under both names. The unfinished name goes first, since a node refuses to start if it
+   * finds that name alone.
+   */
   public void remove() throws IOException {
+    if (Files.deleteIfExists(unfinished())) {
+      BackupFile.syncDirectory(directory);
+    }
     Files.deleteIfExists(file());
-    Files.deleteIfExists(unfinished());
     Files.deleteIfExists(directory);
   }
 }

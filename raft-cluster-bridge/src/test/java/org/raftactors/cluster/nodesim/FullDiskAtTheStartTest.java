@@ -41,7 +41,7 @@ class FullDiskAtTheStartTest {
 
   @ParameterizedTest
   @CsvSource({"false, 0", "true, 0", "false, 1000000"})
-  void restoredNode_waitsForRoom_wheneverItsDiskFillsUp(boolean hasSnapshotDisk, long free)
+  void restoredNode_waitsForRoom_whenItsDiskFillsUpAtAnyStep(boolean hasSnapshotDisk, long free)
       throws IOException {
     int access = 0;
     while (fillsBefore(access, hasSnapshotDisk, free)) {
@@ -77,7 +77,9 @@ class FullDiskAtTheStartTest {
 
       volume.setFreeSpace(Volume.DEFAULT_CAPACITY);
 
-      assertThat(exits).as("access " + access).allMatch(each -> each.code() == Machine.RESTART_CODE);
+      assertThat(exits)
+          .as("access " + access)
+          .allMatch(each -> each.code() == Machine.RESTART_CODE);
       assertServes(site, "access " + access);
       return hasFilled;
     }
@@ -97,7 +99,7 @@ class FullDiskAtTheStartTest {
   }
 
   @Test
-  void waitingNode_namesTheReason_andStopsOnRequest() throws IOException {
+  void waitingNode_namesTheReasonAndStopsOnRequest() throws IOException {
     byte[] backup = SampleBackups.PLAIN;
     try (World world = new World(1)) {
       Site site = siteOf(world, true);

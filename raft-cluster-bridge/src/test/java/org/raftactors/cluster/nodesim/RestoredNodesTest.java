@@ -4,20 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.judges.Quorums;
-import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.cluster.nodesim.schedule.Occasion;
-import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /** The first map of a cluster that is restored from a reshaped cluster has no addresses. */

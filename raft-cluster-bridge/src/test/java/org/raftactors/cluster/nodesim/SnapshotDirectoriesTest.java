@@ -1,10 +1,5 @@
 package org.raftactors.cluster.nodesim;
 
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
-import org.raftactors.cluster.nodesim.machine.Tool;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.util.PosixFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -21,13 +16,18 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.files.Volume;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.machine.Tool;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.recovery.ClusterRecovery;
+import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.util.PosixFiles;
 
 /** A single node keeps its snapshots on a second disk. */
 @Tag("long")
