@@ -55,6 +55,10 @@ final class FailureRemedies {
                   + " only copy. Otherwise an earlier replica has left the storage: implement"
                   + " StateMachineFactory.discard, which deletes such storage."));
 
+  private static final String OTHER_KIND =
+      "Keep its files. Restart the node with the kind of state machine that wrote its snapshots,"
+          + " which is either a DiskMachine or a StateMachine. A cluster cannot change its kind.";
+
   private static final String OTHERWISE =
       "Keep its files, and read the node's log. While a majority works, the replica is replaced"
           + " after raft-actors.node.repair-after.";
@@ -63,6 +67,9 @@ final class FailureRemedies {
 
   /** The earliest wording counts, because the application's own message follows it. */
   static String of(String detail) {
+    if (detail.startsWith("the state machine failed") && detail.contains("cannot change its kind")) {
+      return OTHER_KIND;
+    }
     return OF_THE_APPLICATION.stream()
         .filter(remedy -> detail.startsWith("the state machine failed"))
         .filter(remedy -> detail.contains(remedy.wording()))

@@ -143,6 +143,11 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
                   + " version, or a version that still reads an old form of the command.");
     } else if (facts.machineIs(MachineCondition.MISSING)) {
       found(severity(), Code.STATE_MISSING, unable).remedy(wayToTheState());
+    } else if (status.detail().startsWith("the storage of its state machine has failed")) {
+      found(severity(), Code.REPLICA_RESTARTING, unable)
+          .remedy(
+              "Remove the cause that the message names, such as a disk without room for the"
+                  + " restored state. The replica retries by itself, and votes meanwhile.");
     } else if (!status.detail().isEmpty()) {
       found(
               group.leads(member) ? Severity.WARNING : Severity.INFO,

@@ -16,7 +16,7 @@ import org.raftactors.util.PosixFiles;
 
 /**
  * The layout of a node's files. All of them are below one directory, that of the store: the store's
- * own files, the snapshots of the replicas, and a restored backup until it is taken over. Version
+ * own files, the state on disk, the snapshots of the replicas, and a restored backup until it is taken over. Version
  * 0.1 kept the last two in siblings of that directory; they are still found there.
  *
  * @param store the directory of the store
@@ -24,6 +24,7 @@ import org.raftactors.util.PosixFiles;
 public record NodeDirectory(Path store) {
 
   private static final String SNAPSHOTS = "snapshots";
+  private static final String STATE = "state";
   private static final String RESTORED = "restored";
   private static final String EARLIER_SNAPSHOTS = "-snapshots";
 
@@ -82,8 +83,10 @@ public record NodeDirectory(Path store) {
   public List<String> data() throws IOException {
     List<String> found = new ArrayList<>(entries(store));
     found.remove(RESTORED);
-    if (found.contains(SNAPSHOTS) && entries(snapshots()).isEmpty()) {
-      found.remove(SNAPSHOTS);
+    for (String mayBeMounted : List.of(SNAPSHOTS, STATE)) {
+      if (found.contains(mayBeMounted) && entries(store.resolve(mayBeMounted)).isEmpty()) {
+        found.remove(mayBeMounted);
+      }
     }
     return found;
   }

@@ -293,6 +293,14 @@ class DiagnosisTest {
   }
 
   @Test
+  void failingStorageOfAStateMachine_isNoOrdinaryStart() {
+    n3.detail = "the storage of its state machine has failed, and is retried: no room";
+
+    assertThat(found()).hasSize(1).allMatch(each -> each.startsWith("WARNING replica-restarting"));
+    assertThat(text()).contains("no room");
+  }
+
+  @Test
   void troubledDisks_areNamed() {
     n1.disk =
         Optional.of(

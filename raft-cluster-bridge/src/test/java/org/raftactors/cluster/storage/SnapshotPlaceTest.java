@@ -197,6 +197,17 @@ class SnapshotPlaceTest {
     assertThat(node.data()).containsExactly("snapshots");
   }
 
+  @Test
+  void emptyVolumeForTheState_doesNotCountAsData() throws Exception {
+    NodeDirectory node = node();
+    Path state = Files.createDirectories(node.store().resolve("state"));
+    assertThat(node.data()).isEmpty();
+    Files.createDirectory(state.resolve("lost+found"));
+    assertThat(node.data()).isEmpty();
+    Files.createDirectory(state.resolve("current"));
+    assertThat(node.data()).containsExactly("state");
+  }
+
   /** Version 0.1 puts them there for {@code store.directory = "."}. */
   @Test
   void earlierSnapshots_move_whenTheStoreIsTheWorkingDirectory() throws Exception {

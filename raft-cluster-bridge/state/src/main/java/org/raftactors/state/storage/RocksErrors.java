@@ -33,46 +33,58 @@ final class RocksErrors {
         "The state store in %s could not %s (%s)".formatted(directory, action, detail), cause);
   }
 
-  /** A database that cannot be opened counts as damaged, unless the cause lies outside it. */
+  /**
+   * A database that cannot be opened counts as damaged, unless the cause lies outside it. The
+   * operating system reports such a cause, for example a lock or a missing permission.
+   */
   static StorageFailure opening(Path directory, RocksDBException cause) {
     Fault fault = faultOf(cause);
-    boolean unusable = fault == Fault.OTHER && !isOfTheProcess(cause);
-    return failure(directory, "be opened", unusable ? Fault.DAMAGED : fault, cause);
+    boolean isOutside = is(cause, Status.Code.IOError) || isOfTheProcess(cause);
+    return failure(
+        directory, "be opened", fault == Fault.OTHER && !isOutside ? Fault.DAMAGED : fault, cause);
   }
 
   static boolean is(RocksDBException exception, Status.Code code) {
     return exception.getStatus() != null && exception.getStatus().getCode() == code;
   }
 
+  private static boolean has(RocksDBException exception, Status.SubCode subCode) {
+    return exception.getStatus() != null && exception.getStatus().getSubCode() == subCode;
+  }
+
+  /**
+   * The codes decide where they can, since the operating system's part of a message may be in any
+   * language. Java has the one sub-code {@code Undefined} for a missing file and for the limit of
+   * space, so RocksDB's own words tell these two apart. A failed read has no sub-code.
+   */
   static Fault faultOf(RocksDBException cause) {
-    Status status = cause.getStatus();
-    if ((status != null && status.getSubCode() == Status.SubCode.NoSpace) || saysFull(cause)) {
+    if (has(cause, Status.SubCode.NoSpace) || saysFull(cause)) {
       return Fault.FULL;
     }
-    String text = String.valueOf(cause.getMessage());
-    // RocksDB also calls it a corruption if a limit or a permission keeps it from opening a file.
-    if (isOfTheProcess(cause)) {
-      return Fault.OTHER;
+    if (is(cause, Status.Code.Corruption)) {
+      return isOfTheProcess(cause) ? Fault.OTHER : Fault.DAMAGED;
     }
-    boolean unreadable = text.contains("No such file") || text.contains("While pread");
-    return is(cause, Status.Code.Corruption) || unreadable ? Fault.DAMAGED : Fault.OTHER;
+    boolean isMissing = is(cause, Status.Code.IOError) && has(cause, Status.SubCode.Undefined);
+    return isMissing || says(cause, "no such file", "while pread", "while reading")
+        ? Fault.DAMAGED
+        : Fault.OTHER;
   }
 
+  /**
+   * RocksDB also calls it a corruption if a limit or a permission keeps it from opening a file. Only
+   * the text of the first error is left then.
+   */
   private static boolean isOfTheProcess(RocksDBException cause) {
-    String text = String.valueOf(cause.getMessage());
-    return Stream.of(
-            "Too many open files",
-            "Permission denied",
-            "Read-only file system",
-            "lock file",
-            "lock hold by")
-        .anyMatch(text::contains);
+    return says(cause, "too many open files", "permission denied", "read-only file system");
   }
 
+  /** A quota has no sub-code, and an error that RocksDB has wrapped has lost its sub-code. */
   private static boolean saysFull(Exception cause) {
+    return says(cause, "no space left", "quota exceeded", "max allowed space");
+  }
+
+  private static boolean says(Exception cause, String... phrases) {
     String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-    return text.contains("no space left")
-        || text.contains("quota exceeded")
-        || text.contains("max allowed space");
+    return Stream.of(phrases).anyMatch(text::contains);
   }
 }
