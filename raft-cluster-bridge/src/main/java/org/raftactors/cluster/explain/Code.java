@@ -94,7 +94,10 @@ enum Code {
   APPLICATION_WAITS,
   /** A replica has stopped and does not restart by itself. The finding gives the cause. */
   REPLICA_FAILED,
-  /** A replica has crashed and is starting again, or retries after the storage of its state machine has failed. */
+  /**
+   * A replica has crashed and is starting again, or retries after the storage of its state machine
+   * has failed.
+   */
   REPLICA_RESTARTING,
   /** A replica does not answer, although its node does. */
   REPLICA_SILENT,

@@ -67,7 +67,8 @@ final class FailureRemedies {
 
   /** The earliest wording counts, because the application's own message follows it. */
   static String of(String detail) {
-    if (detail.startsWith("the state machine failed") && detail.contains("cannot change its kind")) {
+    if (detail.startsWith("the state machine failed")
+        && detail.contains("cannot change its kind")) {
       return OTHER_KIND;
     }
     return OF_THE_APPLICATION.stream()

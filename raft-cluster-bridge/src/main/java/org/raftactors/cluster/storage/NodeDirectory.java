@@ -16,8 +16,9 @@ import org.raftactors.util.PosixFiles;
 
 /**
  * The layout of a node's files. All of them are below one directory, that of the store: the store's
- * own files, the state on disk, the snapshots of the replicas, and a restored backup until it is taken over. Version
- * 0.1 kept the last two in siblings of that directory; they are still found there.
+ * own files, the state on disk, the snapshots of the replicas, and a restored backup until it is
+ * taken over. Version 0.1 kept the last two in siblings of that directory; they are still found
+ * there.
  *
  * @param store the directory of the store
  */

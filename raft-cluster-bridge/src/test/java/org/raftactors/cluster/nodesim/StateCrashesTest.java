@@ -55,6 +55,21 @@ class StateCrashesTest {
     assertThat(missing).isEmpty();
   }
 
+  @Test
+  void refusedCommands_haveNoEffect_afterCrashesSplitsAndMerges() {
+    add(0, 3_000, StateFault.KILL_AFTER_RESHAPING, PartitionCall.SPLIT);
+    add(0, 8_000, ProcessFault.KILL);
+    add(0, 11_000, StateFault.DAMAGED_STATE);
+    add(0, 15_000, PartitionCall.MERGE);
+    Map<String, Object> settings = Map.of("raft-actors.node.partitions", 2, OnDisk.REFUSALS, true);
+    Shape shape = OnDisk.of(new Shape(3, 0, 1_000_000, settings));
+
+    Run.Outcome outcome = Run.of(new Schedule(1, shape, 1, steps));
+
+    assertThat(outcome.violation()).isNull();
+    assertThat(outcome.counters()).containsKey(OnDisk.REFUSALS);
+  }
+
   private void add(int round, long atMillis, Action... actions) {
     for (Action action : actions) {
       Duration at = Duration.ofMillis(atMillis + steps.size());

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.raftactors.ApplyContext;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
@@ -131,17 +130,5 @@ class StateStoreTest {
   private static void terminate(ActorSystem system) throws Exception {
     system.terminate();
     system.getWhenTerminated().toCompletableFuture().get(1, TimeUnit.MINUTES);
-  }
-
-  private static final class Echo implements DiskMachine<String, String, String> {
-    @Override
-    public String apply(ApplyContext context, String command, DiskState state) {
-      return command;
-    }
-
-    @Override
-    public String query(String query, DiskState state) {
-      return query;
-    }
   }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.Token;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
@@ -23,10 +24,12 @@ import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.testkit.linearizability.History;
 
 /** The applications' requests through the real clients, recorded for the judges. */
@@ -46,6 +49,7 @@ public final class Clients {
   private final Map<String, Written> written = new HashMap<>();
   private final List<String> keys;
   private final boolean hosted;
+  private final boolean strays;
   private final ProjectedCopy copy;
   private final Tickets tickets;
   private final Timers timers;
@@ -68,6 +72,7 @@ public final class Clients {
     this.random = calls.random;
     this.keys = keys(site);
     this.hosted = random.nextInt(3) > 0; // Other clusters stay at the first format level.
+    this.strays = site.shape().settings().containsKey(OnDisk.REFUSALS);
     this.copy = new ProjectedCopy(calls);
     this.tickets = new Tickets(calls);
     this.timers = new Timers(calls);
@@ -131,6 +136,10 @@ public final class Clients {
   }
 
   private void request(Caller at, String key) {
+    if (strays && KEYS.contains(key) && random.nextInt(8) == 0) {
+      stray(at, key, calls.newEntry() + Ledger.STRAYS);
+      return;
+    }
     ReadLevel stale = ReadLevel.stale(Duration.ofSeconds(2));
     switch (random.nextInt(hosted ? 12 : 7)) {
       case 0, 1 -> calls.watch(write(at, key));
@@ -142,9 +151,19 @@ public final class Clients {
           calls.watch(
               partitions.read(at, key, random.nextInt(4) == 0 ? stale : ReadLevel.LINEARIZABLE));
       case 7, 8 -> calls.watch(write(at, key, command -> session(at, key).propose(key, command)));
-      case 9 -> writeWithId(at, key);
+      case 9 -> writeWithId(at, key, calls.newEntry());
       case 10 -> tickets.prepare(at, key);
       default -> timers.set(at, key);
+    }
+  }
+
+  /** Sends a command that its partition refuses, unless that partition owns both keys. */
+  private void stray(Caller at, String key, String entry) {
+    switch (hosted ? random.nextInt(3) : 0) {
+      case 0 -> calls.watch(write(at, key, entry, command -> at.client(key).propose(key, command)));
+      case 1 ->
+          calls.watch(write(at, key, entry, command -> session(at, key).propose(key, command)));
+      default -> writeWithId(at, key, entry);
     }
   }
 
@@ -165,13 +184,23 @@ public final class Clients {
 
   private CompletableFuture<Boolean> write(
       Caller at, String key, Function<String, CompletionStage<ProposalResult<String>>> send) {
-    String entry = calls.newEntry();
+    return write(at, key, calls.newEntry(), send);
+  }
+
+  private CompletableFuture<Boolean> write(
+      Caller at,
+      String key,
+      String entry,
+      Function<String, CompletionStage<ProposalResult<String>>> send) {
     var call = linearizability.invoke(new Request(key, entry));
     return calls
         .call(at, entry, () -> send.apply(key + " " + entry))
         .thenApply(
             result -> {
-              if (result instanceof ProposalResult.Rejected<String>) {
+              if (result instanceof ProposalResult.Rejected<String> rejected) {
+                if (rejected.cause().equals(RejectCause.KEY_NOT_OWNED)) {
+                  world.count(OnDisk.REFUSALS);
+                }
                 call.fail();
                 chronicle.rejected(entry, result);
               }
@@ -180,8 +209,7 @@ public final class Clients {
   }
 
   /** Sends one request twice, the second time later and through any node. */
-  private void writeWithId(Caller at, String key) {
-    String entry = calls.newEntry();
+  private void writeWithId(Caller at, String key, String entry) {
     Attempts attempts = new Attempts(calls, key, entry);
     Consumer<Caller> send =
         node ->

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotReader;
@@ -41,6 +42,11 @@ public final class Ledger implements StateMachine<String, String, String> {
   }
 
   public static final String ALL = "*";
+
+  /** Ends a command that also touches {@link #STRAY_KEY}, and is refused in other partitions. */
+  public static final String STRAYS = "!";
+
+  public static final String STRAY_KEY = "k0";
 
   private static final Codec<String> TEXT =
       new Codec<>() {
@@ -73,6 +79,9 @@ public final class Ledger implements StateMachine<String, String, String> {
 
   @Override
   public String apply(ApplyContext context, String command) {
+    if (command.endsWith(STRAYS) && !context.owns(STRAY_KEY)) {
+      throw new KeyNotOwnedException(STRAY_KEY);
+    }
     String key = command.substring(0, command.indexOf(' '));
     String value = append(query(key), command.substring(key.length() + 1));
     values.put(key, value);

@@ -39,6 +39,9 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer)
     List<Row> last = rows.scan(RowRange.all().descending(), 1);
     int number = last.isEmpty() ? 100_000 : Integer.parseInt(last.get(0).name()) + 1;
     rows.put(String.valueOf(number), PlainCodecs.TEXT, command.substring(key.length() + 1));
+    if (command.endsWith(Ledger.STRAYS)) {
+      query(Ledger.STRAY_KEY, state); // A refusal must undo the row above.
+    }
     String value = query(key, state);
     observer.applied(partition, context, key, value);
     return value;

@@ -17,20 +17,27 @@ import org.raftactors.testkit.actors.Randoms;
 /** Lets the application of a schedule keep its state on disk, and adds the faults of that state. */
 public final class OnDisk {
 
+  /** Lets the clients send commands that touch a second key, which other partitions refuse. */
+  public static final String REFUSALS = "simulation.refused-commands";
+
   private OnDisk() {}
 
-  /** Changes a quarter of the schedules, unless {@code nodes.state} is "disk" or "heap". */
+  /** Changes a quarter of the schedules, unless {@code nodes.state} is set. */
   public static Schedule addTo(Schedule schedule) {
     boolean drawn = new Randoms(schedule.seed()).of("state on disk").nextInt(4) == 0;
     return switch (System.getProperty("nodes.state", drawn ? "disk" : "heap")) {
       case "disk" -> of(schedule);
+      case "refusals" -> withRefusals(of(schedule));
       case "heap" -> schedule;
-      default -> throw new IllegalArgumentException("nodes.state must be disk or heap");
+      default -> throw new IllegalArgumentException("nodes.state must be disk, refusals or heap");
     };
   }
 
   /** Returns the option that makes a replay keep its state where this schedule does. */
   public static String option(Schedule schedule) {
+    if (schedule.shape().settings().containsKey(REFUSALS)) {
+      return " -Dnodes.state=refusals";
+    }
     boolean onDisk = schedule.shape().settings().containsKey(StateDisk.SETTING);
     return " -Dnodes.state=" + (onDisk ? "disk" : "heap");
   }
@@ -56,8 +63,17 @@ public final class OnDisk {
 
   /** Returns the same shape with the state on disk. */
   public static Shape of(Shape shape) {
+    return with(shape, StateDisk.SETTING);
+  }
+
+  private static Schedule withRefusals(Schedule schedule) {
+    return new Schedule(
+        schedule.seed(), with(schedule.shape(), REFUSALS), schedule.rounds(), schedule.steps());
+  }
+
+  private static Shape with(Shape shape, String setting) {
     Map<String, Object> settings = new TreeMap<>(shape.settings());
-    settings.put(StateDisk.SETTING, true);
+    settings.put(setting, true);
     return new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings);
   }
 

@@ -71,8 +71,8 @@ final class RocksErrors {
   }
 
   /**
-   * RocksDB also calls it a corruption if a limit or a permission keeps it from opening a file. Only
-   * the text of the first error is left then.
+   * RocksDB also calls it a corruption if a limit or a permission keeps it from opening a file.
+   * Only the text of the first error is left then.
    */
   private static boolean isOfTheProcess(RocksDBException cause) {
     return says(cause, "too many open files", "permission denied", "read-only file system");

@@ -10,7 +10,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.raftactors.ApplyContext;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
@@ -19,8 +18,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.StateStoreSample.Condition;
-import org.raftactors.state.DiskMachine;
-import org.raftactors.state.DiskState;
+import org.raftactors.state.Echo;
 import org.raftactors.state.rows.DiskMachineFactory;
 import org.raftactors.state.rows.Lease;
 import org.raftactors.state.storage.Database;
@@ -201,22 +199,10 @@ class SharedDatabaseTest {
   /** Ends an empty batch, which writes the record of a replica. */
   private void write() throws Exception {
     StateMachine<String, String, String> machine =
-        new DiskMachineFactory<>(shared, new Idle()).create(first);
+        new DiskMachineFactory<>(shared, new Echo()).create(first);
     machine.endBatch(machine.durableIndex() + 1);
     machine.close();
     assertThat(disk.rows.unflushed()).isPositive();
-  }
-
-  private static final class Idle implements DiskMachine<String, String, String> {
-    @Override
-    public String apply(ApplyContext context, String command, DiskState state) {
-      return command;
-    }
-
-    @Override
-    public String query(String query, DiskState state) {
-      return query;
-    }
   }
 
   private static final class Replica implements ReplicaContext {
