@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * without a getter, would lose it: {@link #evolving(Class)} refuses the first value of such a
  * class, {@link #of} warns.
  *
+ * <p>The order of {@code Set.of}, {@code Map.of} and their {@code copyOf} differs between JVMs.
+ * They are written sorted if their elements or keys are strings, integers, longs, UUIDs or
+ * constants of one enum. So is a {@code HashSet} of enum constants. Other collections keep their
+ * order.
+ *
  * <p>Scala and Kotlin classes need {@link #forScala(Class)} and {@link #forKotlin(Class)}. No codec
  * uses a Jackson module merely because it is on the class path.
  *

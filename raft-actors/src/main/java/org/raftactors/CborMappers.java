@@ -102,7 +102,10 @@ final class CborMappers {
 
   private static CBORMapper checked(CBORMapper mapper, Consumer<String> lossy) {
     mapper.setSerializerFactory(
-        mapper.getSerializerFactory().withSerializerModifier(new CborProperties(mapper, lossy)));
+        mapper
+            .getSerializerFactory()
+            .withSerializerModifier(new CborProperties(mapper, lossy))
+            .withSerializerModifier(new CborOrder()));
     return mapper;
   }
 }
