@@ -56,7 +56,8 @@ import org.raftactors.core.Role;
 public final class TestCluster implements AutoCloseable {
 
   private final BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications;
-  private final Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named;
+  private final BiFunction<NodeId, ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>>
+      named;
   private final Waiting waiting;
   private final Path root;
   private final boolean temporary;
@@ -68,7 +69,7 @@ public final class TestCluster implements AutoCloseable {
 
   TestCluster(
       BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications,
-      Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named,
+      BiFunction<NodeId, ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>> named,
       Duration timeout,
       @Nullable Path parent) {
     this.applications = applications;
@@ -259,7 +260,7 @@ public final class TestCluster implements AutoCloseable {
     kill(node); // A node that has shut itself down may still hold its port and its store.
     starting.start(
         system -> applications.apply(node, system),
-        named.apply(node),
+        system -> named.apply(node, system),
         () -> nodes().stream().filter(id -> isCut(node, id)).forEach(id -> block(node, id, true)));
   }
 

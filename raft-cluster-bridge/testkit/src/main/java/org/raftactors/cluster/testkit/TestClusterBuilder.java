@@ -24,8 +24,8 @@ public final class TestClusterBuilder {
   private final BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications;
   private final Map<NodeId, Config> nodeSettings = new LinkedHashMap<>();
   private Config settings = ConfigFactory.empty();
-  private Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> named =
-      node -> List.of();
+  private BiFunction<NodeId, ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>> named =
+      (node, system) -> List.of();
   private int nodes = 3;
   private Duration timeout = Duration.ofMinutes(1);
   private @Nullable Path directory;
@@ -54,7 +54,23 @@ public final class TestClusterBuilder {
    */
   public TestClusterBuilder namedPerNode(
       Function<NodeId, ? extends List<? extends NamedApplication<?, ?, ?>>> applications) {
-    named = Objects.requireNonNull(applications, "applications");
+    Objects.requireNonNull(applications, "applications");
+    named = (node, system) -> applications.apply(node);
+    return this;
+  }
+
+  /**
+   * Sets named applications that need the actor system of their node, as a state machine on disk
+   * does for its state store.
+   *
+   * @param applications supplies the named applications at each start of a node
+   * @return this builder
+   */
+  public TestClusterBuilder namedPerSystem(
+      Function<ActorSystem<Void>, ? extends List<? extends NamedApplication<?, ?, ?>>>
+          applications) {
+    Objects.requireNonNull(applications, "applications");
+    named = (node, system) -> applications.apply(system);
     return this;
   }
 

@@ -115,15 +115,16 @@ final class TestNode {
   /** Starts a run. The action runs when remoting is up, but before the node sends anything. */
   void start(
       Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> applications,
-      List<? extends NamedApplication<?, ?, ?>> named,
+      Function<ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>> named,
       Runnable beforeFirstMessage) {
     ActorSystem<Void> created = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
     system = created;
     RaftApplication<?, ?, ?> application = applications.apply(created);
+    List<? extends NamedApplication<?, ?, ?>> others = named.apply(created);
     RaftNode node = RaftNode.get(created);
     run = new Run(created, node);
     beforeFirstMessage.run();
-    started = node.start(application, named).toCompletableFuture();
+    started = node.start(application, others).toCompletableFuture();
   }
 
   /** Starts the actor system of a client without a replica, with the settings of this node. */
