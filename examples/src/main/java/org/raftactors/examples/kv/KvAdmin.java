@@ -36,7 +36,7 @@ public final class KvAdmin {
     KvMachines machines =
         new KvMachines(
             replica -> {
-              StateStore store = StateStore.temporary(temporary, replica.keySpace());
+              StateStore store = StateStore.temporary(temporary);
               stores.add(store);
               return store;
             });

@@ -2,17 +2,24 @@ package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Balances.Deposit;
+import org.raftactors.inspect.ReplicaData;
 import org.raftactors.state.StateStore;
 
 /** The example of src-docs/state-on-disk.md. */
@@ -44,5 +51,51 @@ class BalancesTest {
       var read = cluster.await(client.read("alice", ReadLevel.LINEARIZABLE));
       assertThat(read.resultOrThrow()).isEqualTo(12);
     }
+  }
+
+  @Test
+  void balancesOfTwoApplications_areReadFromAStoppedNode(@TempDir Path scratch) throws IOException {
+    try (TestCluster cluster =
+        TestCluster.builderPerSystem(BalancesTest::application)
+            .namedPerSystem(system -> List.of(points(system)))
+            .nodes(1)
+            .start()) {
+      NodeId node = cluster.leaderOf("alice");
+      var points = points(cluster.system(node));
+      cluster.leaderOf(points, "alice");
+      var client = cluster.client(node, application(cluster.system(node)));
+      cluster.await(client.propose(new Deposit("alice", 5))).resultOrThrow();
+      cluster.await(cluster.client(node, points).propose(new Deposit("alice", 7))).resultOrThrow();
+      cluster.stop(node);
+
+      assertThat(lastBalance(cluster.directory(node), "alice", scratch)).isEqualTo(5);
+      try (NodeData data = NodeData.open(cluster.directory(node));
+          StateStore store = StateStore.temporary(scratch)) {
+        ReplicaData replica = data.replica(data.partitionOf(points, "alice").orElseThrow());
+        var factory = store.factory(new Balances());
+        try (var state =
+            replica.asOfUncommitted(replica.last().index(), CODECS.command(), factory)) {
+          assertThat(state.query("alice")).isEqualTo(7);
+        }
+      }
+      assertThat(scratch).isEmptyDirectory();
+    }
+  }
+
+  private static NamedApplication<Deposit, String, Long> points(ActorSystem<?> system) {
+    return NamedApplication.of("points", 3, application(system));
+  }
+
+  private static long lastBalance(Path directory, String account, Path scratch) throws IOException {
+    // #inspect
+    try (NodeData data = NodeData.open(directory);
+        StateStore store = StateStore.temporary(scratch)) {
+      ReplicaData replica = data.replica(data.partitionOf(account));
+      var factory = store.factory(new Balances());
+      try (var state = replica.asOfUncommitted(replica.last().index(), CODECS.command(), factory)) {
+        return state.query(account);
+      }
+    }
+    // #inspect
   }
 }

@@ -35,7 +35,7 @@ class KvDiskMachineTest {
     KeySpace keys = new KeySpace(1);
     ReplicaSpec spec = new ReplicaSpec("c", P1, new ReplicaId(1), List.of(new ReplicaId(1)));
     KvStateMachine heap = new KvStateMachine();
-    try (StateStore store = StateStore.temporary(folder, keys)) {
+    try (StateStore store = StateStore.temporary(folder)) {
       var disk = store.factory(new Observed()).create(ReplicaContext.of(spec, keys));
       for (int index = 1; index <= COMMANDS + KEYS; index++) {
         String key = "k" + (index > COMMANDS ? index % KEYS : random.nextInt(KEYS));

@@ -1,13 +1,10 @@
 package org.raftactors.state;
 
 import java.nio.file.Path;
-import java.util.Objects;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.state.rows.DiskMachineFactory;
@@ -29,18 +26,16 @@ public final class StateStore implements Extension, AutoCloseable {
   private static final class Id extends AbstractExtensionId<StateStore> {
     @Override
     public StateStore createExtension(ExtendedActorSystem system) {
-      return new StateStore(Stores.of(system), null);
+      return new StateStore(Stores.of(system), false);
     }
   }
 
   private static final Id ID = new Id();
 
   private final SharedDatabase database;
+  private final boolean temporary;
 
-  /** The key space of a temporary store, or null for the store of an actor system. */
-  private final @Nullable KeySpace temporary;
-
-  private StateStore(SharedDatabase database, @Nullable KeySpace temporary) {
+  private StateStore(SharedDatabase database, boolean temporary) {
     this.database = database;
     this.temporary = temporary;
   }
@@ -61,17 +56,16 @@ public final class StateStore implements Extension, AutoCloseable {
   /**
    * Makes an empty store without an actor system, for inspection and for unit tests. Each state
    * machine of its factories begins empty, and loses its rows when it is closed. Unlike the
-   * factories of a node, these factories also accept a bare {@link org.raftactors.PartitionId}.
+   * factories of a node, these factories also accept a bare {@link org.raftactors.PartitionId}, and
+   * then assume a cluster that was created with one partition.
    *
    * @param directory the store makes a folder of its own in it, which {@link #close} deletes; it
    *     needs room for the rows of the state machines that are open
-   * @param keySpace the key space of the cluster whose data the state machines get
    * @return a store that the caller must close
    * @throws java.io.UncheckedIOException if the folder cannot be made
    */
-  public static StateStore temporary(Path directory, KeySpace keySpace) {
-    Objects.requireNonNull(keySpace, "keySpace");
-    return new StateStore(Stores.temporary(directory), keySpace);
+  public static StateStore temporary(Path directory) {
+    return new StateStore(Stores.temporary(directory), true);
   }
 
   /**
@@ -85,9 +79,9 @@ public final class StateStore implements Extension, AutoCloseable {
    * @return the factory for the application
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> factory(DiskMachine<C, Q, R> machine) {
-    return temporary == null
-        ? new DiskMachineFactory<>(database, machine)
-        : new TemporaryFactory<>(database, machine, temporary);
+    return temporary
+        ? new TemporaryFactory<>(database, machine)
+        : new DiskMachineFactory<>(database, machine);
   }
 
   /**
@@ -107,7 +101,7 @@ public final class StateStore implements Extension, AutoCloseable {
    */
   @Override
   public void close() {
-    if (temporary != null) {
+    if (temporary) {
       var unused = database.stop();
     }
   }

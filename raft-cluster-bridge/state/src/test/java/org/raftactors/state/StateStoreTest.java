@@ -1,6 +1,7 @@
 package org.raftactors.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
@@ -86,7 +88,7 @@ class StateStoreTest {
 
   @Test
   void temporaryStore_beginsEmptyEachTimeAndLeavesNoFile() throws Exception {
-    try (StateStore store = StateStore.temporary(directory, new KeySpace(1))) {
+    try (StateStore store = StateStore.temporary(directory)) {
       for (int i = 0; i < 2; i++) {
         StateMachine<String, String, String> machine = store.factory(new Echo()).create(PARTITION);
         assertThat(machine.durableIndex()).isZero();
@@ -96,6 +98,18 @@ class StateStoreTest {
       assertThat(directory).isNotEmptyDirectory();
     }
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void temporaryStore_usesTheKeySpaceOfEachReplica() throws Exception {
+    try (StateStore store = StateStore.temporary(directory)) {
+      for (KeySpace keys : List.of(new KeySpace(2), new KeySpace(3))) {
+        var machine = store.factory(new Echo()).create(ReplicaContext.of(REPLICA.spec(), keys));
+        assertThatCode(() -> machine.split(new KeyRange(keys, 1, 2)).close())
+            .doesNotThrowAnyException();
+        machine.close();
+      }
+    }
   }
 
   @ParameterizedTest

@@ -28,22 +28,31 @@ public final class TemporaryFactory<C, Q, R> implements StateMachineFactory<C, Q
 
   private final SharedDatabase database;
   private final DiskMachineFactory<C, Q, R> factory;
-  private final KeySpace keySpace;
 
-  /** Makes a factory whose state machines all use one key space. */
-  public TemporaryFactory(
-      SharedDatabase database, DiskMachine<C, Q, R> machine, KeySpace keySpace) {
+  /** Makes a factory, which does not touch the database before its first use. */
+  public TemporaryFactory(SharedDatabase database, DiskMachine<C, Q, R> machine) {
     this.database = database;
     this.factory = new DiskMachineFactory<>(database, machine);
-    this.keySpace = keySpace;
+  }
+
+  /** Takes the key space from the replica, because each named application has its own. */
+  @Override
+  public StateMachine<C, Q, R> create(ReplicaContext replica) {
+    // No timer gives back the space of the state machines that were closed.
+    database.reclaim();
+    return factory.createTemporary(replica, replica.spec().partition()).orElseThrow();
   }
 
   @Override
   public StateMachine<C, Q, R> create(PartitionId partition) {
-    // No timer gives back the space of the state machines that were closed.
-    database.reclaim();
     ReplicaSpec spec = new ReplicaSpec("temporary", partition, NOBODY, List.of(NOBODY));
-    return factory.createTemporary(ReplicaContext.of(spec, keySpace), partition).orElseThrow();
+    return create(ReplicaContext.of(spec, new KeySpace(1)));
+  }
+
+  @Override
+  public Optional<StateMachine<C, Q, R>> createTemporary(
+      ReplicaContext survivor, PartitionId source) {
+    return Optional.of(create(survivor));
   }
 
   @Override
