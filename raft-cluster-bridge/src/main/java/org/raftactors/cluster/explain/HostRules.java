@@ -145,7 +145,8 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       full.remedy(
           "Enlarge the disk or delete other files, never those of the node, until min-free-disk is"
               + " free. No restart is needed.");
-    } else if (!disk.failure().isEmpty()) {
+    }
+    if (!disk.failure().isEmpty() && !disk.full()) { // A full disk closes the store, too.
       warning(Code.DISK_FAILING, "cannot use its store: " + disk.failure())
           .remedy(
               "Check the disk, its mount and the kernel's log. The store keeps trying to open.");

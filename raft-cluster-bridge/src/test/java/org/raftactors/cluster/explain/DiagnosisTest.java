@@ -330,6 +330,18 @@ class DiagnosisTest {
   }
 
   @Test
+  void failingDisk_isNamedBesideALackOfRoomThatCannotHaveClosedTheStore() {
+    n2.disk =
+        Optional.of(new NodeFacts.Disk("/d", Optional.of(9L), true, false, 0, 0, 0, "EIO", "", ""));
+    n3.disk =
+        Optional.of(new NodeFacts.Disk("/d", Optional.of(0L), true, true, 0, 0, 0, "full", "", ""));
+
+    assertThat(found())
+        .contains("WARNING disk-full n2", "WARNING disk-failing n2", "WARNING disk-full n3")
+        .doesNotContain("WARNING disk-failing n3");
+  }
+
+  @Test
   void stateMachine_isCriticalAtTheLeaderOnly() {
     n1.machine = MachineCondition.BLOCKED;
     n2.machine = MachineCondition.MISSING;

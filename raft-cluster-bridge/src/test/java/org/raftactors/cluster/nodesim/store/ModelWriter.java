@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
 import org.raftactors.process.ProcessEnvironment;
@@ -321,11 +322,11 @@ final class ModelWriter {
     try {
       log = openLog();
     } catch (RocksDbStoreException e) {
-      unavailable(e);
+      notOpened(e);
       return;
     } catch (IOException e) {
       String message = "The store at %s cannot be opened (%s).".formatted(directory, e);
-      unavailable(isNoSpace(e) ? rules.full(e) : rules.error(Reason.IO, message));
+      notOpened(isNoSpace(e) ? rules.full(e) : rules.error(Reason.IO, message));
       return;
     }
     if (lastKnown == null) {
@@ -341,6 +342,13 @@ final class ModelWriter {
     openRequests.clear();
     requests.forEach(request -> request.complete(Done.getInstance()));
     wake();
+  }
+
+  private void notOpened(RocksDbStoreException failure) {
+    if (failure.reason() != Reason.NO_SPACE && rules.pressure() != StorePressure.NONE) {
+      measure();
+    }
+    unavailable(failure);
   }
 
   private OpenLog openLog() throws IOException {

@@ -339,6 +339,20 @@ abstract class StoreContract {
   }
 
   @Test
+  void storeThatCannotOpen_keepsMeasuringItsDisk() throws IOException {
+    try (StoreUser user = kind.user(directory(), "reopen-backoff-max = 200ms")) {
+      user.write("a", "w", 1, "x");
+      awaitPressure(user, 8 * MIB - 1, StorePressure.LOW);
+      Files.move(directory(), directory().resolveSibling("elsewhere"));
+      Files.createDirectory(directory());
+      await().atMost(LONG).until(() -> user.store().whyUnavailable().isPresent());
+
+      awaitPressure(user, 100 * MIB, StorePressure.NONE);
+      assertThat(user.store().whyUnavailable()).isPresent();
+    }
+  }
+
+  @Test
   void store_opensAgainByItself_afterAFailedWrite() {
     try (StoreUser user = kind.user(directory())) {
       RocksDbStore store = user.open();

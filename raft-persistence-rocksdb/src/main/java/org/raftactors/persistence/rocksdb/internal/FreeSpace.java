@@ -90,6 +90,13 @@ final class FreeSpace {
     }
   }
 
+  /** Measures while the store cannot open, so that a past shortage does not hide the cause. */
+  void measureIfShort() {
+    if (pressure != StorePressure.NONE) {
+      measure();
+    }
+  }
+
   /** A write or an opening has failed for lack of space; holds until the next measurement. */
   void exhausted() {
     become(StorePressure.FULL, 0);

@@ -265,6 +265,9 @@ final class StoreWriter implements Runnable {
         lastLogged = message;
       }
       engine.unavailable(failure);
+      if (failure.reason() != Reason.NO_SPACE) {
+        engine.freeSpace().measureIfShort();
+      }
       failAll(failure);
       closeSession();
       backoffNanos =
