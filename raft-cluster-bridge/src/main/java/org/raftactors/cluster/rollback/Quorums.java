@@ -11,8 +11,8 @@ import org.raftactors.cluster.system.Whereabouts;
 /**
  * The other nodes that an {@link Inquiry} needs. A node cannot know the true voters before its
  * replicas run, because they may be changing. So a majority of any of these groups is enough: the
- * nodes that hold voters, the nodes that are up, and the nodes that are up or leaving. Each node
- * remembers the stores of all others, whatever replicas it holds.
+ * nodes that hold voters, and the nodes that are up, each with or without a node that is leaving.
+ * Each node remembers the stores of all others, whatever replicas it holds.
  *
  * @param awaited the nodes that are given some time, even when a majority has answered
  * @param groups each without the asking node, which counts in all of them
@@ -34,8 +34,11 @@ record Quorums(List<String> awaited, List<List<String>> groups) {
             own,
             known,
             standing -> standing == NodeStanding.UP || standing == NodeStanding.LEAVING);
+    List<String> leaving = others(own, known, standing -> standing == NodeStanding.LEAVING);
+    List<String> votersOrLeaving = Stream.concat(voters.stream(), leaving.stream()).toList();
     // The only voter is a majority by itself, but it first listens to whoever else there is.
-    return new Quorums(voters.isEmpty() ? up : voters, List.of(voters, up, upOrLeaving));
+    return new Quorums(
+        voters.isEmpty() ? up : voters, List.of(voters, votersOrLeaving, up, upOrLeaving));
   }
 
   private static List<String> others(String own, Whereabouts known, Predicate<NodeStanding> which) {

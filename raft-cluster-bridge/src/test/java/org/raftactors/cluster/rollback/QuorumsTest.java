@@ -71,6 +71,21 @@ class QuorumsTest {
   }
 
   @Test
+  void leavingVoter_helpsToAMajorityOfTheVoters_whileMostNodesAreDown() {
+    List<MappedNode> nodes = new ArrayList<>();
+    for (int number = 1; number <= 6; number++) {
+      NodeStanding standing = number == 2 ? NodeStanding.LEAVING : NodeStanding.UP;
+      nodes.add(
+          new MappedNode(new NodeId("n" + number), "s" + number, "a", 1, "", 1, true, standing));
+    }
+    List<NodeId> staying = List.of(new NodeId("n1"), new NodeId("n3"), N4, new NodeId("n5"));
+    Quorums quorums = Quorums.of("n1", new Whereabouts(1, nodes, THREE.system(), staying, 1));
+
+    assertThat(quorums.isMajority(Set.of("n2", "n3"))).isTrue();
+    assertThat(quorums.isMajority(Set.of("n2", "n6"))).isFalse();
+  }
+
+  @Test
   void onlyVoter_listensToTheOtherNodes_withoutNeedingThem() {
     Quorums quorums =
         Quorums.of(
