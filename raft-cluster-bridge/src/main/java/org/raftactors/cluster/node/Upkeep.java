@@ -191,6 +191,9 @@ final class Upkeep {
       return;
     }
     introduce(own);
+    if (own.level() > 0) {
+      setup.state().releases().roundHasPassed(map);
+    }
     introduceSilent();
     if (own.mayLead()) {
       drains = 0;

@@ -21,8 +21,14 @@ import org.raftactors.cluster.system.SystemCommand;
  */
 public final class Releases {
 
+  /** Rounds in which a node that is heard may write its level, and with it its zone, by itself. */
+  private static final int OWN_ROUNDS = 3;
+
   /** The level of each node by its last hello. */
   private final Map<NodeId, Integer> heard = new ConcurrentHashMap<>();
+
+  /** The rounds for which each node has been heard without writing its level into the map. */
+  private final Map<NodeId, Integer> roundsWithoutLevel = new ConcurrentHashMap<>();
 
   private final LevelGate gate;
 
@@ -52,16 +58,29 @@ public final class Releases {
     return heard.containsKey(node);
   }
 
+  /** Notes a round in which each node could have written its level, as this node has done. */
+  public void roundHasPassed(ClusterMap map) {
+    List<NodeId> late =
+        withoutLevel(map).filter(node -> level(node) > 0).map(MappedNode::id).toList();
+    roundsWithoutLevel.keySet().retainAll(late);
+    late.forEach(node -> roundsWithoutLevel.merge(node, 1, Integer::sum));
+  }
+
   /**
    * Returns the command that writes the level of a silent node into the map. A node writes its own
-   * level, but it may have stopped before it could; no other node could join then.
+   * level, but it may have stopped before it could; no other node could join then. A node also
+   * counts as silent if it is heard but fails to write its level, as with a broken disk.
    */
   public Optional<SystemCommand> introductionOfSilent(ClusterMap map, Predicate<NodeId> isPresent) {
     return withoutLevel(map)
-        .filter(node -> level(node) > 0 && !isPresent.test(node.id()))
+        .filter(node -> level(node) > 0 && !willWriteItsLevel(node.id(), isPresent))
         .findFirst()
         .map(node -> node.at(node.host(), node.port(), level(node)))
         .map(node -> new SystemCommand.PutNode(map.version(), node));
+  }
+
+  private boolean willWriteItsLevel(NodeId node, Predicate<NodeId> isPresent) {
+    return isPresent.test(node) && roundsWithoutLevel.getOrDefault(node, 0) <= OWN_ROUNDS;
   }
 
   /**

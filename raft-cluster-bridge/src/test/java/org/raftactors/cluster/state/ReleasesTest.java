@@ -11,6 +11,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
@@ -54,6 +55,20 @@ class ReleasesTest {
     assertThat(releases.introductionOfSilent(map, N1::equals))
         .contains(
             new SystemCommand.PutNode(map.version(), n2.at("b", 1, ClusterMap.MEMBERS_LEVEL)));
+  }
+
+  @Test
+  void heardLevel_isWritten_whenAPresentNodeKeepsFailingToWriteIt() {
+    hearN2(false);
+    MappedNode n1 = Objects.requireNonNull(map.node(N1));
+    ClusterMap onlyN1 =
+        Planner.after(map, new SystemCommand.PutNode(map.version(), n1.at("a", 1, 1)));
+    for (int round = 0; round < 4; round++) {
+      assertThat(releases.introductionOfSilent(onlyN1, any -> true)).isEmpty();
+      releases.roundHasPassed(onlyN1);
+    }
+
+    assertThat(releases.introductionOfSilent(onlyN1, any -> true)).isPresent();
   }
 
   @Test
