@@ -140,7 +140,9 @@ record PlacementRules(
             .flatMap(each -> group.member(each.id()).stream())
             .toList();
     List<String> causes =
-        remaining.stream().flatMap(each -> group.blockage(each).stream()).toList();
+        remaining.stream()
+            .flatMap(each -> group.blockage(each).or(() -> group.snapshotTrouble(each)).stream())
+            .toList();
     return causes.isEmpty() || 2 * causes.size() < remaining.size()
         ? Optional.empty()
         : Optional.of(

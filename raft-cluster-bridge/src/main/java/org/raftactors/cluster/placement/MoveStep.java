@@ -165,6 +165,8 @@ public sealed interface MoveStep {
           && wanted.role() == ReplicaRole.VOTER
           && (isLeaving(map, wanted) || isInVain(partition, wanted, sight))) {
         return without(status, learner);
+      } else if (wanted != null && holdsUpAJoiner(map, partition, wanted, sight)) {
+        return without(status, learner);
       }
       place(learner, role(partition, learner, ReplicaRole.LEARNER), voters, learners);
     }
@@ -241,10 +243,28 @@ public sealed interface MoveStep {
   }
 
   /**
+   * Tells whether a node cannot join because the system partition waits for a new voter that is
+   * unlikely to catch up soon. A joining node needs a replica of that partition, and a partition
+   * takes part in only one move at a time.
+   */
+  private static boolean holdsUpAJoiner(
+      ClusterMap map, MappedPartition partition, MappedReplica newcomer, Planner.Sight sight) {
+    return partition.id().equals(ClusterMap.SYSTEM)
+        && newcomer.role() == ReplicaRole.VOTER
+        && (!sight.works(partition.id(), newcomer) || sight.room(newcomer.node()) == 0)
+        && map.nodes().stream()
+            .anyMatch(
+                node ->
+                    node.standing() == NodeStanding.JOINING
+                        && partition.replicaOn(node.id()) == null);
+  }
+
+  /**
    * Finds the way out of a move that only takes a voter away, if the remaining voters are no
    * working majority. Such a change could never be committed, and the map ends a move only when the
-   * members have changed. So a voter that is lost, or that an operator has written off, goes in
-   * place of the working one. The partition then has as many voters as the move wanted.
+   * members have changed. So a voter that is lost or has no room, or that an operator has written
+   * off, goes in place of the working one. The partition then has as many voters as the move
+   * wanted.
    */
   private static Optional<ReplicaId> writtenOff(
       ClusterMap map, MappedPartition partition, List<MappedReplica> failing, Planner.Sight sight) {
@@ -253,9 +273,18 @@ public sealed interface MoveStep {
             voter ->
                 sight.isLost(partition.id(), voter)
                     || isLeaving(map, voter)
-                    || isReplaced(map, voter))
+                    || isReplaced(map, voter)
+                    || goesForLackOfRoom(map, partition, voter, sight))
         .map(MappedReplica::id)
         .findFirst();
+  }
+
+  /** A node that leaves could not move its voter to a node without room, so it has precedence. */
+  private static boolean goesForLackOfRoom(
+      ClusterMap map, MappedPartition partition, MappedReplica voter, Planner.Sight sight) {
+    return partition.move().filter(move -> sight.hasRunOutOfRoom(move, voter.node())).isPresent()
+        && partition.replicas().stream()
+            .noneMatch(each -> each.role() != ReplicaRole.VOTER && isLeaving(map, each));
   }
 
   private static boolean isReplaced(ClusterMap map, MappedReplica replica) {

@@ -62,7 +62,7 @@ public final class Planner {
           && !isLost(partition, replica);
     }
 
-    /** Tells whether a node has run out of room for the replica that an open move brings to it. */
+    /** Tells whether a node has run out of room for a voter that it is to have after a move. */
     default boolean hasRunOutOfRoom(Move move, NodeId node) {
       return false;
     }

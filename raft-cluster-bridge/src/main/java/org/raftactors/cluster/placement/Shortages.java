@@ -74,7 +74,7 @@ public final class Shortages {
     return found.containsKey(new Place(move.id(), node));
   }
 
-  /** Tells whether a move that brings a new voter to a node is to be given up. */
+  /** Tells whether a move is to stop waiting for the voter that it wants on a node. */
   public boolean endsMove(Move move, NodeId node) {
     Shortage shortage = found.get(new Place(move.id(), node));
     return shortage != null && shortage.endsMove();

@@ -117,6 +117,15 @@ class LastingStatesTest {
   }
 
   @Test
+  void snapshotThatCannotBeStored_isWhyTheRemovalOfAnotherVoterWaits() {
+    takeAway(P1, 2);
+    letLagBeyondTheLog(n3);
+    n3.setbacks = failedReceiving();
+
+    assertThat(problem("move-waits")).contains("voters that stay", "n3 has failed to receive");
+  }
+
+  @Test
   void snapshotThatCannotBeStored_isWhyAStateStaysMissing() {
     n3.machine = MachineCondition.MISSING;
     n3.detail = "its state is lost";

@@ -1,0 +1,133 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.operator.NodeCall;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
+
+/** A change of the nodes or voters meets a node that is down, or whose disk takes no writes. */
+@Tag("long")
+class HinderedMembersTest {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(45);
+
+  @Test
+  void removalOfAVoter_takesAwayTheVoterWithoutRoomInstead() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      PartitionId first = SteeredCluster.PARTITIONS.get(0);
+      cluster.ask(cluster.node(1), node -> node.cluster().partitions().replicate(first, 2));
+      await(cluster, () -> nodesOf(cluster, first).size() == 2);
+      // The planner has just polled the disks, and leaves the emptiest node its other voters.
+      Machine full =
+          cluster.site.machines().stream()
+              .filter(each -> !nodesOf(cluster, first).contains(each.nodeId()))
+              .findFirst()
+              .orElseThrow();
+      full.room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
+      cluster.writing(true);
+      cluster.pass(6);
+      Machine asked = cluster.node(full.nodeId().equals("n1") ? 2 : 1);
+
+      cluster.ask(asked, node -> node.cluster().replicate(2));
+
+      await(cluster, () -> !map(cluster).partitions().moving().isEmpty());
+      cluster.pass(20);
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        assertThat(nodesOf(cluster, partition)).hasSize(2).doesNotContain(full.nodeId());
+      }
+    }
+  }
+
+  private static List<String> nodesOf(SteeredCluster cluster, PartitionId partition) {
+    return map(cluster).partition(partition).replicas().stream()
+        .map(replica -> replica.node().value())
+        .toList();
+  }
+
+  @Test
+  void joiner_doesNotWaitForANewSystemVoterThatIsDown() {
+    joinsAlthoughTheNewSystemVoter(Machine::kill);
+  }
+
+  @Test
+  void joiner_doesNotWaitForANewSystemVoterWithoutRoom() {
+    joinsAlthoughTheNewSystemVoter(voter -> voter.room().ofTheStore().setFreeSpace(0));
+  }
+
+  private static void joinsAlthoughTheNewSystemVoter(Consumer<Machine> fault) {
+    try (SteeredCluster cluster = new SteeredCluster(4, Map.of()).start()) {
+      Machine fifth = NodeCall.join(cluster.site, null);
+      await(cluster, () -> isToVoteInTheSystemPartition(cluster, fifth));
+      fault.accept(fifth);
+      cluster.pass(5);
+      assertThat(map(cluster).system().move()).isPresent();
+
+      Machine sixth = NodeCall.join(cluster.site, null);
+
+      await(cluster, () -> cluster.site.serving().contains(sixth));
+    }
+  }
+
+  private static boolean isToVoteInTheSystemPartition(SteeredCluster cluster, Machine machine) {
+    MappedReplica replica = map(cluster).system().replicaOn(new NodeId(machine.nodeId()));
+    return replica != null && replica.role() == ReplicaRole.VOTER;
+  }
+
+  @Test
+  void joiner_doesNotWaitForAFounderThatCannotRecordItsRelease() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
+      cluster.site.machines().forEach(Machine::start);
+      await(cluster, () -> cluster.site.serving().contains(cluster.node(3)));
+      cluster.node(3).device().fail();
+
+      Machine joiner = NodeCall.join(cluster.site, null);
+
+      await(cluster, () -> cluster.site.serving().contains(joiner));
+    }
+  }
+
+  @Test
+  void failingDisk_isExplained_afterItWasShortOfRoom() {
+    for (long free : List.of(Room.RESERVE * 3 / 4, Room.RESERVE / 4, 0L)) {
+      try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+        Machine third = cluster.node(3);
+        third.room().ofTheStore().setFreeSpace(free);
+        cluster.pass(2);
+        third.device().fail();
+        cluster.ask(cluster.node(1), node -> node.cluster().drain(new NodeId("n3")));
+        cluster.writing(true);
+        cluster.pass(5);
+        third.room().ofTheStore().setFreeSpace(4 * Room.RESERVE);
+        cluster.pass(35);
+
+        assertThat(cluster.findings("disk-failing")).as("after %d free bytes", free).hasSize(1);
+        assertThat(cluster.findings("disk-full")).isEmpty();
+      }
+    }
+  }
+
+  private static ClusterMap map(SteeredCluster cluster) {
+    return cluster.site.serving().stream()
+        .map(each -> each.process().state().map())
+        .max(Comparator.comparingLong(ClusterMap::version))
+        .orElseThrow();
+  }
+
+  private static void await(SteeredCluster cluster, BooleanSupplier condition) {
+    assertThat(cluster.world.runUntil(condition, PATIENCE)).isTrue();
+  }
+}
