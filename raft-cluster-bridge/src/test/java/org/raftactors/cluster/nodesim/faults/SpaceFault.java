@@ -70,6 +70,7 @@ public enum SpaceFault implements Action {
         stage.run();
       } else {
         on.site().world().after(Duration.ofMillis(delay), stage);
+        room.shrinksFor(UNTIL_MEASURED.plusMillis(delay));
       }
       delay += on.random().nextInt(200, 2_500);
     }

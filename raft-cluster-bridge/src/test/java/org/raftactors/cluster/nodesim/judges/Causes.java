@@ -87,7 +87,10 @@ final class Causes {
         .filter(each -> found.view.nodes().contains(each.nodeId()))
         .forEach(found::ofNode);
     found.view.partitions().forEach(found::ofPartition);
-    found.view.plans().forEach(found::ofPlan);
+    // explain.md, "stale-map": a node with an older map may know plans that have ended.
+    if (View.newest(site).equals(Optional.of(found.view))) {
+      found.view.plans().forEach(found::ofPlan);
+    }
     return found.causes;
   }
 
@@ -160,7 +163,8 @@ final class Causes {
       return;
     } else if (2 * running.size() <= voters.size()) {
       down.forEach(each -> add(Kind.MAJORITY_DOWN, List.of(each), id));
-    } else if (areAllHeard(running)) {
+    } else if (areAllHeard(running)
+        && running.stream().noneMatch(each -> hindrances.doesNotKnowItsReplica(each, id))) {
       ofRunningVoters(id, running, voters.size());
     }
   }
@@ -169,7 +173,9 @@ final class Causes {
     List<Machine> doubting =
         running.stream().filter(each -> Hindrances.doubtsItsLogEnd(site, each)).toList();
     if (running.stream().allMatch(each -> each.room().isEnoughForTheStore())) {
-      if (running.size() < voters && 2 * (running.size() - doubting.size()) <= voters) {
+      if (running.size() < voters
+          && 2 * (running.size() - doubting.size()) <= voters
+          && running.stream().allMatch(each -> couldServeButForADoubt(each, running, id))) {
         add(Kind.LOG_END_IN_DOUBT, doubting, id);
       }
       running.stream()
@@ -179,6 +185,13 @@ final class Causes {
         && running.stream().allMatch(each -> each.room().isBelowTheReserve())) {
       add(Kind.NO_VOTER_HAS_ROOM, running, id);
     }
+  }
+
+  /** A partition that cannot serve for a second reason may have the finding of that reason. */
+  private boolean couldServeButForADoubt(Machine voter, List<Machine> running, PartitionId id) {
+    return majorities.canStart(voter)
+        && !hindrances.cannotCatchUp(voter, running, id)
+        && !hindrances.hasLostItsState(voter, id);
   }
 
   private void ofPlan(PartitionPlan plan) {

@@ -68,11 +68,9 @@ public final class Copies {
   private void checkShrinking(DiskLogs.Partition logs, String cluster) {
     int has = logs.configurations().stream().mapToInt(each -> each.voters().size()).min().orElse(0);
     int grown = mostVoters.merge(cluster + " " + logs.id(), has, Math::max);
-    // A recovered log also contains the configurations of the old cluster.
-    int had =
-        site.hasBeenRecovered()
-            ? grown
-            : logs.votersByGeneration().values().stream().max(Integer::compare).orElse(0);
+    // A new voter counts only once no configuration without it can be in force any longer. A
+    // recovered log begins with the configurations of the old cluster.
+    int had = site.hasBeenRecovered() ? grown : Math.max(grown, logs.firstVoters());
     for (Configuration each : logs.configurations()) {
       if (each.voters().size() < Math.min(had, site.allowedVoters())) {
         site.world().fail("copies", logs.id() + " had " + had + " voters, and now has " + each);

@@ -148,9 +148,13 @@ public final class Explanations {
     }
   }
 
-  /** operating.md, "Stopping a node": the check misses cuts, and disks with no failed write. */
+  /**
+   * operating.md, "Stopping a node": the check sees only what the nodes have noticed. It misses
+   * cuts, disks with no failed write, and disks that are about to fill.
+   */
   private boolean hidesNoFault(Machine machine, List<Machine> staying, List<Machine> failed) {
     return (!site.marks(machine).contains(Mark.BAD_DISK) || failed.contains(machine))
+        && machine.room().isSteady()
         && staying.stream().allMatch(each -> site.network().isSound(machine.name(), each.name()));
   }
 }

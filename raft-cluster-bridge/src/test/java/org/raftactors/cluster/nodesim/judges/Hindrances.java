@@ -56,6 +56,14 @@ record Hindrances(Site site, String cluster) {
             other -> !machine.room().isEnoughForSnapshots() || hasLostItsState(other, partition));
   }
 
+  /** disks.md, "After a power cut": a node that starts with an earlier map lacks new replicas. */
+  boolean doesNotKnowItsReplica(Machine machine, PartitionId partition) {
+    return site.serving().contains(machine)
+        && Majorities.View.of(machine).partition(partition).stream()
+            .flatMap(each -> each.replicas().stream())
+            .noneMatch(replica -> replica.node().value().equals(machine.nodeId()));
+  }
+
   /**
    * Tells whether a plan may wait for a machine. elastic.md, "Disk space": the room is not
    * reserved. elastic.md, "Limits", and reshaping.md, "Failures during a plan": a move or a split

@@ -19,6 +19,8 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.Configuration;
 
 /**
@@ -31,13 +33,27 @@ final class Majorities {
   static final PartitionId SYSTEM = new PartitionId(0);
 
   /** What one node knows about its cluster. The nodes are those that have not left. */
-  record View(String cluster, List<ClusterPartition> partitions, Set<String> nodes) {
+  record View(
+      String cluster,
+      List<ClusterPartition> partitions,
+      Set<String> nodes,
+      Set<String> joined,
+      Holders holders) {
+
+    static final View NONE =
+        new View("", List.of(), Set.of(), Set.of(), new Holders(Set.of(), Set.of()));
 
     static View of(Machine machine) {
       RaftCluster cluster = machine.process().node().cluster();
       Set<String> nodes = new TreeSet<>(List.of(machine.nodeId()));
       cluster.silence().keySet().forEach(node -> nodes.add(node.value()));
-      return new View(cluster.id().orElse(""), cluster.partitions().list(), nodes);
+      ClusterMap map = machine.process().state().map();
+      Set<String> joined = new TreeSet<>(nodes);
+      map.nodes().stream()
+          .filter(node -> node.standing() == NodeStanding.JOINING)
+          .forEach(node -> joined.remove(node.id().value()));
+      return new View(
+          cluster.id().orElse(""), cluster.partitions().list(), nodes, joined, Holders.in(map));
     }
 
     /** Returns the view of the serving node that knows most, if any node serves. */
@@ -191,6 +207,26 @@ final class Majorities {
         .toList();
   }
 
+  /** Tells whether a machine has a majority only with voters that cannot learn of their replica. */
+  boolean needsAVoterWithAnEarlierMap(Machine machine, PartitionId partition) {
+    List<Machine> informed = groupToChange(List.of(SYSTEM), any -> true);
+    List<Machine> unaware =
+        voters(partition).stream()
+            .filter(each -> hindrances.doesNotKnowItsReplica(each, partition))
+            .filter(
+                each ->
+                    !informed.contains(each) || hindrances.cannotCatchUp(each, informed, SYSTEM))
+            .toList();
+    return !unaware.isEmpty()
+        && groupsFor(List.of(partition), any -> true)
+            .noneMatch(
+                group ->
+                    group.contains(machine)
+                        && isMajority(
+                            group.stream().filter(each -> !unaware.contains(each)).toList(),
+                            partition));
+  }
+
   private Stream<List<Machine>> groupsFor(List<PartitionId> partitions, Predicate<Machine> usable) {
     List<Machine> starting =
         site.machines().stream().filter(this::canStart).filter(usable).toList();
@@ -257,15 +293,12 @@ final class Majorities {
   }
 
   /**
-   * operating.md, "Later starts": after a start or a resumption, a node waits for a majority of all
-   * nodes, or of the nodes that hold voters.
+   * operating.md, "Later starts": after a start or a resumption, a node waits for a majority of the
+   * nodes that have joined, or of the nodes that hold voters of other partitions than p0.
    */
   boolean canStart(Machine machine) {
-    Set<String> holders = new TreeSet<>();
-    voters(SYSTEM).forEach(each -> holders.add(each.nodeId()));
-    view.partitions().forEach(each -> holders.addAll(listedVoters(each.id())));
     return groups.stream()
         .filter(group -> group.contains(machine))
-        .anyMatch(group -> isMajority(group, view.nodes()) || isMajority(group, holders));
+        .anyMatch(group -> isMajority(group, view.joined()) || view.holders().haveMajority(group));
   }
 }

@@ -8,11 +8,16 @@ import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
 
 /** Judges that joins and leaves end in a calm. */
 final class Members {
@@ -37,7 +42,9 @@ final class Members {
     for (Machine machine : List.copyOf(site.machines())) {
       if (mustGetIn(machine)) {
         world.count("join demanded");
-        demand(() -> !mustGetIn(machine), machine + " does not get into its cluster");
+        if (!comesTrue(() -> !mustGetIn(machine)) && !isKeptOut(machine)) {
+          Standstill.fail(site, "plans end", machine + " does not get into its cluster");
+        }
       }
     }
   }
@@ -81,6 +88,49 @@ final class Members {
         && group.stream().anyMatch(each -> each != joiner && contacts.contains(each.rosterEntry()))
         && site.serving().stream()
             .allMatch(each -> site.network().isSound(each.name(), joiner.name()));
+  }
+
+  /** Applies the excuses for a joiner that has a working system partition. */
+  private boolean isKeptOut(Machine joiner) {
+    List<Machine> group = Plans.groupFor(site, List.of(Majorities.SYSTEM));
+    List<Machine> serving = group.stream().filter(site.serving()::contains).toList();
+    String excuse = null;
+    for (Machine at : serving) {
+      ClusterMap map = at.process().state().map();
+      if (map.level() == 0
+          && map.nodes().stream().anyMatch(node -> isUnknown(node, joiner, serving))) {
+        excuse = "the release of a founder is unknown";
+      } else if (map.system().move().isPresent()
+          && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))) {
+        excuse = "a move of the system partition waits";
+      }
+    }
+    if (excuse != null) {
+      world.count("excused: " + excuse);
+    }
+    return excuse != null;
+  }
+
+  /** nodes.md, "If the cluster refuses a change": no running node has heard the founder. */
+  private static boolean isUnknown(MappedNode founder, Machine joiner, List<Machine> serving) {
+    return founder.level() == 0
+        && !founder.id().value().equals(joiner.settings().get(REPLACES))
+        && serving.stream()
+            .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()));
+  }
+
+  /** nodes.md, "Adding a node": only a new voter that is down or has no room is not awaited. */
+  private boolean holdsUpTheMove(Machine machine, Machine at, List<Machine> group) {
+    MappedReplica wanted =
+        at.process().state().map().system().replicaOn(new NodeId(machine.nodeId()));
+    if (wanted == null || wanted.role() != ReplicaRole.VOTER) {
+      return false;
+    }
+    boolean hasRoom = !machine.room().isBelowTheReserve() && machine.room().isEnoughForSnapshots();
+    DiskLogs.Partition logs = site.logs().of(at.process().clusterId(), Majorities.SYSTEM);
+    return logs.configurations().stream().anyMatch(each -> each.allVoters().contains(wanted.id()))
+        ? !group.contains(machine) || !hasRoom
+        : !group.contains(machine) && hasRoom && machine.isWanted();
   }
 
   /** A node that cannot leave, for want of other nodes or of majorities, must be able to stay. */

@@ -171,13 +171,31 @@ public final class Plans {
         .filter(
             each ->
                 !site.serving().contains(each)
-                    || (plan.kind() == PartitionPlan.Kind.MOVE && isHindered(each, at)))
+                    || (plan.kind() == PartitionPlan.Kind.MOVE && isHindered(each, plan)))
         .toList();
   }
 
-  private boolean isHindered(Machine machine, Machine at) {
+  private boolean isHindered(Machine machine, PartitionPlan plan) {
+    View view = View.newest(site).orElseThrow();
     return site.marks(machine).contains(Mark.BAD_DISK)
-        || !site.network().isSound(at.name(), machine.name());
+        || new Majorities(site, view)
+            .groupFor(plan).stream()
+                .anyMatch(other -> !site.network().isSound(other.name(), machine.name()))
+        || (lacksRoom(machine) && onlyEmptiesADismissedNode(view, plan));
+  }
+
+  private static boolean lacksRoom(Machine machine) {
+    return machine.room().isBelowTheReserve() || !machine.room().isEnoughForSnapshots();
+  }
+
+  /** Every other move must end by itself if a voter has no room. */
+  private boolean onlyEmptiesADismissedNode(View view, PartitionPlan plan) {
+    ClusterPartition partition = view.partition(plan.partition()).orElse(null);
+    return partition != null
+        && Newcomers.of(site, site.serving().get(0), partition).isEmpty()
+        && new Majorities(site, view)
+            .voters(plan.partition()).stream()
+                .anyMatch(each -> site.marks(each).contains(Mark.DISMISSED));
   }
 
   /** Returns a node that has the majorities for a plan, and for which the plan is still open. */

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.raftactors.PartitionId;
@@ -43,7 +42,7 @@ public final class Progress {
   private final World world;
   private final List<String> keys;
   private final BiFunction<NodeProcess, String, CompletableFuture<Boolean>> probe;
-  private View view = new View("", List.of(), Set.of());
+  private View view = View.NONE;
 
   /**
    * Creates the judge.
@@ -197,6 +196,8 @@ public final class Progress {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // the same section
+    } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
+      excuse = "a voter lacks the map"; // disks.md, "After a power cut"
     }
     if (excuse != null) {
       world.count("excused: " + excuse);

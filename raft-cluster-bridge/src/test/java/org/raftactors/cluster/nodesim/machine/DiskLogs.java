@@ -72,6 +72,7 @@ public final class DiskLogs {
     private final NavigableMap<Long, Integer> votersByGeneration = new TreeMap<>();
     private @Nullable Configuration committed;
     private long commitIndex = -1;
+    private int firstVoters;
 
     private Partition(PartitionId id) {
       this.id = id;
@@ -121,7 +122,12 @@ public final class DiskLogs {
                       >= voters.size());
     }
 
-    /** Returns the highest number of voters that the partition had in each range generation. */
+    /** Returns the number of voters with which the partition began. */
+    public int firstVoters() {
+      return firstVoters;
+    }
+
+    /** Returns the most voters in any log, committed or not, for each range generation. */
     public NavigableMap<Long, Integer> votersByGeneration() {
       return votersByGeneration;
     }
@@ -246,6 +252,9 @@ public final class DiskLogs {
       }
     }
     for (Configuration each : log.configurations.values()) {
+      if (partition.firstVoters == 0) {
+        partition.firstVoters = each.voters().size();
+      }
       partition.votersByGeneration.merge(
           each.fence().generation(), each.voters().size(), Math::max);
     }

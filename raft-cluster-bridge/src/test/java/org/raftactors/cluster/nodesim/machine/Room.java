@@ -20,6 +20,7 @@ public final class Room {
   private final Machine machine;
   private long lastCheckedPlan;
   private long lastCommandsUntil = -1;
+  private long shrinksUntil = -1;
 
   Room(Machine machine) {
     this.machine = machine;
@@ -49,6 +50,16 @@ public final class Room {
   /** Tells whether the store is below its reserve, and will stay there until the fault ends. */
   public boolean isBelowTheReserve() {
     return ofTheStore().getUsableSpace() < RESERVE - MARGIN;
+  }
+
+  /** Notes that a fault will go on taking space for some time. */
+  public void shrinksFor(Duration time) {
+    shrinksUntil = machine.world().now() + time.toNanos();
+  }
+
+  /** Tells whether the store stays at its present stage of filling until a fault begins or ends. */
+  public boolean isSteady() {
+    return (isEnoughForTheStore() || isBelowTheReserve()) && machine.world().now() > shrinksUntil;
   }
 
   public boolean isEnoughForSnapshots() {
