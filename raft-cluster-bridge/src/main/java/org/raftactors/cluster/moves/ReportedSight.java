@@ -62,6 +62,11 @@ record ReportedSight(
   }
 
   @Override
+  public boolean wasPolledDuring(Move move) {
+    return shortages.covers(move);
+  }
+
+  @Override
   public boolean hasStarted(NodeId node) {
     return reports.of(node).filter(NodeReport::started).isPresent() || trusted.test(node);
   }

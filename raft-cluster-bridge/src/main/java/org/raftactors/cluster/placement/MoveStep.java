@@ -186,6 +186,9 @@ public sealed interface MoveStep {
       } else if (2 * failing.size() >= voters.size()) {
         // A new leader takes every follower for alive at first, and would accept the change.
         return new Wait("too few of the voters that stay work");
+      } else if (2 * mayStoreNothing(partition, missed, sight) >= voters.size()) {
+        // The leader would begin the change, and could commit nothing until there is room.
+        return new Wait("a voter that stays lags, and is not known to have room on its disk");
       }
     }
     voters.sort(null);
@@ -218,6 +221,16 @@ public sealed interface MoveStep {
                 .filter(voter -> !keepsUp.test(voter) || sight.isSuspected(voter.node()))
                 .toList())
         : Optional.empty();
+  }
+
+  /** Counts the lagging voters that do not work, or have not reported room during the move. */
+  private static long mayStoreNothing(
+      MappedPartition partition, List<MappedReplica> lagging, Planner.Sight sight) {
+    boolean isPolled = partition.move().stream().allMatch(sight::wasPolledDuring);
+    return lagging.stream()
+        .filter(
+            each -> !isPolled || sight.room(each.node()) == 0 || !sight.works(partition.id(), each))
+        .count();
   }
 
   /** Takes out a member that the map wants to keep, which gives the move up. */

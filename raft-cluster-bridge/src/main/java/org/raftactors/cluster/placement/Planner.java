@@ -67,6 +67,11 @@ public final class Planner {
       return false;
     }
 
+    /** Tells whether the nodes have been asked for their room since a move began. */
+    default boolean wasPolledDuring(Move move) {
+      return true;
+    }
+
     /** Tells whether a node is known to have finished its start. */
     default boolean hasStarted(NodeId node) {
       return true;

@@ -19,7 +19,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 public final class Shortages {
 
   /** No node is short of room. */
-  public static final Shortages NONE = new Shortages(Map.of());
+  public static final Shortages NONE = new Shortages(Map.of(), List.of());
 
   private record Place(long move, NodeId node) {}
 
@@ -33,8 +33,12 @@ public final class Shortages {
 
   private final Map<Place, Shortage> found;
 
-  private Shortages(Map<Place, Shortage> found) {
+  /** The moves that were open at the last poll. */
+  private final List<Move> moves;
+
+  private Shortages(Map<Place, Shortage> found, List<Move> moves) {
     this.found = found;
+    this.moves = moves;
   }
 
   /**
@@ -66,7 +70,12 @@ public final class Shortages {
         }
       }
     }
-    return new Shortages(next);
+    return new Shortages(next, moving.stream().flatMap(each -> each.move().stream()).toList());
+  }
+
+  /** Tells whether a move was open at the last poll. */
+  public boolean covers(Move move) {
+    return moves.contains(move);
   }
 
   /** Tells whether a node had too little room for a moving partition at the last poll. */
