@@ -24,10 +24,7 @@ final class RocksOptions implements AutoCloseable {
 
   static final long FILE_SIZE = 64L << 20;
 
-  /**
-   * One flush and one compaction. The logs share the disk, and a second compaction doubles the time
-   * that their syncs wait for it.
-   */
+  /** One flush and one compaction. A second compaction would delay the syncs of the logs. */
   private static final int BACKGROUND_JOBS = 2;
 
   /** Enough for 32 GiB. With a limit, an opening also reads only a few of the files. */
@@ -38,7 +35,7 @@ final class RocksOptions implements AutoCloseable {
 
   /**
    * A compaction of level 0 rewrites the whole level after it, however small the new files are, and
-   * each snapshot flushes such a small file. Twice RocksDB's default halves that work.
+   * each snapshot flushes such a small file. Twice RocksDB's default makes this rarer.
    */
   private static final int FILES_THAT_START_A_COMPACTION = 8;
 
