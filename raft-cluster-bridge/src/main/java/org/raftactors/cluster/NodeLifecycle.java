@@ -53,6 +53,7 @@ import org.raftactors.cluster.storage.EmptyStart;
 import org.raftactors.cluster.storage.MissedEnd;
 import org.raftactors.cluster.storage.PassingFailure;
 import org.raftactors.cluster.storage.RocksDbLogStore;
+import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;
@@ -193,7 +194,11 @@ final class NodeLifecycle {
     // Before there is a store: a node that is refused for its backup leaves the directory empty.
     restoration =
         NodeRestoration.find(
-            system, settings, this::partitionSettings, directory, this::isStopping);
+            system,
+            settings,
+            this::partitionSettings,
+            directory,
+            () -> isStopping() || state.stopped().isDone());
     store = stores.store(system, path); // also one that does not open has something to say
     RocksDbStore opened =
         new StoreOpening<>(
@@ -204,7 +209,12 @@ final class NodeLifecycle {
                 StorageSettings.closeTimeout(system.settings().config()))
             .await();
     partitionSettings =
-        StorageSettings.settled(system.settings().config(), opened.directory(), initialReplica());
+        new RoomWait(process, this::isStopping, state::waitFor)
+            .retry(
+                "to create the directory of its snapshots",
+                () ->
+                    StorageSettings.settled(
+                        system.settings().config(), opened.directory(), initialReplica()));
     return opened;
   }
 

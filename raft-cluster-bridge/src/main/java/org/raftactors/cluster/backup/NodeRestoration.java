@@ -34,6 +34,7 @@ import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
+import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.RestoredMap;
@@ -42,12 +43,14 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.recovery.ReplicaWriter;
 import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
+import org.raftactors.util.PosixFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +79,7 @@ public final class NodeRestoration implements Restoration {
   private final String problem;
   private final OptionalInt partitions;
   private final BooleanSupplier stopping;
+  private volatile String waitsFor = "";
 
   private NodeRestoration(
       ActorSystem<?> system,
@@ -122,6 +126,7 @@ public final class NodeRestoration implements Restoration {
     try {
       area = area(directory);
       if (area.isFilled()) {
+        PosixFiles.syncNameOfExisting(area.file()); // The node's record is going to name it.
         BackupLabel label = BackupFile.look(area.file());
         partitions =
             OptionalInt.of(
@@ -206,22 +211,26 @@ public final class NodeRestoration implements Restoration {
   @Override
   public CompletionStage<Map<Long, RestoredAt>> takeOver(NodeRecord cluster) {
     Executor blocking = SnapshotLimits.get(system).blocking();
+    RoomWait wait =
+        new RoomWait(ProcessEnvironment.of(system), stopping, reason -> waitsFor = reason);
     return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return write(cluster);
-          } catch (IOException e) {
-            throw new UncheckedIOException(
-                "node "
-                    + settings.self()
-                    + " cannot take over the restored backup "
-                    + area.file()
-                    + ", so it does not start: "
-                    + e.getMessage(),
-                e);
-          }
-        },
-        blocking);
+        () -> wait.retry("to take over the restored backup", () -> attempt(cluster)), blocking);
+  }
+
+  @Override
+  public String waitsFor() {
+    return waitsFor;
+  }
+
+  private Map<Long, RestoredAt> attempt(NodeRecord cluster) {
+    try {
+      return write(cluster);
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "node %s cannot take over the restored backup %s, so it does not start: %s"
+              .formatted(settings.self(), area.file(), e.getMessage()),
+          e);
+    }
   }
 
   private Map<Long, RestoredAt> write(NodeRecord cluster) throws IOException {

@@ -32,6 +32,7 @@ import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -190,6 +191,9 @@ final class Upkeep {
       return;
     }
     introduce(own);
+    if (own.level() > 0) {
+      setup.state().releases().roundHasPassed(map);
+    }
     introduceSilent();
     if (own.mayLead()) {
       drains = 0;
@@ -256,10 +260,32 @@ final class Upkeep {
   private void introduceSilent() {
     NodeState state = setup.state();
     Function<ClusterMap, Optional<SystemCommand>> next =
-        map -> state.releases().introductionOfSilent(map, state.presence()::isPresent);
+        map ->
+            missingAddress(map)
+                .or(() -> state.releases().introductionOfSilent(map, state.presence()::isPresent));
     if (reporting.isDone() && next.apply(state.map()).isPresent()) {
       reporting = setup.changes().change(next, PATIENCE).toCompletableFuture();
     }
+  }
+
+  /**
+   * The first map of a restored or recovered cluster may have no addresses. The map refuses every
+   * change of a node without an address, so a node that is lost before it has told its address
+   * could neither leave nor be replaced.
+   */
+  private Optional<SystemCommand> missingAddress(ClusterMap map) {
+    for (MappedNode node : map.nodes()) {
+      if (node.host().isEmpty()
+          && node.standing() != NodeStanding.GONE
+          && !node.id().equals(self)) {
+        RosterNode known = setup.addresses().locate(node);
+        if (!known.host().isEmpty()) {
+          MappedNode located = node.at(known.host(), known.port(), node.level());
+          return Optional.of(new SystemCommand.PutNode(map.version(), located));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<SystemCommand> introduction(ClusterMap map) {

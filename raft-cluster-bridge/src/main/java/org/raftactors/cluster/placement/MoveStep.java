@@ -3,6 +3,7 @@ package org.raftactors.cluster.placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.system.ClusterMap;
@@ -164,6 +165,8 @@ public sealed interface MoveStep {
           && wanted.role() == ReplicaRole.VOTER
           && (isLeaving(map, wanted) || isInVain(partition, wanted, sight))) {
         return without(status, learner);
+      } else if (wanted != null && holdsUpAJoiner(map, partition, wanted, sight)) {
+        return without(status, learner);
       }
       place(learner, role(partition, learner, ReplicaRole.LEARNER), voters, learners);
     }
@@ -174,20 +177,60 @@ public sealed interface MoveStep {
         Occupancy.voters(partition).stream()
             .filter(voter -> !sight.works(partition.id(), voter))
             .toList();
-    if (voters.size() < status.voters().size() && 2 * failing.size() >= voters.size()) {
+    List<MappedReplica> missed = unreached(partition, status, sight).orElse(failing);
+    if (voters.size() < status.voters().size() && 2 * missed.size() >= voters.size()) {
       Optional<ReplicaId> lost =
-          writtenOff(map, partition, failing, sight).filter(status.voters()::contains);
+          writtenOff(map, partition, missed, sight).filter(status.voters()::contains);
       if (lost.isPresent()) {
         return without(status, lost.get());
+      } else if (2 * failing.size() >= voters.size()) {
+        // A new leader takes every follower for alive at first, and would accept the change.
+        return new Wait("too few of the voters that stay work");
+      } else if (2 * mayStoreNothing(partition, missed, sight) >= voters.size()) {
+        // The leader would begin the change, and could commit nothing until there is room.
+        return new Wait("a voter that stays lags, and is not known to have room on its disk");
       }
-      // A new leader takes every follower for alive at first, and would accept the change.
-      return new Wait("too few of the voters that stay work");
     }
     voters.sort(null);
     learners.sort(null);
     return voters.equals(status.voters()) && learners.equals(status.learners())
         ? settle(status)
         : new Change(status.membersIndex(), voters, learners);
+  }
+
+  /**
+   * Lists the wanted voters that the leader may be unable to count on. A node can be heard although
+   * it receives or stores nothing. The result is empty if the voter that the move takes away does
+   * not keep up either, because that voter could not take the place of another voter.
+   */
+  private static Optional<List<MappedReplica>> unreached(
+      MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
+    Predicate<MappedReplica> keepsUp =
+        replica ->
+            sight.works(partition.id(), replica)
+                && status.peers().stream()
+                    .filter(peer -> peer.replica().equals(replica.id()))
+                    .allMatch(peer -> peer.matchIndex() >= status.commitIndex());
+    boolean hasSubstitute =
+        partition.replicas().stream()
+            .filter(each -> each.role() != ReplicaRole.VOTER && status.voters().contains(each.id()))
+            .anyMatch(keepsUp);
+    return hasSubstitute
+        ? Optional.of(
+            Occupancy.voters(partition).stream()
+                .filter(voter -> !keepsUp.test(voter) || sight.isSuspected(voter.node()))
+                .toList())
+        : Optional.empty();
+  }
+
+  /** Counts the lagging voters that do not work, or have not reported room during the move. */
+  private static long mayStoreNothing(
+      MappedPartition partition, List<MappedReplica> lagging, Planner.Sight sight) {
+    boolean isPolled = partition.move().stream().allMatch(sight::wasPolledDuring);
+    return lagging.stream()
+        .filter(
+            each -> !isPolled || sight.room(each.node()) == 0 || !sight.works(partition.id(), each))
+        .count();
   }
 
   /** Takes out a member that the map wants to keep, which gives the move up. */
@@ -213,10 +256,28 @@ public sealed interface MoveStep {
   }
 
   /**
+   * Tells whether a node cannot join because the system partition waits for a new voter that is
+   * unlikely to catch up soon. A joining node needs a replica of that partition, and a partition
+   * takes part in only one move at a time.
+   */
+  private static boolean holdsUpAJoiner(
+      ClusterMap map, MappedPartition partition, MappedReplica newcomer, Planner.Sight sight) {
+    return partition.id().equals(ClusterMap.SYSTEM)
+        && newcomer.role() == ReplicaRole.VOTER
+        && (!sight.works(partition.id(), newcomer) || sight.room(newcomer.node()) == 0)
+        && map.nodes().stream()
+            .anyMatch(
+                node ->
+                    node.standing() == NodeStanding.JOINING
+                        && partition.replicaOn(node.id()) == null);
+  }
+
+  /**
    * Finds the way out of a move that only takes a voter away, if the remaining voters are no
    * working majority. Such a change could never be committed, and the map ends a move only when the
-   * members have changed. So a voter that is lost, or that an operator has written off, goes in
-   * place of the working one. The partition then has as many voters as the move wanted.
+   * members have changed. So a voter that is lost or has no room, or that an operator has written
+   * off, goes in place of the working one. The partition then has as many voters as the move
+   * wanted.
    */
   private static Optional<ReplicaId> writtenOff(
       ClusterMap map, MappedPartition partition, List<MappedReplica> failing, Planner.Sight sight) {
@@ -225,9 +286,18 @@ public sealed interface MoveStep {
             voter ->
                 sight.isLost(partition.id(), voter)
                     || isLeaving(map, voter)
-                    || isReplaced(map, voter))
+                    || isReplaced(map, voter)
+                    || goesForLackOfRoom(map, partition, voter, sight))
         .map(MappedReplica::id)
         .findFirst();
+  }
+
+  /** A node that leaves could not move its voter to a node without room, so it has precedence. */
+  private static boolean goesForLackOfRoom(
+      ClusterMap map, MappedPartition partition, MappedReplica voter, Planner.Sight sight) {
+    return partition.move().filter(move -> sight.hasRunOutOfRoom(move, voter.node())).isPresent()
+        && partition.replicas().stream()
+            .noneMatch(each -> each.role() != ReplicaRole.VOTER && isLeaving(map, each));
   }
 
   private static boolean isReplaced(ClusterMap map, MappedReplica replica) {

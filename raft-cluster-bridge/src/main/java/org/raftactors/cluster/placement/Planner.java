@@ -62,9 +62,14 @@ public final class Planner {
           && !isLost(partition, replica);
     }
 
-    /** Tells whether a node has run out of room for the replica that an open move brings to it. */
+    /** Tells whether a node has run out of room for a voter that it is to have after a move. */
     default boolean hasRunOutOfRoom(Move move, NodeId node) {
       return false;
+    }
+
+    /** Tells whether the nodes have been asked for their room since a move began. */
+    default boolean wasPolledDuring(Move move) {
+      return true;
     }
 
     /** Tells whether a node is known to have finished its start. */

@@ -2,6 +2,7 @@ package org.raftactors.cluster.recovery;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ import org.raftactors.cluster.environment.NodeStores;
 import org.raftactors.cluster.environment.StoreCleanup;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.storage.SnapshotOwners;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -101,6 +103,17 @@ final class OfflineStore implements AutoCloseable {
             system, settings, spec(cluster, replica.get().partition(), replica.get().replica()));
         process.join(cleanup.forget(id));
       }
+    }
+  }
+
+  /**
+   * Deletes all snapshots of a cluster. A replica that a split or a backup has given a snapshot has
+   * no journal until its first write, so {@link #delete} would not find that snapshot.
+   */
+  void deleteSnapshots(String cluster) throws IOException {
+    Path root = process.path(settings.snapshots().directory());
+    for (ReplicaSpec replica : SnapshotOwners.in(root, cluster)) {
+      Snapshots.deleteAll(system, settings, replica);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.storage.SnapshotOwners;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.ReplicaRole;
@@ -23,6 +24,7 @@ final class OldLogs {
   private final int recordEvents;
   private final long firstReplica;
   private int count;
+  private boolean anyIsLeft;
 
   /** Finds them, and refuses if one of them may still be needed. Changes nothing. */
   OldLogs(NodeFiles files) throws IOException {
@@ -31,8 +33,10 @@ final class OldLogs {
     firstReplica = OfflineStore.firstReplica(files);
     for (String earlier : cluster.recoveredFrom().orElse(List.of())) {
       count += files.replicas(earlier).size();
+      // A node that has only just imported a backup has snapshots, and no journal yet.
+      anyIsLeft |= count > 0 || !SnapshotOwners.in(files.snapshotDirectory(), earlier).isEmpty();
     }
-    String need = count == 0 ? "" : need(files);
+    String need = anyIsLeft ? need(files) : "";
     if (!need.isEmpty()) {
       throw new RecoveryRefusedException(
           "node " + files.node() + " keeps its logs from before the recovery: " + need);
@@ -70,9 +74,12 @@ final class OldLogs {
 
   /** Deletes them, after the node's files were closed. */
   void delete(Config config) throws IOException {
-    if (count > 0) {
+    if (anyIsLeft) {
       try (OfflineStore store = new OfflineStore(config, firstReplica)) {
         store.requireUnchanged(RecordActor.PERSISTENCE_ID, recordEvents);
+        for (String earlier : cluster.recoveredFrom().orElse(List.of())) {
+          store.deleteSnapshots(earlier);
+        }
         store.delete(cluster::supersedes);
       }
     }

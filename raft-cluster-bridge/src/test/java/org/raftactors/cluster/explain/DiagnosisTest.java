@@ -293,6 +293,14 @@ class DiagnosisTest {
   }
 
   @Test
+  void failingStorageOfAStateMachine_isNoOrdinaryStart() {
+    n3.detail = "the storage of its state machine has failed, and is retried: no room";
+
+    assertThat(found()).hasSize(1).allMatch(each -> each.startsWith("WARNING replica-restarting"));
+    assertThat(text()).contains("no room");
+  }
+
+  @Test
   void troubledDisks_areNamed() {
     n1.disk =
         Optional.of(
@@ -319,6 +327,18 @@ class DiagnosisTest {
             "WARNING disk-slow n2",
             "WARNING data-damaged n2",
             "WARNING no-spare-voter");
+  }
+
+  @Test
+  void failingDisk_isNamedBesideALackOfRoomThatCannotHaveClosedTheStore() {
+    n2.disk =
+        Optional.of(new NodeFacts.Disk("/d", Optional.of(9L), true, false, 0, 0, 0, "EIO", "", ""));
+    n3.disk =
+        Optional.of(new NodeFacts.Disk("/d", Optional.of(0L), true, true, 0, 0, 0, "full", "", ""));
+
+    assertThat(found())
+        .contains("WARNING disk-full n2", "WARNING disk-failing n2", "WARNING disk-full n3")
+        .doesNotContain("WARNING disk-failing n3");
   }
 
   @Test

@@ -19,6 +19,7 @@ import org.raftactors.cluster.nodesim.judges.Convergence;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.judges.Explanations;
+import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.losses.AddressFault;
@@ -31,6 +32,7 @@ import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.rush.Rush;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -55,6 +57,9 @@ final class Run {
           .flatMap(Stream::of)
           .toList();
 
+  /** Takes the place of the judge if a run was ended early. */
+  static final String STOPPED = "stopped";
+
   /** The end of a run. The violation is null if the judges have found nothing. */
   record Outcome(@Nullable Violation violation, Trace trace, Map<String, Long> counters) {}
 
@@ -71,13 +76,15 @@ final class Run {
     clusters.begin(site);
     judgeProgressAnew();
     var unused = new Exits(site);
+    var unusedMaps = new Maps(site);
     var unusedOldCopies = new OldCopies(site);
     var unusedCopies = new Copies(site, Clients.KEYS);
   }
 
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
-    return Guests.addTo(Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS))));
+    Schedule ordinary = Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
+    return Guests.addTo(Rush.sometimesInsteadOf(ordinary));
   }
 
   static Outcome of(Schedule schedule) {
@@ -91,7 +98,7 @@ final class Run {
           Duration.ofMillis(250),
           () -> {
             if (isEnough.test(world.counters())) {
-              world.fail("stopped", "the run has reached what it was to reach");
+              world.fail(STOPPED, "the run has reached what it was to reach");
             }
           });
       Violation violation = null;
@@ -112,8 +119,7 @@ final class Run {
     world.trace().add("schedule", schedule.shape().toString());
     site.addFounders();
     site.machines().forEach(Machine::start);
-    // In a third of the runs, the first storm hits the founding of the cluster.
-    if (world.random("founding").nextInt(3) > 0) {
+    if (!schedule.hitsTheFounding()) {
       awaitStarts();
     }
     Storm storm = new Storm(site, schedule);

@@ -42,6 +42,8 @@ public final class Exits {
         && exit.reason().equals("ClusterDowningReason after the resolver's verdict")) {
       // existing-application.md: a guest that the application's resolver downs ends with code 75.
       site.world().count("exit of a guest that the resolver has downed");
+    } else if (exit.code() == Machine.RESTART_CODE && isOnTheSmallerSide(exit)) {
+      site.world().count("exit of a guest whose resolver has downed most nodes");
     } else if (exit.reason().equals("ClusterDowningReason")
         && site.marks(exit.machine()).contains(Mark.DISMISSED)) {
       // The others down an unreachable node that has left. Its supervisor restarts it after code
@@ -56,9 +58,24 @@ public final class Exits {
       site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
       exit.machine().restartAfterExit(); // as an operator does who has looked after the disk
+    } else if (site.marks(exit.machine()).contains(Mark.RAN_OUT_OF_SPACE)
+        && exit.code() == Machine.RESTART_CODE
+        && exit.reason().contains("could not be read or written")) {
+      // operating.md, "Exit codes": the disk has filled up after the store was opened, and before
+      // the node has written its record. The next process waits for room.
+      site.world().count("exit for a record without room");
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
     }
+  }
+
+  /**
+   * existing-application.md: a guest also ends if half of the nodes that hold voters were downed in
+   * its Pekko cluster. One voter may be on a node that is leaving, which does not count.
+   */
+  private boolean isOnTheSmallerSide(Machine.Exit exit) {
+    return exit.reason().equals("ClusterDowningReason")
+        && 2 * exit.downed() >= Math.max(1, site.fewestVoters() - 1);
   }
 
   /** nodes.md: a node that has left stops with code 78, and so does a node that may not join. */
@@ -90,6 +107,14 @@ public final class Exits {
     }
     site.world().count("crash of a replica");
     List<Throwable> causes = Stream.iterate(cause, Objects::nonNull, Throwable::getCause).toList();
+    if (site.marks(machine).contains(Mark.LOST_REPLICA)
+        && causes.stream().anyMatch(each -> each.toString().contains("it is empty, but node"))) {
+      return; // nodes.md: a damaged replica is replaced. It must not start with an empty journal.
+    }
+    if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
+        && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
+      return; // operating.md, "Later starts": a write waits for the answers of the other nodes.
+    }
     if (machine.state().explains(causes)) {
       return; // state-on-disk.md: a failure of the state store restarts all its replicas.
     }

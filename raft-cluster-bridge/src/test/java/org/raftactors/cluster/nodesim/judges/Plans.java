@@ -1,6 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -16,6 +16,7 @@ import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges that plans end in a calm. A plan whose partitions and system partition have a working
@@ -29,6 +30,7 @@ public final class Plans {
 
   private final Site site;
   private final World world;
+  private final List<Machine> stopped = new ArrayList<>();
   private final List<WayOut> waysOut =
       List.of(
           new WayOut("itself", (at, plan) -> true),
@@ -48,6 +50,8 @@ public final class Plans {
     for (PartitionPlan plan : View.newest(site).map(View::plans).orElse(List.of())) {
       if (asked(plan).isPresent()) {
         demandTheEnd(plan);
+        stopped.forEach(Machine::release);
+        stopped.clear();
       } else if (isOpen(plan)) {
         world.count("plan without a majority");
         demandTheRemoval(plan);
@@ -70,9 +74,10 @@ public final class Plans {
         world.count("plan ended by " + way.name);
         return;
       }
+      asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
     }
-    world.fail("plans end", asked(plan) + " still knows " + plan + " after all ways out");
-    world.runFor(Duration.ZERO);
+    Standstill.fail(
+        site, "plans end", asked(plan) + " still knows " + plan + " after all ways out");
   }
 
   /** elastic.md: "You can remove a named partition even if it has no leader." */
@@ -85,8 +90,7 @@ public final class Plans {
                 .findFirst();
     for (int attempts = 0; listing.get().isPresent(); attempts++) {
       if (attempts == 2) {
-        world.fail("plans end", "the partition of " + plan + " cannot be removed");
-        world.runFor(Duration.ZERO);
+        Standstill.fail(site, "plans end", "the partition of " + plan + " cannot be removed");
       }
       world.count("removal without a majority");
       remove(listing.get().orElseThrow(), plan);
@@ -137,16 +141,24 @@ public final class Plans {
     return !dead.isEmpty() && NodeCall.leaveAnyway(site, at, dead.get(0));
   }
 
-  /** Replaces the dead nodes of the plan's partitions, or else adds a spare node. */
+  /**
+   * Replaces the dead nodes of the plan's partitions, or else adds a spare node. nodes.md,
+   * "Replacing a node": a node that is still heard must be stopped first.
+   */
   private boolean addNodes(Machine at, PartitionPlan plan) {
     List<Machine> dead = deadNodesOf(at, plan);
-    dead.forEach(machine -> NodeCall.join(site, machine));
+    for (Machine machine : dead) {
+      machine.hold();
+      stopped.add(machine);
+      NodeCall.join(site, machine);
+    }
     if (dead.isEmpty()) {
       NodeCall.join(site, null);
     }
     return true;
   }
 
+  /** placement.md, "Order of moves": a move can wait for a node that is heard but does not work. */
   private List<Machine> deadNodesOf(Machine at, PartitionPlan plan) {
     List<String> nodes =
         View.of(at).partitions().stream()
@@ -155,8 +167,35 @@ public final class Plans {
             .map(replica -> replica.node().value())
             .toList();
     return site.machines().stream()
-        .filter(each -> nodes.contains(each.nodeId()) && !site.serving().contains(each))
+        .filter(each -> nodes.contains(each.nodeId()))
+        .filter(
+            each ->
+                !site.serving().contains(each)
+                    || (plan.kind() == PartitionPlan.Kind.MOVE && isHindered(each, plan)))
         .toList();
+  }
+
+  private boolean isHindered(Machine machine, PartitionPlan plan) {
+    View view = View.newest(site).orElseThrow();
+    return site.marks(machine).contains(Mark.BAD_DISK)
+        || new Majorities(site, view)
+            .groupFor(plan).stream()
+                .anyMatch(other -> !site.network().isSound(other.name(), machine.name()))
+        || (lacksRoom(machine) && onlyEmptiesADismissedNode(view, plan));
+  }
+
+  private static boolean lacksRoom(Machine machine) {
+    return machine.room().isBelowTheReserve() || !machine.room().isEnoughForSnapshots();
+  }
+
+  /** Every other move must end by itself if a voter has no room. */
+  private boolean onlyEmptiesADismissedNode(View view, PartitionPlan plan) {
+    ClusterPartition partition = view.partition(plan.partition()).orElse(null);
+    return partition != null
+        && Newcomers.of(site, site.serving().get(0), partition).isEmpty()
+        && new Majorities(site, view)
+            .voters(plan.partition()).stream()
+                .anyMatch(each -> site.marks(each).contains(Mark.DISMISSED));
   }
 
   /** Returns a node that has the majorities for a plan, and for which the plan is still open. */

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.raftactors.PartitionId;
@@ -43,7 +42,7 @@ public final class Progress {
   private final World world;
   private final List<String> keys;
   private final BiFunction<NodeProcess, String, CompletableFuture<Boolean>> probe;
-  private View view = new View("", List.of(), Set.of());
+  private View view = View.NONE;
 
   /**
    * Creates the judge.
@@ -58,6 +57,7 @@ public final class Progress {
     this.world = site.world();
     this.keys = keys;
     this.probe = probe;
+    LastView.of(site).forget();
   }
 
   /** Demands progress, and demands it again after one of the serving nodes has been restarted. */
@@ -85,8 +85,7 @@ public final class Progress {
       open.removeAll(
           List.copyOf(open).stream().filter(each -> isExcused(each, majorities)).toList());
       if (!open.isEmpty()) {
-        world.fail("progress", "no write and read of " + open + " within " + PATIENCE);
-        world.runFor(Duration.ZERO);
+        Standstill.fail(site, "progress", "no write and read of " + open + " within " + PATIENCE);
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
@@ -113,7 +112,8 @@ public final class Progress {
     view.partitions().stream().map(this::keyOf).filter(Objects::nonNull).forEach(open::add);
     for (long end = world.now() + PATIENCE.toNanos(); !open.isEmpty(); ) {
       if (world.now() > end) {
-        world.fail("explanations", "no write and read of " + open + ", although " + because);
+        Standstill.fail(
+            site, "explanations", "no write and read of " + open + ", although " + because);
       }
       for (Machine machine : site.serving()) {
         for (String key : List.copyOf(open)) {
@@ -137,7 +137,7 @@ public final class Progress {
   }
 
   private List<Demand> demands() {
-    view = View.newest(site).orElse(view);
+    view = View.newest(site).or(LastView.of(site)::get).orElse(view);
     Majorities majorities = new Majorities(site, view);
     List<Demand> demands = new ArrayList<>();
     for (ClusterPartition partition : view.partitions()) {
@@ -196,6 +196,8 @@ public final class Progress {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // the same section
+    } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
+      excuse = "a voter lacks the map"; // disks.md, "After a power cut"
     }
     if (excuse != null) {
       world.count("excused: " + excuse);
@@ -233,7 +235,13 @@ public final class Progress {
         || majorities.groupToChange(List.of(Majorities.SYSTEM), any -> true).contains(machine)) {
       return false;
     }
-    ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElseThrow();
+    ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElse(null);
+    if (known == null) {
+      // The node has yet to learn that the key's named application was created.
+      return site.serving().stream()
+          .filter(each -> site.network().isSound(each.name(), machine.name()))
+          .allMatch(each -> View.of(each).ownerOf(demand.key()).isEmpty());
+    }
     long generation = known.generation();
     return majorities.logs(known.id()).configurations().stream()
             .anyMatch(each -> !each.fence().admits(generation))

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.machine;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.file.FileSystem;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.cluster.nodesim.state.DiskLedgers;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
+import org.raftactors.cluster.state.NodeState;
 import org.raftactors.state.StateStore;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
@@ -180,6 +182,17 @@ public final class NodeProcess implements Caller {
     return Objects.requireNonNull(node);
   }
 
+  /** Returns the node's own state. The public API hides the system partition and replica ids. */
+  public NodeState state() {
+    try {
+      Field state = RaftNode.class.getDeclaredField("state");
+      state.setAccessible(true);
+      return (NodeState) state.get(node());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("RaftNode has no field for its NodeState", e);
+    }
+  }
+
   public RaftClient<String, String, String> client() {
     return Objects.requireNonNull(client);
   }
@@ -241,8 +254,10 @@ public final class NodeProcess implements Caller {
             .getShutdownReason()
             .orElse(CoordinatedShutdown.unknownReason());
     int code = ExitCodes.of(reason, system.settings().config());
-    boolean resolved = SimulatedMembership.of(endpoint).wasDownedByResolver();
+    SimulatedMembership membership = SimulatedMembership.of(endpoint);
+    String verdict = membership.wasDownedByResolver() ? " after the resolver's verdict" : "";
+    long lost = membership.lostToResolvers();
     kill();
-    machine.exited(code, reason + (resolved ? " after the resolver's verdict" : ""), stopRequested);
+    machine.exited(code, reason + verdict, stopRequested, lost);
   }
 }

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -74,6 +76,8 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   private final List<Runnable> onEnd = new ArrayList<>();
   private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
   private @Nullable Queue<Runnable> starting;
+  private Consumer<Runnable> beforeTask = task -> {};
+  private ToLongFunction<Runnable> delays = task -> 0;
   private boolean alive = true;
   private boolean paused;
 
@@ -143,11 +147,30 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     if (starting != null) {
       starting.add(task);
     } else if (alive) {
-      world.loop().execute(name, () -> run(task));
+      long delay = delays.applyAsLong(task);
+      Runnable submit = () -> world.loop().execute(name, () -> run(task));
+      if (delay > 0) {
+        world.after(delay, submit);
+      } else {
+        submit.run();
+      }
     }
   }
 
+  /** Lets each further task wait for some nanoseconds, as if its thread were busy. */
+  public void delayTasks(ToLongFunction<Runnable> nanos) {
+    delays = nanos;
+  }
+
+  /** Shows each task to a watcher, which may pause the process before the task runs. */
+  public void beforeEachTask(Consumer<Runnable> watcher) {
+    beforeTask = watcher;
+  }
+
   private void run(Runnable task) {
+    if (isRunning()) {
+      beforeTask.accept(task);
+    }
     if (alive && paused) {
       held.add(task);
     } else if (alive) {

@@ -29,6 +29,8 @@ public final class Site {
     LOST_DISK,
     /** The snapshots were deleted at some time. */
     LOST_SNAPSHOTS,
+    /** The journal of one replica was deleted at some time. */
+    LOST_REPLICA,
     /** A disk has had no space at all at some time. */
     RAN_OUT_OF_SPACE,
     /** The node was started in order to join the cluster. */
@@ -37,8 +39,12 @@ public final class Site {
     DISMISSED,
     /** The node has ended because it has left, or because its cluster has not taken it in. */
     GONE,
+    /** A second cluster uses the address of the machine at present. */
+    LENDS_ITS_ADDRESS,
     /** The disk is failing, hanging or slow at present. */
     BAD_DISK,
+    /** The wall clock has jumped at some time, which a node takes for a pause. */
+    CLOCK_JUMPED,
     /** The disk has failed or hung at some time, or the process has stood still. */
     STALLED
   }
@@ -175,9 +181,9 @@ public final class Site {
     return anyHas(Mark.POWER_CUT) || hasLostData();
   }
 
-  /** Tells whether a node has lost its disk or its snapshots. */
+  /** Tells whether a node has lost its disk, its snapshots or a journal. */
   public boolean hasLostData() {
-    return anyHas(Mark.LOST_DISK) || anyHas(Mark.LOST_SNAPSHOTS);
+    return anyHas(Mark.LOST_DISK) || anyHas(Mark.LOST_SNAPSHOTS) || anyHas(Mark.LOST_REPLICA);
   }
 
   /** Tells whether any machine has a mark. */

@@ -1,0 +1,43 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.judges.Quorums;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.operator.NodeCall;
+import org.raftactors.cluster.nodesim.operator.Restoring;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/** The first map of a cluster that is restored from a reshaped cluster has no addresses. */
+@Tag("long")
+class RestoredNodesTest {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @Test
+  void nodeThatIsLostBeforeItHasToldItsAddress_canBeReplaced() throws IOException {
+    byte[] backup = SampleBackups.AFTER_A_SPLIT;
+    try (World world = new World(1)) {
+      Site site = SampleBackups.siteOf(world, 3, Map.of());
+      for (Machine machine : site.machines()) {
+        Restoring.atOnce(machine, backup);
+        machine.start();
+      }
+      world.runUntil(() -> site.serving().size() == 3, PATIENCE);
+      Machine lost = site.machines().get(2);
+      lost.retire();
+      world.runFor(Duration.ofSeconds(5));
+
+      Quorums.awaitReplacement(site, lost, NodeCall.join(site, lost));
+
+      assertThat(site.serving()).hasSize(3);
+      assertThat(Quorums.isMember(site, lost)).isFalse();
+    }
+  }
+}
