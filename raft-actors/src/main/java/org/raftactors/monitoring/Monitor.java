@@ -64,6 +64,7 @@ public final class Monitor implements Extension {
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
       (partition, replica) -> Optional.empty();
   private volatile @Nullable Supplier<StateStoreSample> stateStore;
+  private volatile @Nullable Supplier<JournalSample> journal;
 
   Monitor(String node, ProcessEnvironment process) {
     this.process = process;
@@ -114,6 +115,20 @@ public final class Monitor implements Extension {
   /** {@return the latest sample of the state store, or empty if this actor system has none} */
   public Optional<StateStoreSample> stateStore() {
     return Optional.ofNullable(stateStore).map(Supplier::get);
+  }
+
+  /**
+   * Makes the replicated journal known to the metrics. The journal calls this itself.
+   *
+   * @param samples gives the current figures on any thread, without I/O
+   */
+  public void watchJournal(Supplier<JournalSample> samples) {
+    journal = samples;
+  }
+
+  /** {@return the figures of the replicated journal, or empty if it is not in use here} */
+  public Optional<JournalSample> journal() {
+    return Optional.ofNullable(journal).map(Supplier::get);
   }
 
   /** {@return the last sample of each replica, by partition} */

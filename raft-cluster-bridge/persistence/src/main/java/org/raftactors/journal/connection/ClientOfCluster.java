@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -14,6 +15,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.journal.JournalException;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
@@ -31,6 +33,7 @@ public final class ClientOfCluster implements JournalCluster {
   private List<ClusterPartition> listed = List.of();
   private volatile List<Owner> owners = List.of();
   private volatile long listedAt;
+  private volatile boolean isMisdirected;
 
   /**
    * Takes the client, and what lists the journal's partitions without waiting. The partitions of a
@@ -50,12 +53,12 @@ public final class ClientOfCluster implements JournalCluster {
 
   @Override
   public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
-    return client.propose(Slices.key(command.slice()), command, within);
+    return isMisdirected ? misdirected() : client.propose(Slices.key(command.slice()), command, within);
   }
 
   @Override
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
-    return client.read(Slices.key(query.slice()), query, level, within);
+    return isMisdirected ? misdirected() : client.read(Slices.key(query.slice()), query, level, within);
   }
 
   @Override
@@ -70,6 +73,7 @@ public final class ClientOfCluster implements JournalCluster {
     List<ClusterPartition> now = partitions.get();
     if (!now.equals(listed)) {
       listed = now;
+      isMisdirected = !isNamed && now.stream().anyMatch(Modes::isOfNamedJournal);
       List<Owner> fresh = new ArrayList<>();
       for (int i = 0; i < now.size(); i++) {
         Predicate<String> owns = ownedBy(now, i);
@@ -84,6 +88,15 @@ public final class ClientOfCluster implements JournalCluster {
       }
     }
     listedAt = setup.nanoTime();
+  }
+
+  // The requests would reach the cluster's main application, which is not the journal.
+  private static <T> CompletionStage<T> misdirected() {
+    String text =
+        "the nodes run the journal in the mode beside, but this process expects the mode alone. In"
+            + " the mode client, set %s.mode-of-nodes = beside";
+    return CompletableFuture.failedStage(
+        new JournalException(text.formatted(JournalSettings.PATH), null));
   }
 
   private Predicate<String> ownedBy(List<ClusterPartition> all, int index) {

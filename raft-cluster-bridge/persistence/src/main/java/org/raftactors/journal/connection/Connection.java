@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.monitoring.Monitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +34,7 @@ public final class Connection implements Extension {
   private final ActorSystem<?> system;
   private final JournalSettings settings;
   private final JournalCluster cluster;
+  private final Counters counters = new Counters();
   private final Requests requests;
   private final Bodies bodies;
   private final JournalSetup setup;
@@ -48,13 +49,14 @@ public final class Connection implements Extension {
     this.system = system;
     this.settings = settings;
     this.cluster = cluster;
-    this.requests = new Requests(cluster, system, settings.deadline());
+    this.requests = new Requests(cluster, system, settings.deadline(), counters);
     this.bodies = new Bodies(system);
     this.setup = JournalSetup.of(system);
     this.entities = new Turns(1, system.executionContext());
     this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION, system.executionContext());
     this.snapshots = new Turns(1, system.executionContext());
     HarmfulSettings.of(system.settings().config(), settings).forEach(LOG::warn);
+    Monitor.get(system).watchJournal(() -> counters.sample(recoveries.waiting()));
   }
 
   /** Gives the id of the extension, with which a test can set up another connection. */
@@ -87,6 +89,11 @@ public final class Connection implements Extension {
     return requests;
   }
 
+  /** Gives the counters for the metrics. */
+  public Counters counters() {
+    return counters;
+  }
+
   /** Gives what serializes events and states. */
   public Bodies bodies() {
     return bodies;
@@ -107,7 +114,7 @@ public final class Connection implements Extension {
    * a large start neither overloads the cluster nor waits for one partition without a leader.
    */
   public <T> CompletionStage<T> recovering(String id, Supplier<? extends CompletionStage<T>> call) {
-    return inTurn(id, () -> recoveries.take(partitionOf(Slices.of(id)), call));
+    return inTurn(id, () -> recoveries.take(partitionOf(id), call));
   }
 
   /**
@@ -124,7 +131,7 @@ public final class Connection implements Extension {
     return withoutSnapshot;
   }
 
-  private Object partitionOf(int slice) {
+  private Object partitionOf(String id) {
     List<JournalCluster.Owner> owners = cluster.owners();
     if (owners.size() > ADVISED_PARTITIONS && !hasWarnedOfPartitions.getAndSet(true)) {
       LOG.warn(
@@ -133,11 +140,6 @@ public final class Connection implements Extension {
           owners.size(),
           ADVISED_PARTITIONS);
     }
-    for (JournalCluster.Owner owner : owners) {
-      if (owner.slices().get(slice)) {
-        return owner.partition();
-      }
-    }
-    return "not known yet";
+    return cluster.partitionOf(id).<Object>map(known -> known).orElse("not known yet");
   }
 }

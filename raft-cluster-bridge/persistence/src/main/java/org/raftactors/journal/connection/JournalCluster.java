@@ -3,6 +3,7 @@ package org.raftactors.journal.connection;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -11,6 +12,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Slices;
 
 /** The journal's partitions as one process reaches them, whatever its mode. Thread-safe. */
 public interface JournalCluster {
@@ -30,4 +32,13 @@ public interface JournalCluster {
    * until the partitions change, and the call is cheap.
    */
   List<Owner> owners();
+
+  /** Gives the partition of a persistence id, if this process knows the partitions. */
+  default Optional<PartitionId> partitionOf(String id) {
+    int slice = Slices.of(id);
+    return owners().stream()
+        .filter(owner -> owner.slices().get(slice))
+        .findFirst()
+        .map(Owner::partition);
+  }
 }

@@ -70,9 +70,13 @@ public final class Modes {
 
   private static List<ClusterPartition> ofNamedJournal(List<ClusterPartition> all) {
     return all.stream()
-        .filter(each -> each.name().orElse("").startsWith(PREFIX_OF_PARTITIONS))
+        .filter(Modes::isOfNamedJournal)
         .sorted(Comparator.comparingInt(Modes::indexOf))
         .toList();
+  }
+
+  static boolean isOfNamedJournal(ClusterPartition partition) {
+    return partition.name().orElse("").startsWith(PREFIX_OF_PARTITIONS);
   }
 
   private static int indexOf(ClusterPartition partition) {

@@ -31,10 +31,11 @@ public final class Requests {
   private final ActorSystem<?> system;
   private final JournalSetup setup;
   private final Duration deadline;
+  private final Counters counters;
   private volatile Consumer<Token> afterChanges = token -> {};
 
-  /** Takes the cluster, and the actor system whose scheduler times the retries. */
-  public Requests(JournalCluster cluster, ActorSystem<?> system, Duration deadline) {
+  Requests(JournalCluster cluster, ActorSystem<?> system, Duration deadline, Counters counters) {
+    this.counters = counters;
     this.cluster = cluster;
     this.system = system;
     this.setup = JournalSetup.of(system);
@@ -57,8 +58,11 @@ public final class Requests {
         .propose(command, within)
         .thenApply(
             result -> {
-              if (isChange && result instanceof ProposalResult.Committed<Answer> committed) {
-                afterChanges.accept(committed.token());
+              if (result instanceof ProposalResult.Committed<Answer> committed) {
+                counters.answered(command, committed.result());
+                if (isChange) {
+                  afterChanges.accept(committed.token());
+                }
               }
               return result;
             });
@@ -80,6 +84,7 @@ public final class Requests {
     private final long end = setup.nanoTime() + deadline.toNanos();
     private long pause = FIRST_PAUSE_NANOS;
     private boolean mayBeStored;
+    private String problem = "";
 
     Call(String verb, String id, Function<Duration, CompletionStage<?>> send) {
       this.verb = verb;
@@ -114,20 +119,26 @@ public final class Requests {
       } else if (outcome instanceof ReadResult.Answered<?> answered) {
         answer.complete((Answer) answered.result());
       } else if (outcome instanceof Rejection rejection) {
-        retry(rejection.reason() != RejectReason.TOO_LARGE, rejection.detail());
+        problem = rejection.detail();
+        retry(rejection.reason() != RejectReason.TOO_LARGE);
       } else {
         mayBeStored = true;
-        retry(true, "Its partition has not confirmed it (" + outcome + ").");
+        if (problem.isEmpty()) { // An earlier rejection says more about the cause.
+          problem = "The partition has not confirmed it (" + ((ProposalResult.Unknown<?>) outcome).reason() + ").";
+        }
+        retry(true);
       }
     }
 
-    private void retry(boolean mayHelp, String problem) {
+    private void retry(boolean mayHelp) {
       if (mayHelp && end - setup.nanoTime() > pause) {
         Duration delay = Duration.ofNanos(pause);
         pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
         system.scheduler().scheduleOnce(delay, this::attempt, system.executionContext());
         return;
       }
+      counters.gaveUp();
+      String place = cluster.partitionOf(id).map(partition -> " in partition " + partition).orElse("");
       String limit =
           mayHelp
               ? " within %s.deadline = %dms".formatted(JournalSettings.PATH, deadline.toMillis())
@@ -139,7 +150,7 @@ public final class Requests {
                   : "");
       answer.completeExceptionally(
           new JournalException(
-              "the journal could not %s '%s'%s. %s%s".formatted(verb, id, limit, problem, fate),
+              "the journal could not %s '%s'%s%s. %s%s".formatted(verb, id, place, limit, problem, fate),
               null));
     }
   }

@@ -46,6 +46,11 @@ public final class Turns {
     return result;
   }
 
+  /** Gives the number of calls that wait for their turn. */
+  synchronized long waiting() {
+    return lines.values().stream().mapToLong(line -> line.waiting.size()).sum();
+  }
+
   private <T> void run(
       Object key, Supplier<? extends CompletionStage<T>> call, CompletableFuture<T> result) {
     var unused =

@@ -9,7 +9,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
-import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
@@ -68,7 +67,7 @@ final class EventCalls {
   private long roomFor(String id, long first, long bytes) {
     long room = connection.settings().roomInACommandOf(id);
     if (bytes > room) {
-      throw new JournalException(
+      throw connection.counters().unusable(
           ("nothing was stored for '%s': the events from number %d on have %d bytes, but what is"
                + " persisted in one call may have only %d. Make the events smaller, or raise %s on"
                + " all nodes, up to 8 MiB")
@@ -89,7 +88,7 @@ final class EventCalls {
     try {
       return new Change(Change.LOG_TIME, tags, connection.bodies().ofEvent(plain));
     } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-      throw new JournalException(
+      throw connection.counters().unusable(
           "nothing was stored for '%s': event %d, of %s, cannot be serialized: %s"
               .formatted(event.persistenceId(), event.sequenceNr(), plain.payload().getClass(), e),
           e);

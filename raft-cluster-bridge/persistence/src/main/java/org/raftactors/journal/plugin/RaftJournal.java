@@ -8,7 +8,6 @@ import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
-import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
@@ -23,14 +22,14 @@ public final class RaftJournal extends AsyncWriteJournal {
 
   private record NotAdapted(Throwable cause) {}
 
-  private final EventCalls calls = new EventCalls(Connection.of(context().system()));
-  private final Replays replays = new Replays(Connection.of(context().system()));
+  private final Connection connection = Connection.of(context().system());
+  private final EventCalls calls = new EventCalls(connection);
+  private final Replays replays = new Replays(connection);
 
   /** Pekko makes the plugin. */
   public RaftJournal() {}
 
-  // Pekko turns an exception of an event adapter into a rejection, so it must not see that
-  // exception.
+  // Pekko would turn what an event adapter throws into a rejection.
   @Override
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
     try {
@@ -51,7 +50,7 @@ public final class RaftJournal extends AsyncWriteJournal {
     if (first.payload() instanceof NotAdapted failed) {
       String text = "nothing was stored for '%s': an event adapter has thrown %s";
       return Futures.failed(
-          new JournalException(text.formatted(first.persistenceId(), failed.cause), failed.cause));
+          connection.counters().unusable(text.formatted(first.persistenceId(), failed.cause), failed.cause));
     }
     return Outcomes.of(() -> calls.write(writes), done -> List.of());
   }

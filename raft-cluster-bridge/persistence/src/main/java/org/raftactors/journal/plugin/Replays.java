@@ -112,6 +112,7 @@ final class Replays {
                 return completedStage(Done.done());
               }
               consumer.accept(deserialize(event));
+              connection.counters().replayed();
               next = event.number() + 1;
               left--;
             }
@@ -139,7 +140,7 @@ final class Replays {
       try {
         return connection.bodies().event(event);
       } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-        throw new JournalException(
+        throw connection.counters().unusable(
             "event %d of '%s' cannot be deserialized: %s".formatted(event.number(), id, e), e);
       }
     }

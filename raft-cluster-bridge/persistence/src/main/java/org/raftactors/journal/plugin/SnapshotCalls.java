@@ -37,10 +37,10 @@ public final class SnapshotCalls {
   /** Saves a snapshot in parts, and publishes it with the last part. */
   public CompletionStage<Done> save(SnapshotMetadata metadata, Object value) {
     String id = metadata.persistenceId();
-    ByteString bytes = connection.bodies().ofValue(value, metadata.metadata());
+    ByteString bytes = serialize(metadata, value);
     if (bytes.size() > MAX_BYTES) {
       String text = "the snapshot of '%s' has %d bytes, but a snapshot may have only 64 MiB";
-      throw new JournalException(text.formatted(id, bytes.size()), null);
+      throw connection.counters().unusable(text.formatted(id, bytes.size()), null);
     }
     int size =
         (int) Math.max(1, Math.min(MAX_PART_BYTES, connection.settings().roomInACommandOf(id)));
@@ -48,6 +48,15 @@ public final class SnapshotCalls {
     var writeId = connection.setup().newId();
     Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
     return connection.inTurnOfSnapshots(id, () -> saveFrom(0, id, snapshot, bytes, size));
+  }
+
+  private ByteString serialize(SnapshotMetadata metadata, Object value) {
+    try {
+      return connection.bodies().ofValue(value, metadata.metadata());
+    } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
+      String text = "the snapshot of '%s' was not saved, because it cannot be serialized: %s";
+      throw connection.counters().unusable(text.formatted(metadata.persistenceId(), e), e);
+    }
   }
 
   private CompletionStage<Done> saveFrom(
@@ -122,7 +131,13 @@ public final class SnapshotCalls {
   }
 
   private SelectedSnapshot selected(String id, Snapshot snapshot, ByteString bytes) {
-    Bodies.Value value = connection.bodies().value(bytes);
+    Bodies.Value value;
+    try {
+      value = connection.bodies().value(bytes);
+    } catch (Exception e) {
+      String text = "the snapshot of '%s' at event %d cannot be deserialized: %s";
+      throw connection.counters().unusable(text.formatted(id, snapshot.sequenceNr(), e), e);
+    }
     var metadata = OptionConverters.toScala(value.metadata());
     return new SelectedSnapshot(
         new SnapshotMetadata(id, snapshot.sequenceNr(), snapshot.timestamp(), metadata),
