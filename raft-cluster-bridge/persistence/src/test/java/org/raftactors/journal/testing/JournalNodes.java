@@ -28,6 +28,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
@@ -40,7 +41,6 @@ import org.raftactors.core.Role;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
-import org.raftactors.journal.machine.Slices;
 import org.raftactors.state.StateStore;
 import scala.jdk.javaapi.FutureConverters;
 
@@ -53,6 +53,9 @@ public final class JournalNodes implements AutoCloseable {
 
   /** The longest wait for anything. */
   public static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  /** With any value for this setting, the actor systems are classic ones. */
+  public static final String CLASSIC = "test.classic-actor-system";
 
   private static final String SYSTEM = "journal";
   private static final String MODE = "raft-actors.persistence.replicated.mode";
@@ -222,11 +225,7 @@ public final class JournalNodes implements AutoCloseable {
 
   /** Gives the partition of a persistence id, as the first running node knows it. */
   public PartitionId partitionOf(String id) {
-    return Connection.of(running.values().iterator().next()).cluster().owners().stream()
-        .filter(owner -> owner.slices().get(Slices.of(id)))
-        .findFirst()
-        .orElseThrow()
-        .partition();
+    return Connection.of(running.values().iterator().next()).cluster().partitionOf(id).orElseThrow();
   }
 
   /** Waits until a running node leads the partition of a persistence id, and gives that node. */
@@ -285,7 +284,10 @@ public final class JournalNodes implements AutoCloseable {
             .withFallback(settings)
             .withFallback(ConfigFactory.parseResources("one-jvm.conf"))
             .withFallback(ConfigFactory.parseString("include classpath(\"" + included + "\")"));
-    return ActorSystem.create(Behaviors.empty(), SYSTEM, ConfigFactory.load(config));
+    Config loaded = ConfigFactory.load(config);
+    return config.hasPath(CLASSIC)
+        ? Adapter.toTyped(org.apache.pekko.actor.ActorSystem.create(SYSTEM, loaded))
+        : ActorSystem.create(Behaviors.empty(), SYSTEM, loaded);
   }
 
   @SuppressWarnings("deprecation") // Artery's test mode takes the commands of the old transport.

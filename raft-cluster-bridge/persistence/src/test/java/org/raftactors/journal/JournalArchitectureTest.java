@@ -1,0 +1,87 @@
+package org.raftactors.journal;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
+
+@AnalyzeClasses(
+    packages = "org.raftactors.journal",
+    importOptions = ImportOption.DoNotIncludeTests.class)
+class JournalArchitectureTest {
+
+  private static final String MODULE = "org.raftactors.journal";
+
+  /** The files of the public API, as the root pom lists them for the Javadoc. */
+  private static final Set<String> API = publicFiles();
+
+  @ArchTest
+  static final ArchRule theModuleUsesOnlyPublicTypes =
+      noClasses()
+          .should()
+          .dependOnClassesThat(
+              describe("are internal to another module", JournalArchitectureTest::isInternal));
+
+  @ArchTest
+  static final ArchRule theModuleUsesOnlyPublicMembers =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              describe(
+                  "the target is internal to another module",
+                  access ->
+                      isOfAnotherModule(access.getTargetOwner())
+                          && access.getTarget().isAnnotatedWith(InternalApi.class)));
+
+  /** The state machine must stay deterministic, so it sees only commands and rows. */
+  @ArchTest
+  static final ArchRule theStateMachineKnowsNeitherActorsNorThePlugins =
+      noClasses()
+          .that()
+          .resideInAPackage(MODULE + ".machine")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "org.apache.pekko.actor..",
+              "org.apache.pekko.persistence..",
+              MODULE + ".connection",
+              MODULE + ".plugin");
+
+  private static boolean isOfAnotherModule(JavaClass type) {
+    String name = type.getBaseComponentType().getName();
+    return name.startsWith("org.raftactors.") && !name.startsWith(MODULE + ".");
+  }
+
+  private static boolean isInternal(JavaClass used) {
+    JavaClass type = used.getBaseComponentType();
+    String file = type.getName().replaceAll("\\$.*", "").replace('.', '/');
+    String folder = type.getPackageName().replace('.', '/');
+    return isOfAnotherModule(type)
+        && (type.isAnnotatedWith(InternalApi.class)
+            || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
+  }
+
+  private static Set<String> publicFiles() {
+    try {
+      return Pattern.compile("<sourceFileInclude>(.*?)</sourceFileInclude>")
+          .matcher(Files.readString(Path.of("../../pom.xml")))
+          .results()
+          .map(match -> match.group(1))
+          .collect(Collectors.toSet());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

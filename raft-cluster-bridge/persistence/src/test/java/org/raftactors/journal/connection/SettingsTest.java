@@ -1,0 +1,99 @@
+package org.raftactors.journal.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.journal.RaftPersistence;
+
+class SettingsTest {
+
+  private static final String NODE = "raft-persistence.conf";
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "-tls", "-client", "-client-tls"})
+  void includedFile_selectsThePlugins_withoutHarm(String variant) {
+    Config config = load("raft-persistence" + variant + ".conf", "");
+
+    assertThat(List.of("journal", "snapshot-store", "state"))
+        .map(kind -> config.getString("pekko.persistence." + kind + ".plugin"))
+        .containsExactly(
+            RaftPersistence.JOURNAL, RaftPersistence.SNAPSHOT_STORE, RaftPersistence.STATE_STORE);
+    assertThat(JournalSettings.read(config).isClient()).isEqualTo(variant.contains("client"));
+    assertThat(config.getString("pekko.remote.artery.transport").equals("tls-tcp"))
+        .isEqualTo(variant.contains("tls"));
+    assertThat(warnings(config)).isEmpty();
+  }
+
+  @Test
+  void node_keepsItsLogsInItsOwnPlugins_andCreatesNoClusterUnasked() {
+    Config config = ConfigFactory.load("shop-node");
+
+    var partitions = StorageSettings.partitionSettings(config);
+
+    assertThat(partitions.journalPluginId()).isEqualTo("raft-actors.node.journal");
+    assertThat(partitions.snapshotPluginId()).isEqualTo("raft-actors.node.snapshot");
+    assertThat(config.getBoolean("raft-actors.node.bootstrap")).isFalse();
+  }
+
+  @Test
+  void client_isAMemberWithoutTheRoleOfNodes() {
+    Config config = ConfigFactory.load("shop-client");
+
+    assertThat(JournalSettings.read(config).isClient()).isTrue();
+    assertThat(config.getString("pekko.actor.provider")).isEqualTo("cluster");
+    assertThat(config.getStringList("pekko.cluster.roles")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pekko.persistence.max-concurrent-recoveries, 50",
+    "~.journal.recovery-event-timeout, 30s",
+    "~.state.recovery-timeout, 30s",
+    "~.journal.circuit-breaker.call-timeout, 10s",
+    "~.snapshot.circuit-breaker.call-timeout, 20s",
+    "~.journal.circuit-breaker.max-failures, 10",
+    "~.snapshot.circuit-breaker.max-failures, 5",
+    "~.journal.write-response-global-order, on"
+  })
+  void defaultOfPekko_getsAWarning(String setting, String value) {
+    String path = setting.replace("~", JournalSettings.PATH);
+
+    assertThat(warnings(load(NODE, path + " = " + value)))
+        .singleElement()
+        .asString()
+        .startsWith(path + " = " + value + " does harm");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mode, embedded, 'one of alone, beside, client'",
+    "mode-of-nodes, client, 'one of alone, beside'",
+    "partitions-beside, 101, from 1 to 100",
+    "deadline, 10ms, from 1s to 10m"
+  })
+  void wrongValue_isRefused(String name, String value, String rule) {
+    String path = JournalSettings.PATH + "." + name;
+
+    assertThatThrownBy(() -> JournalSettings.read(load(NODE, path + " = " + value)))
+        .isInstanceOf(ConfigException.BadValue.class)
+        .hasMessageContainingAll(path, "is " + value + ", but must be " + rule);
+  }
+
+  private static List<String> warnings(Config config) {
+    return HarmfulSettings.of(config, JournalSettings.read(config));
+  }
+
+  private static Config load(String file, String own) {
+    String text = "include required(classpath(\"%s\"))%n%s".formatted(file, own);
+    return ConfigFactory.load(ConfigFactory.parseString(text));
+  }
+}
