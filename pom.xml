@@ -465,6 +465,9 @@
               <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/work/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/inspect/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/journal/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/journal/query/javadsl/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/journal/query/scaladsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/metrics/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/journal/*.java</sourceFileInclude>
@@ -495,6 +498,7 @@
               <sourceFileInclude>org/raftactors/monitoring/Counter.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/Distribution.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/Histogram.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/monitoring/JournalSample.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/Monitor.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/NodeEvent.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/monitoring/ReplicaSample.java</sourceFileInclude>

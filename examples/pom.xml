@@ -36,6 +36,12 @@
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-state</artifactId>
     </dependency>
+    <!-- The tests of the API and the reference pages load the types of every module. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-persistence</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-testkit</artifactId>

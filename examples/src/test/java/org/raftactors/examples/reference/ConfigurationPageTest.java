@@ -94,6 +94,10 @@ class ConfigurationPageTest {
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
           new Job("State on disk", "See [the state store](disks.md#the-state-store).", "state\\."),
           new Job(
+              "The replicated journal",
+              "See [the journal](journal.md) and [its queries](journal-queries.md).",
+              "persistence\\.replicated|lease\\.|pekko\\.library-extensions"),
+          new Job(
               "Persistence plugins",
               "A node selects its plugins itself. See [the plugin](persistence-plugin.md) and"
                   + " [plain actors](plain-actors.md).",
@@ -163,6 +167,7 @@ class ConfigurationPageTest {
         "What raft-remote-tls.conf sets",
         "A client with TLS includes this file instead. It includes `raft-remote.conf`, and adds"
             + " these settings.");
+    filesOfTheJournal();
     file(
         "application.conf",
         "The key-value service",
@@ -187,6 +192,25 @@ class ConfigurationPageTest {
       })
   void settingWithoutComment_isRefused(String text) {
     assertThatThrownBy(() -> read(text)).hasMessageContaining("the comment of kv.");
+  }
+
+  private void filesOfTheJournal() throws IOException {
+    file(
+        "raft-persistence.conf",
+        "What raft-persistence.conf sets",
+        "A node of the [replicated journal](journal.md) includes this file. It includes"
+            + " `raft-guest.conf` and `raft-persistence-plugins.conf`, and adds these settings."
+            + " `raft-persistence-tls.conf` also includes `raft-guest-tls.conf`.");
+    file(
+        "raft-persistence-client.conf",
+        "What raft-persistence-client.conf sets",
+        "A client of the journal includes this file. It includes `raft-remote.conf` and"
+            + " `raft-persistence-plugins.conf`. `raft-persistence-client-tls.conf` also includes"
+            + " `raft-remote-tls.conf`.");
+    file(
+        "raft-persistence-plugins.conf",
+        "What raft-persistence-plugins.conf sets",
+        "The files for the nodes and the clients of the journal include this file.");
   }
 
   private List<Entry> read(String text) {

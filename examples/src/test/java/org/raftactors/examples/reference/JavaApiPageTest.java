@@ -141,6 +141,12 @@ class JavaApiPageTest {
               "The setting `raft-actors.partition.snapshot-store` names the factory of the store.",
               "snapshot.*"),
           new Task(
+              "Use the replicated journal for Pekko Persistence",
+              "See [the journal](journal.md) and [its queries](journal-queries.md).",
+              """
+              journal.RaftPersistence journal.* journal.query.javadsl.* journal.query.scaladsl.*
+              """),
+          new Task(
               "Use the Pekko Persistence plugin",
               "See [the plugin](persistence-plugin.md).",
               """

@@ -74,6 +74,11 @@ class MetricsPageTest {
                   + " all state machines on disk of a node. On a node without it, these metrics"
                   + " are 0.",
               "state_store_.*"),
+          new Section(
+              "The replicated journal",
+              "These metrics count what the persistent actors of the node's actor system do with"
+                  + " the [replicated journal](journal.md). Without that journal, they are 0.",
+              "journal_.*"),
           new Section("Security", "See [Security](security.md).", "(certificate|security)_.*"),
           new Section(
               "Leadership, replicas and nodes",
@@ -109,6 +114,7 @@ class MetricsPageTest {
       table_refusals_total The partition's leader counts them, whichever node's budget was full.
       state_store_disk_bytes This includes a damaged database while it is kept.
       state_store_cache_bytes A cache that the application shares through `RocksDbMemorySetup` counts as a whole.
+      journal_stale_writes_total Two instances of an entity have run, or a failed write was stored late.
       wal_sync_in_flight_seconds A disk that hangs shows here, and not in the histogram of syncs.
       wal_refused_writes_total These writes were never begun.
       """;

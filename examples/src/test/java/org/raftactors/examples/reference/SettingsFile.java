@@ -35,7 +35,7 @@ final class SettingsFile {
   }
 
   private static final Pattern BLOCK = Pattern.compile("(\\S+) (?:= \\$\\{\\S+} )?\\{");
-  private static final Pattern SETTING = Pattern.compile("(\\S+) = (.+)");
+  private static final Pattern SETTING = Pattern.compile("(\\S+) \\+?= (.+)");
 
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, String> sections = new HashMap<>();
