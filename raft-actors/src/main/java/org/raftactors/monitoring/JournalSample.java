@@ -10,8 +10,8 @@ package org.raftactors.monitoring;
  * @param snapshotsSaved the snapshots that were saved
  * @param staleWrites the writes that were refused because the entity had missed other writes
  * @param failedRequests the reads and writes that were given up, most of them at their deadline
- * @param unusableValues the events, snapshots and states that were too large, or that a
- *     serializer could not write or read, and the events that an adapter could not write
+ * @param unusableValues the events, snapshots and states that were too large, or that a serializer
+ *     could not write or read, and the events that an adapter could not write
  * @param waitingRecoveries the steps of recoveries that are waiting for their turn now
  */
 public record JournalSample(

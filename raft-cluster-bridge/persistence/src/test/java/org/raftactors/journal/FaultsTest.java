@@ -68,7 +68,8 @@ class FaultsTest {
         .atMost(PATIENCE)
         .until(
             () -> {
-              await(partitions.split(three.partitionOf("writer0")).thenCompose(partitions::whenDone));
+              await(
+                  partitions.split(three.partitionOf("writer0")).thenCompose(partitions::whenDone));
               return partitions.list().size() > 2;
             });
     faultsAreOver.complete(null);
@@ -80,7 +81,7 @@ class FaultsTest {
   }
 
   @Test
-  void write_failsClearly_withoutAMajority_andAStartNeedsNoFreePermit() {
+  void write_failsClearly_whenTheMajorityIsLost() {
     entities(three.system(1), "cart", 100).stream()
         .map(entity -> entity.persist("kept"))
         .toList()
@@ -130,7 +131,7 @@ class FaultsTest {
   }
 
   @Test
-  void node_refusesAnEmptyDisk_andTakesABackup(@TempDir Path folder) throws IOException {
+  void node_refusesAnEmptyDisk_untilABackupIsRestored(@TempDir Path folder) throws IOException {
     try (JournalNodes one = JournalNodes.alone(1, PATIENT)) {
       await(new Entity(one.system(1), "a").persist("kept"));
       Path backup = folder.resolve("journal.backup");

@@ -126,7 +126,8 @@ class ModesTest {
       await(store.upsertObject("Lamp|1", 1, "off", "lamps"));
       await(store.upsertObject("Lamp|1", 2, "on", "lamps"));
 
-      var stored = await(byTag.currentChanges("lamps", Offset.noOffset()).runWith(Sink.seq(), client));
+      var stored =
+          await(byTag.currentChanges("lamps", Offset.noOffset()).runWith(Sink.seq(), client));
       assertThat(stored).map(InAnyMode::describe).containsExactly("2 on");
       var live = bySlices.changesBySlices("Lamp", 0, 1023, stored.get(0).offset());
       var next = live.runWith(Sink.head(), client);
@@ -155,7 +156,8 @@ class ModesTest {
 
       var typed = TypedEntities.eventSourced(from, "typed|" + id);
       "12345678".chars().forEach(digit -> add(from, typed, Character.toString(digit)));
-      assertThat(add(to, TypedEntities.eventSourced(to, "typed|" + id), "9")).isEqualTo("123456789");
+      assertThat(add(to, TypedEntities.eventSourced(to, "typed|" + id), "9"))
+          .isEqualTo("123456789");
 
       add(from, TypedEntities.durable(from, "state|" + id), "1");
       assertThat(add(to, TypedEntities.durable(to, "state|" + id), "2")).isEqualTo("12");

@@ -124,7 +124,10 @@ public final class Requests {
       } else {
         mayBeStored = true;
         if (problem.isEmpty()) { // An earlier rejection says more about the cause.
-          problem = "The partition has not confirmed it (" + ((ProposalResult.Unknown<?>) outcome).reason() + ").";
+          problem =
+              "The partition has not confirmed it ("
+                  + ((ProposalResult.Unknown<?>) outcome).reason()
+                  + ").";
         }
         retry(true);
       }
@@ -138,7 +141,8 @@ public final class Requests {
         return;
       }
       counters.gaveUp();
-      String place = cluster.partitionOf(id).map(partition -> " in partition " + partition).orElse("");
+      String place =
+          cluster.partitionOf(id).map(partition -> " in partition " + partition).orElse("");
       String limit =
           mayHelp
               ? " within %s.deadline = %dms".formatted(JournalSettings.PATH, deadline.toMillis())
@@ -150,7 +154,8 @@ public final class Requests {
                   : "");
       answer.completeExceptionally(
           new JournalException(
-              "the journal could not %s '%s'%s%s. %s%s".formatted(verb, id, place, limit, problem, fate),
+              "the journal could not %s '%s'%s%s. %s%s"
+                  .formatted(verb, id, place, limit, problem, fate),
               null));
     }
   }

@@ -67,12 +67,14 @@ final class EventCalls {
   private long roomFor(String id, long first, long bytes) {
     long room = connection.settings().roomInACommandOf(id);
     if (bytes > room) {
-      throw connection.counters().unusable(
-          ("nothing was stored for '%s': the events from number %d on have %d bytes, but what is"
-               + " persisted in one call may have only %d. Make the events smaller, or raise %s on"
-               + " all nodes, up to 8 MiB")
-              .formatted(id, first, bytes, room, JournalSettings.MAX_ENTRY_BYTES),
-          null);
+      throw connection
+          .counters()
+          .unusable(
+              ("nothing was stored for '%s': the events from number %d on have %d bytes, but what"
+                   + " is persisted in one call may have only %d. Make the events smaller, or raise"
+                   + " %s on all nodes, up to 8 MiB")
+                  .formatted(id, first, bytes, room, JournalSettings.MAX_ENTRY_BYTES),
+              null);
     }
     return room;
   }
@@ -88,10 +90,13 @@ final class EventCalls {
     try {
       return new Change(Change.LOG_TIME, tags, connection.bodies().ofEvent(plain));
     } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-      throw connection.counters().unusable(
-          "nothing was stored for '%s': event %d, of %s, cannot be serialized: %s"
-              .formatted(event.persistenceId(), event.sequenceNr(), plain.payload().getClass(), e),
-          e);
+      throw connection
+          .counters()
+          .unusable(
+              "nothing was stored for '%s': event %d, of %s, cannot be serialized: %s"
+                  .formatted(
+                      event.persistenceId(), event.sequenceNr(), plain.payload().getClass(), e),
+              e);
     }
   }
 

@@ -50,7 +50,9 @@ public final class RaftJournal extends AsyncWriteJournal {
     if (first.payload() instanceof NotAdapted failed) {
       String text = "nothing was stored for '%s': an event adapter has thrown %s";
       return Futures.failed(
-          connection.counters().unusable(text.formatted(first.persistenceId(), failed.cause), failed.cause));
+          connection
+              .counters()
+              .unusable(text.formatted(first.persistenceId(), failed.cause), failed.cause));
     }
     return Outcomes.of(() -> calls.write(writes), done -> List.of());
   }

@@ -140,8 +140,10 @@ final class Replays {
       try {
         return connection.bodies().event(event);
       } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-        throw connection.counters().unusable(
-            "event %d of '%s' cannot be deserialized: %s".formatted(event.number(), id, e), e);
+        throw connection
+            .counters()
+            .unusable(
+                "event %d of '%s' cannot be deserialized: %s".formatted(event.number(), id, e), e);
       }
     }
   }

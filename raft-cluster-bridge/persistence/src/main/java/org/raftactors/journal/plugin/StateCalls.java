@@ -69,11 +69,13 @@ final class StateCalls {
     Change state = new Change(Change.LOG_TIME, tags, serialize(id, value));
     long room = connection.settings().roomInACommandOf(id);
     if (state.size() > room) {
-      throw connection.counters().unusable(
-          ("nothing was stored for '%s': its state has %d bytes, but may have only %d. Make the"
-                  + " state smaller, or raise %s on all nodes, up to 8 MiB")
-              .formatted(id, state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
-          null);
+      throw connection
+          .counters()
+          .unusable(
+              ("nothing was stored for '%s': its state has %d bytes, but may have only %d. Make the"
+                      + " state smaller, or raise %s on all nodes, up to 8 MiB")
+                  .formatted(id, state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
+              null);
     }
     return connection.inTurn(id, () -> put(id, revision, false, state));
   }
@@ -163,8 +165,11 @@ final class StateCalls {
     try {
       return connection.bodies().ofValue(value, Option.empty());
     } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-      throw connection.counters().unusable(
-          "nothing was stored for '%s': its state cannot be serialized: %s".formatted(id, e), e);
+      throw connection
+          .counters()
+          .unusable(
+              "nothing was stored for '%s': its state cannot be serialized: %s".formatted(id, e),
+              e);
     }
   }
 
@@ -172,9 +177,12 @@ final class StateCalls {
     try {
       return connection.bodies().value(state.change().body()).value();
     } catch (Exception e) {
-      throw connection.counters().unusable(
-          "revision %d of '%s' cannot be deserialized: %s".formatted(state.number(), state.id(), e),
-          e);
+      throw connection
+          .counters()
+          .unusable(
+              "revision %d of '%s' cannot be deserialized: %s"
+                  .formatted(state.number(), state.id(), e),
+              e);
     }
   }
 

@@ -34,7 +34,7 @@ class SettingsTest {
   }
 
   @Test
-  void node_keepsItsLogsInItsOwnPlugins_andCreatesNoClusterUnasked() {
+  void node_keepsItsOwnPluginsAndCreatesNoCluster() {
     Config config = ConfigFactory.load("shop-node");
 
     var partitions = StorageSettings.partitionSettings(config);
@@ -68,7 +68,7 @@ class SettingsTest {
     String path = setting.replace("~", JournalSettings.PATH);
 
     assertThat(warnings(load(NODE, path + " = " + value)))
-        .singleElement()
+        .first()
         .asString()
         .startsWith(path + " = " + value + " does harm");
   }

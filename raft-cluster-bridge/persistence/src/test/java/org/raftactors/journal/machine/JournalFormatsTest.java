@@ -49,7 +49,14 @@ class JournalFormatsTest {
             new Command.Advance(1023, 9));
     List<Command> commands = Stream.concat(WRITES.stream(), others).toList();
     List<String> bytes =
-        List.of("010103547c6100000000000000010000000000000002000101000101720162", "010303547c6100000000000000010000000000000002000162", "010403547c61050600000000000000010000000000000002020162", "010603547c6100000000000000010000000000000002000100000101720162", "010203547c6107", "010503547c610105060000000000000001000000000000000202", "0107ff0709");
+        List.of(
+            "010103547c6100000000000000010000000000000002000101000101720162",
+            "010303547c6100000000000000010000000000000002000162",
+            "010403547c61050600000000000000010000000000000002020162",
+            "010603547c6100000000000000010000000000000002000100000101720162",
+            "010203547c6107",
+            "010503547c610105060000000000000001000000000000000202",
+            "0107ff0709");
 
     assertThat(commands).map(each -> HEX.formatHex(Command.CODEC.encode(each))).isEqualTo(bytes);
     assertThat(bytes).map(each -> decode(Command.CODEC, each)).isEqualTo(commands);
@@ -93,7 +100,8 @@ class JournalFormatsTest {
 
   @Test
   void slices_keepTheirKeys() {
-    assertThat(IntStream.of(0, 1, 512, 1023).mapToObj(Slices::key)).containsExactly("0/1055", "1/584", "512/790", "1023/902");
+    assertThat(IntStream.of(0, 1, 512, 1023).mapToObj(Slices::key))
+        .containsExactly("0/1055", "1/584", "512/790", "1023/902");
   }
 
   /** Notes each row that is put. Its scans find nothing. */

@@ -60,7 +60,7 @@ class EventRulesTest {
   }
 
   @Test
-  void retry_succeedsWithoutEffect_alsoAfterLaterEvents() {
+  void retry_succeedsWithoutEffect_afterLaterEvents() {
     var append = cluster.hold(Command.Append.class);
     var written = journal.entity(ID).persist("1", "2");
     append.apply();
@@ -95,7 +95,9 @@ class EventRulesTest {
     attempts.get(2).reject(RejectCause.NO_SPACE);
 
     assertThat(await(written)).containsExactly("1");
-    assertThat(cluster.sent(Command.Append.class)).hasSize(4).containsOnly((Command.Append) attempts.get(0).request());
+    assertThat(cluster.sent(Command.Append.class))
+        .hasSize(4)
+        .containsOnly((Command.Append) attempts.get(0).request());
   }
 
   @Test
@@ -129,7 +131,7 @@ class EventRulesTest {
   }
 
   @Test
-  void longBatch_goesAsSeveralAppends_oneAfterTheOther() {
+  void longBatch_goesAsConsecutiveAppends() {
     List<String> events = IntStream.range(0, 5).mapToObj(i -> i + "x".repeat(40_000)).toList();
     var first = cluster.hold(Command.Append.class);
     var written = journal.entity(ID).persistEach(events);
@@ -139,7 +141,9 @@ class EventRulesTest {
     first.deliver();
 
     await(written);
-    assertThat(cluster.sent(Command.Append.class)).map(Command.Append::last).containsExactly(2L, 4L, 5L);
+    assertThat(cluster.sent(Command.Append.class))
+        .map(Command.Append::last)
+        .containsExactly(2L, 4L, 5L);
     assertThat(journal.recover(ID)).isEqualTo(events);
   }
 
@@ -251,7 +255,7 @@ class EventRulesTest {
   }
 
   @Test
-  void deletion_goesInPortions_andKeepsTheHighestNumber() {
+  void deletion_goesInPortionsAndKeepsTheHighestNumber() {
     var events = numbers(2500).stream().map(each -> new Tagged(each, Set.of("red")));
     Entity entity = journal.entity(ID, events.toArray());
 

@@ -22,36 +22,122 @@ class PlantedWriteBugsTest {
   static List<Arguments> rulesOfEvents() {
     Class<?> tests = EventRulesTest.class;
     return List.of(
-        bug(tests, "staleWriter_isFenced", "machine/EventRows", "head.highest != append.after()", "false"),
-        bug(tests, "staleWriter_isFenced", "machine/EventRows", "e.writeId().equals(append.writeId())", "true"),
-        bug(tests, "retry_succeedsWithoutEffect_alsoAfterLaterEvents", "machine/EventRows", "get(id, append.last(), rows)", "get(id, head.highest, rows)"),
-        bug(tests, "highestNumber_isReadLinearizably_afterTheWritesInFlight", "connection/Connection", "return entities.take(id, call);", "return entities.take(new Object(), call);"),
-        bug(tests, "highestNumber_isReadLinearizably_afterTheWritesInFlight", "connection/Requests", "ReadLevel.LINEARIZABLE", "new ReadLevel.Stale(Duration.ofSeconds(1))"),
-        bug(tests, "replay_fails_whenADeletionOvertakesIt", "plugin/Replays", "hasBegun = true;", ""),
-        bug(tests, "replay_fails_whenANewerSnapshotHasReplacedItsEvents", "plugin/Replays", "|| first > 1", ""),
-        bug(tests, "replay_fails_whenTheFirstSnapshotHasReplacedItsEvents", "plugin/Replays", "take(id).isPresent() ||", "take(id) == null ||"),
-        bug(tests, "lateDeletion_deletesNothingNewer", "plugin/EventCalls", "Math.min(to, head.highest())", "to"),
-        bug(BadInputTest.class, "event_fails_whenItsAdapterThrows", "plugin/RaftJournal", "!NonFatal.apply(e)", "true"));
+        bug(
+            tests,
+            "staleWriter_isFenced",
+            "machine/EventRows",
+            "head.highest != append.after()",
+            "false"),
+        bug(
+            tests,
+            "staleWriter_isFenced",
+            "machine/EventRows",
+            "e.writeId().equals(append.writeId())",
+            "true"),
+        bug(
+            tests,
+            "retry_succeedsWithoutEffect_afterLaterEvents",
+            "machine/EventRows",
+            "get(id, append.last(), rows)",
+            "get(id, head.highest, rows)"),
+        bug(
+            tests,
+            "highestNumber_isReadLinearizably_afterTheWritesInFlight",
+            "connection/Connection",
+            "return entities.take(id, call);",
+            "return entities.take(new Object(), call);"),
+        bug(
+            tests,
+            "highestNumber_isReadLinearizably_afterTheWritesInFlight",
+            "connection/Requests",
+            "ReadLevel.LINEARIZABLE",
+            "new ReadLevel.Stale(Duration.ofSeconds(1))"));
+  }
+
+  static List<Arguments> rulesOfReplaysAndDeletions() {
+    Class<?> tests = EventRulesTest.class;
+    return List.of(
+        bug(
+            tests,
+            "replay_fails_whenADeletionOvertakesIt",
+            "plugin/Replays",
+            "hasBegun = true;",
+            ""),
+        bug(
+            tests,
+            "replay_fails_whenANewerSnapshotHasReplacedItsEvents",
+            "plugin/Replays",
+            "|| first > 1",
+            ""),
+        bug(
+            tests,
+            "replay_fails_whenTheFirstSnapshotHasReplacedItsEvents",
+            "plugin/Replays",
+            "take(id).isPresent() ||",
+            "take(id) == null ||"),
+        bug(
+            tests,
+            "lateDeletion_deletesNothingNewer",
+            "plugin/EventCalls",
+            "Math.min(to, head.highest())",
+            "to"),
+        bug(
+            BadInputTest.class,
+            "event_fails_whenItsAdapterThrows",
+            "plugin/RaftJournal",
+            "!NonFatal.apply(e)",
+            "true"));
   }
 
   static List<Arguments> rulesOfSnapshotsAndStates() {
     Class<?> snapshots = SnapshotRulesTest.class;
     Class<?> states = StateRulesTest.class;
     return List.of(
-        bug(snapshots, "save_fails_whenAnotherSaveHasRemovedItsParts", "machine/SnapshotRows", "part < last", "part < 0"),
-        bug(snapshots, "failedSave_deletesNoEarlierSnapshot", "plugin/RaftSnapshotStore", "metadata.equals(failedSave)", "false"),
-        bug(snapshots, "lateDeletion_deletesNoNewerSnapshot", "machine/SnapshotRows", ".equals(Optional.of(snapshot))", ".isPresent()"),
-        bug(snapshots, "latePublication_replacesNoNewerSnapshot", "machine/SnapshotRows", "old.get().timestamp() > snapshot.timestamp()", "false"),
-        bug(states, "write_isFenced_atAnyRevisionButTheNext", "machine/StateRows", "revision != put.after()", "false"),
-        bug(states, "write_fails_afterAFailedDeletion_untilTheIdIsRead", "plugin/StateCalls", "failedDeletions.add(id);", ""));
+        bug(
+            snapshots,
+            "save_fails_whenAnotherSaveHasRemovedItsParts",
+            "machine/SnapshotRows",
+            "part < last",
+            "part < 0"),
+        bug(
+            snapshots,
+            "failedSave_deletesNoEarlierSnapshot",
+            "plugin/RaftSnapshotStore",
+            "metadata.equals(failedSave)",
+            "false"),
+        bug(
+            snapshots,
+            "lateDeletion_deletesNoNewerSnapshot",
+            "machine/SnapshotRows",
+            ".equals(Optional.of(snapshot))",
+            ".isPresent()"),
+        bug(
+            snapshots,
+            "latePublication_replacesNoNewerSnapshot",
+            "machine/SnapshotRows",
+            "old.get().timestamp() > snapshot.timestamp()",
+            "false"),
+        bug(
+            states,
+            "write_isFenced_atAnyRevisionButTheNext",
+            "machine/StateRows",
+            "revision != put.after()",
+            "false"),
+        bug(
+            states,
+            "write_failsUntilTheIdIsRead_afterAFailedDeletion",
+            "plugin/StateCalls",
+            "failedDeletions.add(id);",
+            ""));
   }
 
   @ParameterizedTest
-  @MethodSource({"rulesOfEvents", "rulesOfSnapshotsAndStates"})
+  @MethodSource({"rulesOfEvents", "rulesOfReplaysAndDeletions", "rulesOfSnapshotsAndStates"})
   void test_fails_withoutItsRule(Class<?> tests, Bug bug, @TempDir Path folder) throws Exception {
     Class<?> broken = bug.load(tests, folder);
     Object instance = ReflectionSupport.newInstance(broken);
-    var journal = ReflectionSupport.tryToReadFieldValue(broken.getDeclaredField("journal"), instance);
+    var journal =
+        ReflectionSupport.tryToReadFieldValue(broken.getDeclaredField("journal"), instance);
     var test = broken.getDeclaredMethod(bug.rule());
     test.setAccessible(true);
 

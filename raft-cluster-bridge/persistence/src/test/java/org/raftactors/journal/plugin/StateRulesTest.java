@@ -115,7 +115,7 @@ class StateRulesTest {
   }
 
   @Test
-  void write_fails_afterAFailedDeletion_untilTheIdIsRead() {
+  void write_failsUntilTheIdIsRead_afterAFailedDeletion() {
     await(store.upsertObject(ID, 1, "one", ""));
     writeElsewhere(2, "of another instance");
     var deletion = cluster.hold(Command.PutState.class);
@@ -142,7 +142,8 @@ class StateRulesTest {
     stale.tell(new TypedEntities.Add("stale", probe.ref()));
 
     probe.expectTerminated(stale, JournalNodes.PATIENCE);
-    assertThat(add(journal.system, TypedEntities.durable(journal.system, ID), "3")).isEqualTo("123");
+    assertThat(add(journal.system, TypedEntities.durable(journal.system, ID), "3"))
+        .isEqualTo("123");
   }
 
   @Test
@@ -158,7 +159,8 @@ class StateRulesTest {
   private void writeElsewhere(long revision, String value) {
     var body = journal.connection().bodies().ofValue(value, Option.empty());
     var state = new Change(Change.LOG_TIME, List.of(), body);
-    cluster.apply(new Command.PutState(ID, UUID.randomUUID(), revision - 1, revision, false, state));
+    cluster.apply(
+        new Command.PutState(ID, UUID.randomUUID(), revision - 1, revision, false, state));
   }
 
   private void assertStored(long revision, Optional<Object> value) {

@@ -225,7 +225,10 @@ public final class JournalNodes implements AutoCloseable {
 
   /** Gives the partition of a persistence id, as the first running node knows it. */
   public PartitionId partitionOf(String id) {
-    return Connection.of(running.values().iterator().next()).cluster().partitionOf(id).orElseThrow();
+    return Connection.of(running.values().iterator().next())
+        .cluster()
+        .partitionOf(id)
+        .orElseThrow();
   }
 
   /** Waits until a running node leads the partition of a persistence id, and gives that node. */
