@@ -53,6 +53,10 @@
     <jackson.version>2.21.6</jackson.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
+    <pekko-projection.version>1.0.0</pekko-projection.version>
+    <!-- Queries by slices need this version, which runs on the core above. -->
+    <pekko-projection-eventsourced.version>1.1.0</pekko-projection-eventsourced.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
@@ -207,6 +211,26 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
         <version>${pekko-persistence-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
+        <version>${pekko-projection.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
+        <version>${pekko-projection.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>
+        <version>${pekko-projection-eventsourced.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>
