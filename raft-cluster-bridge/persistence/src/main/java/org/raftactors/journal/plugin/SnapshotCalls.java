@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.SelectedSnapshot;
@@ -36,6 +37,11 @@ public final class SnapshotCalls {
 
   /** Saves a snapshot in parts, and publishes it with the last part. */
   public CompletionStage<Done> save(SnapshotMetadata metadata, Object value) {
+    return save(metadata, value, connection.setup().newId());
+  }
+
+  /** Saves a snapshot under a write id that has never been used. */
+  public CompletionStage<Done> save(SnapshotMetadata metadata, Object value, UUID writeId) {
     String id = metadata.persistenceId();
     ByteString bytes = serialize(metadata, value);
     if (bytes.size() > MAX_BYTES) {
@@ -45,7 +51,6 @@ public final class SnapshotCalls {
     int size =
         (int) Math.max(1, Math.min(MAX_PART_BYTES, connection.settings().roomInACommandOf(id)));
     int parts = (bytes.size() + size - 1) / size;
-    var writeId = connection.setup().newId();
     Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
     return connection.inTurnOfSnapshots(id, () -> saveFrom(0, id, snapshot, bytes, size));
   }

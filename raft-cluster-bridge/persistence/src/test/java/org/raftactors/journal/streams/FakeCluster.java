@@ -18,7 +18,7 @@ import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.reading.ModelPartitions;
 
 /** Four partitions in memory, which answer at once or reject everything. */
-final class FakeCluster implements JournalCluster {
+public final class FakeCluster implements JournalCluster {
 
   private final ModelPartitions partitions = new ModelPartitions(4);
   private @Nullable RejectCause rejection;

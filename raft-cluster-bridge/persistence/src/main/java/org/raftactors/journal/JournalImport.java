@@ -1,0 +1,132 @@
+package org.raftactors.journal;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.journal.moving.Move;
+
+/**
+ * Copies the events, newest snapshots and durable states of other plugins into the replicated
+ * journal, and compares the two sides. It only reads the other plugins.
+ *
+ * <p>Each run goes on after what is stored, so a run may crash at any time. Run the import while
+ * the old system works, stop that system, and run it again. The import does not change an entity
+ * that an application has written in the replicated journal.
+ *
+ * <p>The methods change this object and return it. It is not thread-safe.
+ */
+public final class JournalImport {
+
+  private final Move move;
+  private @Nullable Function<EventEnvelope, Set<String>> tagger;
+  private @Nullable UnaryOperator<String> stateTagger;
+
+  private JournalImport(Move move) {
+    this.move = move;
+  }
+
+  /**
+   * Prepares an import.
+   *
+   * @param system an actor system that uses the replicated journal, and has the serializers of the
+   *     application
+   * @param oldPlugins the plugins to read, with their ids
+   * @return the import, which has not started
+   */
+  public static JournalImport from(ClassicActorSystemProvider system, OtherPlugins oldPlugins) {
+    return new JournalImport(new Move(system, oldPlugins.now()));
+  }
+
+  /**
+   * Gives each event its tags. An import of events needs this, since journals do not give tags
+   * back.
+   *
+   * @param tags is called on several threads at once. It gets the event as it is stored, without
+   *     event adapters, in an envelope that has no offset
+   * @return this object
+   */
+  public JournalImport tagger(Function<EventEnvelope, Set<String>> tags) {
+    tagger = Objects.requireNonNull(tags);
+    return this;
+  }
+
+  /**
+   * Gives each durable state its tag. An import of durable state needs this.
+   *
+   * @param tag is called on several threads at once. It gets the persistence id, and gives an empty
+   *     text for no tag
+   * @return this object
+   */
+  public JournalImport stateTagger(UnaryOperator<String> tag) {
+    stateTagger = Objects.requireNonNull(tag);
+    return this;
+  }
+
+  /**
+   * Sets how many ids are moved at once, each on a thread of its own. The default is 16.
+   *
+   * @param ids a number from 1 to 256
+   * @return this object
+   */
+  public JournalImport parallelism(int ids) {
+    move.parallelism(ids);
+    return this;
+  }
+
+  /**
+   * Limits the import to some ids. The other ids are neither copied nor compared.
+   *
+   * @param ids tells whether a persistence id takes part
+   * @return this object
+   */
+  public JournalImport only(Predicate<String> ids) {
+    move.only(ids);
+    return this;
+  }
+
+  /**
+   * Compares only the events that this run copies, and the last event before them. Snapshots,
+   * durable states and highest numbers are still compared. This shortens the last run, after an
+   * earlier run has compared all events.
+   *
+   * @return this object
+   */
+  public JournalImport compareOnlyNewEvents() {
+    move.compareOnlyNewEvents();
+    return this;
+  }
+
+  /**
+   * Sets a listener for the progress, which is also logged every ten seconds.
+   *
+   * @param listener is called on the thread of {@link #run}: once the ids are listed, every second,
+   *     and at the end. If it throws, the import stops
+   * @return this object
+   */
+  public JournalImport onProgress(Consumer<MoveReport> listener) {
+    move.onProgress(listener);
+    return this;
+  }
+
+  /**
+   * Copies what the target lacks, compares both sides, and logs the report. The call blocks, so
+   * make it from a main thread and not from an actor. A problem with one id does not stop the
+   * others.
+   *
+   * @return the report; check {@link MoveReport#matches}
+   * @throws IllegalArgumentException if a plugin is unknown or has unsuitable settings
+   * @throws IllegalStateException if a tagger or the ids have not been given
+   * @throws JournalException if the ids cannot be listed, if there are none, or if 20 ids in a row
+   *     have failed
+   * @throws java.util.concurrent.CancellationException if the thread is interrupted
+   */
+  public MoveReport run() {
+    return move.runImport(tagger, stateTagger);
+  }
+}

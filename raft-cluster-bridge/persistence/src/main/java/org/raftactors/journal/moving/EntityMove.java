@@ -1,0 +1,215 @@
+package org.raftactors.journal.moving;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.MoveReport.Problem;
+import org.raftactors.journal.moving.Checksums.Item;
+import org.raftactors.journal.moving.Side.Event;
+import org.raftactors.journal.moving.Side.Head;
+import org.raftactors.journal.moving.Tally.Kind;
+
+/**
+ * Copies the events and the newest snapshot of one entity, and then compares both sides. It keeps
+ * nothing between runs: each step begins at what the target has, so a crash costs nothing.
+ */
+final class EntityMove {
+
+  private final Side source;
+  private final Side target;
+  private final Route route;
+  private final Tally tally;
+  private final String id;
+  private final Head before;
+  private final Head found;
+  private final @Nullable SelectedSnapshot snapshot;
+  private final long highest;
+  private @Nullable String missing;
+
+  // An entity saves a snapshot after its events, and deletes events after that snapshot. So in this
+  // order of reads, the snapshot covers the deleted events, and the highest number covers it.
+  private EntityMove(Route route, Tally tally, String id) {
+    this.source = route.source();
+    this.target = route.target();
+    this.route = route;
+    this.tally = tally;
+    this.id = id;
+    this.before = target.head(id);
+    this.found = source.head(id);
+    this.snapshot = source.newestSnapshot(id).orElse(null);
+    this.highest = recoveredNumber(source.highest(id), snapshot);
+  }
+
+  /** Gives what keeps the two sides from being equal afterwards, or throws it. */
+  static Optional<Problem> run(Route route, Tally tally, String id) {
+    EntityMove move = new EntityMove(route, tally, id);
+    move.requireOneHistory();
+    long copiedTo = move.copyEvents();
+    SelectedSnapshot stored = move.copySnapshot();
+    move.copyDeletion(copiedTo);
+    return move.compare(stored);
+  }
+
+  // A recovery takes the snapshot's number if the journal's highest number is lower.
+  private static long recoveredNumber(long highest, @Nullable SelectedSnapshot snapshot) {
+    return Math.max(highest, numberOf(snapshot));
+  }
+
+  private static long numberOf(@Nullable SelectedSnapshot snapshot) {
+    return snapshot == null ? -1 : snapshot.metadata().sequenceNr();
+  }
+
+  private void requireOneHistory() {
+    long last = before.highest();
+    if (last > highest) {
+      throw new Conflict(
+          "%s is at event %d, but %s is only at event %d. Nothing was changed"
+              .formatted(target, last, source, highest));
+    }
+    if (last > 0) {
+      List<Event> ours = source.events(id, last, last, 1);
+      List<Event> theirs = target.events(id, last, last, 1);
+      if (!ours.isEmpty() && !theirs.isEmpty()) {
+        if (!item(ours.get(0)).isSameAs(item(theirs.get(0)))) {
+          throw new Conflict(differs("event " + last) + ". Nothing was changed");
+        }
+      }
+    }
+    target.requireOnlyCopies(id, before);
+    // The target's snapshot may be all that is left there of such events, so it must not be
+    // replaced.
+    long keptFrom = before.first() > 0 ? before.first() : last + 1;
+    if (found.first() > 0 && found.first() < keptFrom) {
+      throw new Conflict(
+          "%s has deleted event %d, which %s still has. Nothing was changed"
+              .formatted(target, found.first(), source));
+    }
+  }
+
+  private long copyEvents() {
+    long copiedTo = before.highest();
+    Pages pages = new Pages(source, id, copiedTo + 1, highest);
+    for (List<Event> page = pages.nextPage(); !page.isEmpty(); page = pages.nextPage()) {
+      target.append(id, copiedTo, page.stream().map(route.tagger()).toList());
+      copiedTo = page.get(page.size() - 1).number();
+      tally.copied(Kind.EVENT, page.size());
+    }
+    return copiedTo;
+  }
+
+  /** Gives the newest snapshot that the target has afterwards. */
+  private @Nullable SelectedSnapshot copySnapshot() {
+    SelectedSnapshot stored = target.newestSnapshot(id).orElse(null);
+    if (numberOf(stored) > highest) {
+      throw new Conflict(
+          "%s has a snapshot at event %d, but %s is only at event %d"
+              .formatted(target, numberOf(stored), source, highest));
+    }
+    while (stored != null && numberOf(stored) > numberOf(snapshot)) {
+      long deleted = numberOf(stored);
+      target.deleteSnapshot(stored.metadata());
+      stored = target.newestSnapshot(id).orElse(null);
+      if (numberOf(stored) >= deleted) {
+        throw new JournalException(target + " has kept the deleted snapshot " + deleted, null);
+      }
+    }
+    if (snapshot != null && (stored == null || !item(snapshot).isSameAs(item(stored)))) {
+      target.saveSnapshot(snapshot);
+      tally.copied(Kind.SNAPSHOT, 1);
+      return target.newestSnapshot(id).orElse(null);
+    }
+    return stored;
+  }
+
+  private void copyDeletion(long copiedTo) {
+    long deletedTo = found.first() > 0 ? found.first() - 1 : before.highest();
+    boolean hasDeletedEvents = before.first() > 0 && before.first() <= deletedTo;
+    if (hasDeletedEvents || (before.highest() < deletedTo && deletedTo < copiedTo)) {
+      target.deleteEvents(id, deletedTo);
+    }
+    if (copiedTo < highest) {
+      // Skipped numbers can never be filled, so the source must explain why it has no such events.
+      long first = source.head(id).first();
+      if (numberOf(snapshot) < highest && first > 0 && first <= highest) {
+        throw new JournalException(
+            "%s names %d as the highest number, but its replay ends at event %d"
+                .formatted(source, highest, copiedTo),
+            null);
+      }
+      target.skipTo(id, copiedTo, highest);
+    }
+  }
+
+  private Optional<Problem> compare(@Nullable SelectedSnapshot stored) {
+    long after = target.highest(id);
+    compareEvents(after);
+    Item ours = snapshot == null ? null : item(snapshot);
+    if (!tally.compare(Kind.SNAPSHOT, ours, stored == null ? null : item(stored))) {
+      throw new Conflict(differs("the newest snapshot"));
+    }
+    if (hasSourceChanged()) {
+      String text = "it has changed in %s during the run. Run the move again";
+      return Optional.of(new Problem(id, Problem.Kind.CHANGED, text.formatted(source)));
+    }
+    if (missing != null) {
+      throw new Conflict(missing);
+    }
+    if (recoveredNumber(after, stored) != highest) {
+      throw new Conflict(
+          "%s is at event %d, but %s is at event %d"
+              .formatted(target, recoveredNumber(after, stored), source, highest));
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasSourceChanged() {
+    long first = found.first();
+    return source.highest(id) != found.highest()
+        || (first > 0 && source.events(id, first, first, 1).isEmpty());
+  }
+
+  // It reads on after a difference, so that the report counts all events of both sides.
+  private void compareEvents(long highestOfTarget) {
+    long from = route.comparesAll() ? 1 : Math.max(1, before.highest());
+    Pages ourPages = new Pages(source, id, from, highest);
+    Pages theirPages = new Pages(target, id, from, highestOfTarget);
+    Event ours = ourPages.nextEvent();
+    Event theirs = theirPages.nextEvent();
+    long differing = 0;
+    while (ours != null || theirs != null) {
+      long number = Math.min(numberOrEnd(ours), numberOrEnd(theirs));
+      Item our = ours != null && ours.number() == number ? item(ours) : null;
+      Item their = theirs != null && theirs.number() == number ? item(theirs) : null;
+      if (!tally.compare(Kind.EVENT, our, their)) {
+        if (our != null && their != null) {
+          differing = differing == 0 ? number : differing;
+        } else if (missing == null) {
+          missing = "event %d is missing in %s".formatted(number, our == null ? source : target);
+        }
+      }
+      ours = our == null ? ours : ourPages.nextEvent();
+      theirs = their == null ? theirs : theirPages.nextEvent();
+    }
+    if (differing > 0) {
+      throw new Conflict(differs("event " + differing));
+    }
+  }
+
+  private static long numberOrEnd(@Nullable Event event) {
+    return event == null ? Long.MAX_VALUE : event.number();
+  }
+
+  private String differs(String what) {
+    return "%s differs between %s and %s".formatted(what, source, target);
+  }
+
+  private Item item(Event event) {
+    return route.checksums().ofEvent(id, event.stored());
+  }
+
+  private Item item(SelectedSnapshot value) {
+    return route.checksums().ofSnapshot(id, value);
+  }
+}

@@ -1,0 +1,24 @@
+package org.raftactors.journal.moving;
+
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.raftactors.journal.moving.Side.Event;
+import org.raftactors.journal.moving.Side.State;
+
+/**
+ * The direction of a move.
+ *
+ * @param source what is read
+ * @param target what is written
+ * @param tagger gives an event the tags that it has in the target
+ * @param stateTagger does the same for the durable state of an id
+ * @param checksums what both sides are compared with
+ * @param comparesAll false if only the events of this run are compared, and the event before them
+ */
+record Route(
+    Side source,
+    Side target,
+    UnaryOperator<Event> tagger,
+    BiFunction<String, State, State> stateTagger,
+    Checksums checksums,
+    boolean comparesAll) {}
