@@ -229,6 +229,33 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_journal_failed_requests_total', values: 0x20 0+6x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftJournalFailing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_journal_unusable_values_total', values: 0x20 0+6x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftJournalValuesUnusable"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_journal_stale_writes_total', values: 0x20 0+6x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftJournalWritersStale"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_snapshots_total{outcome="failed"}', values: 0x20 0+6x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

@@ -232,6 +232,30 @@ groups:
             The state store of {{ $labels.node }} was damaged and its replicas are rebuilding their rows, so check the
             disk.
 
+      - alert: RaftJournalFailing
+        expr: increase(raft_journal_failed_requests_total[5m]) > 0
+        for: 6m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Entities at {{ $labels.node }} keep failing to write or to recover, so run explain for the cause.
+
+      - alert: RaftJournalValuesUnusable
+        expr: increase(raft_journal_unusable_values_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            An event, a snapshot or a state at {{ $labels.node }} was too large or could not be converted, and the log
+            names its entity.
+
+      - alert: RaftJournalWritersStale
+        expr: increase(raft_journal_stale_writes_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The journal keeps refusing stale writers at {{ $labels.node }}, so check whether the Pekko cluster has split.
+
       - alert: RaftSnapshotsFailing
         expr: increase(raft_snapshots_total{outcome="failed"}[5m]) > 0
         for: 10m

@@ -3,49 +3,50 @@ package org.raftactors.metrics;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
 import org.raftactors.monitoring.JournalSample;
-import org.raftactors.monitoring.Monitor;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Meters of the replicated journal for Pekko Persistence. They are 0 if it is not in use. */
 final class JournalMeters {
 
   private JournalMeters() {}
 
-  static void register(Meters meters, Monitor monitor) {
+  static void register(Meters meters, Supplier<Optional<JournalSample>> journal) {
     meters.counter(
         "raft.journal.events.written",
         "Events whose writes were confirmed",
-        figure(monitor, JournalSample::eventsWritten));
+        figure(journal, JournalSample::eventsWritten));
     meters.counter(
         "raft.journal.events.replayed",
         "Events that were handed to recovering entities",
-        figure(monitor, JournalSample::eventsReplayed));
+        figure(journal, JournalSample::eventsReplayed));
     meters.counter(
         "raft.journal.states.written",
         "Confirmed writes and deletions of durable states",
-        figure(monitor, JournalSample::statesWritten));
+        figure(journal, JournalSample::statesWritten));
     meters.counter(
         "raft.journal.snapshots.saved",
         "Snapshots of entities that were saved",
-        figure(monitor, JournalSample::snapshotsSaved));
+        figure(journal, JournalSample::snapshotsSaved));
     meters.counter(
         "raft.journal.stale.writes",
         "Writes that were refused because the entity had missed other writes",
-        figure(monitor, JournalSample::staleWrites));
+        figure(journal, JournalSample::staleWrites));
     meters.counter(
         "raft.journal.failed.requests",
         "Reads and writes that were given up, most of them at their deadline",
-        figure(monitor, JournalSample::failedRequests));
+        figure(journal, JournalSample::failedRequests));
     meters.counter(
         "raft.journal.unusable.values",
         "Events, snapshots and states that were too large, or could not be converted",
-        figure(monitor, JournalSample::unusableValues));
+        figure(journal, JournalSample::unusableValues));
     meters.gauge(
         "raft.journal.waiting.recoveries",
         "Steps of recoveries that are waiting for their turn",
-        figure(monitor, JournalSample::waitingRecoveries));
+        figure(journal, JournalSample::waitingRecoveries));
   }
 
-  private static DoubleSupplier figure(Monitor monitor, ToLongFunction<JournalSample> figure) {
-    return () -> monitor.journal().map(figure::applyAsLong).orElse(0L);
+  private static DoubleSupplier figure(Supplier<Optional<JournalSample>> journal, ToLongFunction<JournalSample> figure) {
+    return () -> journal.get().map(figure::applyAsLong).orElse(0L);
   }
 }

@@ -40,7 +40,7 @@ final class NodeMeters {
     this.stateStore = new StateStoreMeters(meters, Monitor.get(system));
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
     ClientMeters.register(meters, ClientCounters.get(system));
-    JournalMeters.register(meters, Monitor.get(system));
+    JournalMeters.register(meters, Monitor.get(system)::journal);
     TableMeters.register(meters, system);
     registerSecurity(Security.get(system));
     meters.gauge(
