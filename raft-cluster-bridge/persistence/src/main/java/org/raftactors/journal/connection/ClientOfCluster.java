@@ -48,26 +48,23 @@ public final class ClientOfCluster implements JournalCluster {
     this.partitions = partitions;
     this.isNamed = isNamed;
     this.setup = setup;
-    this.listedAt = setup.nanoTime() - LIST_AGAIN_NANOS;
   }
 
   @Override
   public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
-    return isMisdirected
-        ? misdirected()
+    return isMisdirected() ? misdirected()
         : client.propose(Slices.key(command.slice()), command, within);
   }
 
   @Override
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
-    return isMisdirected
-        ? misdirected()
+    return isMisdirected() ? misdirected()
         : client.read(Slices.key(query.slice()), query, level, within);
   }
 
   @Override
   public List<Owner> owners() {
-    if (setup.nanoTime() - listedAt >= LIST_AGAIN_NANOS) {
+    if (owners.isEmpty() || setup.nanoTime() - listedAt >= LIST_AGAIN_NANOS) {
       listAgain();
     }
     return owners;
@@ -92,6 +89,14 @@ public final class ClientOfCluster implements JournalCluster {
       }
     }
     listedAt = setup.nanoTime();
+  }
+
+  // An entity reads before it writes, so the partitions are known before its first write.
+  private boolean isMisdirected() {
+    if (owners.isEmpty()) {
+      listAgain();
+    }
+    return isMisdirected;
   }
 
   // The requests would reach the cluster's main application, which is not the journal.
