@@ -51,8 +51,9 @@ import scala.jdk.javaapi.FutureConverters;
  */
 public final class JournalNodes implements AutoCloseable {
 
-  /** The longest wait for anything. */
-  public static final Duration PATIENCE = Duration.ofSeconds(90);
+  /** The longest wait for anything, which a property can raise on a slow machine. */
+  public static final Duration PATIENCE =
+      Duration.ofSeconds(Long.getLong("journal.patience.seconds", 90));
 
   /** With any value for this setting, the actor systems are classic ones. */
   public static final String CLASSIC = "test.classic-actor-system";
