@@ -1,10 +1,10 @@
 package org.raftactors.metrics;
 
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.raftactors.monitoring.JournalSample;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Meters of the replicated journal for Pekko Persistence. They are 0 if it is not in use. */
 final class JournalMeters {
@@ -46,7 +46,8 @@ final class JournalMeters {
         figure(journal, JournalSample::waitingRecoveries));
   }
 
-  private static DoubleSupplier figure(Supplier<Optional<JournalSample>> journal, ToLongFunction<JournalSample> figure) {
+  private static DoubleSupplier figure(
+      Supplier<Optional<JournalSample>> journal, ToLongFunction<JournalSample> figure) {
     return () -> journal.get().map(figure::applyAsLong).orElse(0L);
   }
 }

@@ -122,7 +122,8 @@ class RememberedEntitiesTest {
 
     @Override
     public CommandHandler<String, String, String> commandHandler() {
-      return (state, text) -> Effect().persist(text).thenRun((String after) -> tally.note(id, after));
+      return (state, text) ->
+          Effect().persist(text).thenRun((String after) -> tally.note(id, after));
     }
 
     @Override

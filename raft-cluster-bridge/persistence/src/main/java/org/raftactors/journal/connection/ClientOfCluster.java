@@ -52,13 +52,15 @@ public final class ClientOfCluster implements JournalCluster {
 
   @Override
   public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
-    return isMisdirected() ? misdirected()
+    return isMisdirected()
+        ? misdirected()
         : client.propose(Slices.key(command.slice()), command, within);
   }
 
   @Override
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
-    return isMisdirected() ? misdirected()
+    return isMisdirected()
+        ? misdirected()
         : client.read(Slices.key(query.slice()), query, level, within);
   }
 
