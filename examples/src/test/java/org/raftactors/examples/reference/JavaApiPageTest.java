@@ -142,7 +142,8 @@ class JavaApiPageTest {
               "snapshot.*"),
           new Task(
               "Use the replicated journal for Pekko Persistence",
-              "See [the journal](journal.md) and [its queries](journal-queries.md).",
+              "See [the journal](journal.md), [its queries](journal-queries.md) and [the"
+                  + " lease](lease.md).",
               """
               journal.RaftPersistence journal.* journal.query.javadsl.* journal.query.scaladsl.*
               """),

@@ -70,7 +70,7 @@ class FaultsTest {
             () -> {
               await(
                   partitions.split(three.partitionOf("writer0")).thenCompose(partitions::whenDone));
-              return partitions.list().size() > 2;
+              return partitions.list().stream().filter(p -> p.range().isPresent()).count() > 2;
             });
     faultsAreOver.complete(null);
 

@@ -8,6 +8,7 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.journal.lease.LeaseMachine;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.JournalMachine;
@@ -41,7 +42,7 @@ public final class Modes {
     }
     var application = application(system);
     // The node logs a failure of its start, and ends the actor system.
-    var unused = node.start(application);
+    var unused = node.start(application, List.of(LeaseMachine.APPLICATION));
     return new ClientOfCluster(
         node.client(application), () -> node.cluster().partitions().list(), false, setup);
   }

@@ -2,34 +2,17 @@ package org.raftactors.journal.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.testing.Bug;
 
 /** Leaves out each rule of the queries in the real source, and expects {@link ModelRun} to fail. */
 @Tag("long")
 class PlantedQueryBugsTest {
-
-  private static final String PACKAGE = "org.raftactors.journal.";
-  private static final int MOST_RUNS = 1000;
-
-  /** A rule, and the edit of a source file that breaks it. */
-  record Bug(String rule, String file, String original, String replacement) {
-    @Override
-    public String toString() {
-      return rule;
-    }
-  }
 
   static List<Bug> rulesOfClocks() {
     return List.of(
@@ -156,71 +139,8 @@ class PlantedQueryBugsTest {
   @ParameterizedTest
   @MethodSource({"rulesOfClocks", "rulesOfPages", "rulesOfQueries"})
   void model_fails_withoutTheRule(Bug bug, @TempDir Path folder) throws Exception {
-    compile(bug, folder);
-    Method run =
-        new Loader(folder).loadClass(ModelRun.class.getName()).getMethod("run", long.class);
-
-    Throwable found = null;
-    for (long seed = 0; seed < MOST_RUNS && found == null; seed++) {
-      try {
-        run.invoke(null, seed);
-      } catch (InvocationTargetException e) {
-        found = e.getCause();
-      }
-    }
-
-    assertThat(found)
+    assertThat(bug.plantIn(ModelRun.class, folder))
         .as("a judge finds that the rule '%s' is missing", bug)
-        .isInstanceOf(AssertionError.class);
-  }
-
-  private static void compile(Bug bug, Path folder) throws IOException {
-    String tree = bug.file.contains("Model") ? "test" : "main";
-    Path original = Path.of("src", tree, "java/org/raftactors/journal", bug.file + ".java");
-    String source = Files.readString(original);
-    assertThat(source).containsOnlyOnce(bug.original);
-    Path changed = folder.resolve(original.getFileName());
-    Files.writeString(changed, source.replace(bug.original, bug.replacement));
-    String[] arguments = {
-      "-proc:none",
-      "-nowarn",
-      "-cp",
-      System.getProperty("java.class.path"),
-      "-d",
-      folder.toString(),
-      changed.toString()
-    };
-    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
-  }
-
-  /** Loads the journal's classes again, and prefers those in a folder. */
-  private static final class Loader extends ClassLoader {
-    private final Path folder;
-
-    Loader(Path folder) {
-      super(Loader.class.getClassLoader());
-      this.folder = folder;
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      // Slices is shared, since finding its keys takes a while.
-      if (!name.startsWith(PACKAGE) || name.equals(Slices.class.getName())) {
-        return super.loadClass(name, resolve);
-      }
-      Class<?> loaded = findLoadedClass(name);
-      if (loaded != null) {
-        return loaded;
-      }
-      String file = name.replace('.', '/') + ".class";
-      Path changed = folder.resolve(file);
-      try (InputStream in =
-          Files.exists(changed) ? Files.newInputStream(changed) : getResourceAsStream(file)) {
-        byte[] bytes = in.readAllBytes();
-        return defineClass(name, bytes, 0, bytes.length);
-      } catch (IOException e) {
-        throw new ClassNotFoundException(name, e);
-      }
-    }
+        .containsInstanceOf(AssertionError.class);
   }
 }

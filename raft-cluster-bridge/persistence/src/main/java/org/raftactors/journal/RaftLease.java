@@ -1,0 +1,120 @@
+package org.raftactors.journal;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.coordination.lease.LeaseException;
+import org.apache.pekko.coordination.lease.LeaseSettings;
+import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.journal.connection.Leases;
+import org.raftactors.journal.lease.LeaseHolder;
+import org.raftactors.journal.lease.LeaseMachine;
+
+/**
+ * A lease of Pekko Coordination that a Raft cluster grants. Cluster Singleton and Cluster Sharding
+ * use it if their setting {@code use-lease} is {@code "raft-actors.lease"}. Your own code gets an
+ * instance from Pekko's {@code LeaseProvider}, with the same path.
+ *
+ * <p>The process must be a node, or a client without a replica. All nodes must run {@link
+ * #application()}, which the journal's mode {@code alone} does by itself.
+ *
+ * <p>Each instance is a holder of its own, whatever its owner name is. So a process that replaces
+ * another process at the same address does not inherit the lease. Thread-safe. Callbacks run on
+ * Pekko's dispatchers, and must not block.
+ */
+public final class RaftLease extends Lease {
+
+  private final LeaseSettings settings;
+  private final LeaseHolder holder;
+
+  /**
+   * Called by Pekko's {@code LeaseProvider}, which may happen while the Pekko cluster starts. The
+   * call waits for neither the node nor the cluster.
+   *
+   * @param settings the lease's name, its owner name and its times
+   * @param system the actor system of a node, or of a client without a replica
+   * @throws IllegalArgumentException if a time is out of its range, or if the settings make the
+   *     process neither a node nor a client
+   */
+  public RaftLease(LeaseSettings settings, ExtendedActorSystem system) {
+    this.settings = settings;
+    this.holder = Leases.of(system).holder(settings);
+  }
+
+  /**
+   * Gives the named application that keeps all leases of a cluster, in one partition.
+   *
+   * @return the application, which every node passes to {@code RaftNode.start}
+   */
+  public static NamedApplication<?, ?, ?> application() {
+    return LeaseMachine.APPLICATION;
+  }
+
+  /** {@return the settings with which Pekko has made this lease} */
+  @Override
+  public LeaseSettings getSettings() {
+    return settings;
+  }
+
+  /**
+   * Acquires the lease, which is then renewed until it is released or lost. A loss is logged,
+   * unless an earlier call has given a callback for the same grant.
+   *
+   * @return true if this instance holds the lease, and false if the cluster has refused it because
+   *     another instance holds it; fails with a {@link LeaseException} in every other case
+   */
+  @Override
+  public CompletionStage<Boolean> acquire() {
+    return holder.acquire(null);
+  }
+
+  /**
+   * Acquires the lease as {@link #acquire()} does, and reports its loss. The lease is lost if no
+   * renewal is confirmed until two heartbeat intervals before its expiry.
+   *
+   * @param leaseLostCallback called once with the reason of a loss; it replaces the callback of an
+   *     earlier call, and a release does not call it
+   * @return as {@link #acquire()}
+   */
+  @Override
+  public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
+    return holder.acquire(Objects.requireNonNull(leaseLostCallback, "leaseLostCallback"));
+  }
+
+  /**
+   * Gives the lease up at once, and then frees it in the cluster. An acquisition in progress fails.
+   * A lost lease is left to expire, so that the holder's work has time to stop.
+   *
+   * @return true if other holders no longer have to wait for this instance, and false if the lease
+   *     was lost; fails with a {@link LeaseException} if the cluster does not confirm the release
+   */
+  @Override
+  public CompletionStage<Boolean> release() {
+    return holder.release();
+  }
+
+  /**
+   * Tells whether this instance certainly holds the lease. The call reads the monotonic clock and
+   * sends nothing, so it is cheap, and it is right after a pause of the process.
+   *
+   * @return true for at most one instance at a time
+   */
+  @Override
+  public boolean checkLease() {
+    return holder.grant().isPresent();
+  }
+
+  /**
+   * Gives the number under which the lease was granted. Each later grant has a higher number, so
+   * another system can use it as a fencing token, and refuse writes that carry a lower number.
+   *
+   * @return the number, or empty whenever {@link #checkLease()} is false
+   */
+  public OptionalLong grantNumber() {
+    return holder.grant();
+  }
+}
