@@ -64,6 +64,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <h2.version>2.3.232</h2.version>
     <kotlin.version>2.2.21</kotlin.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <logback.version>1.5.38</logback.version>
@@ -246,6 +247,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2</artifactId>
+        <version>${h2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -601,6 +607,7 @@
       <modules>
         <module>examples/languages</module>
         <module>examples/sharding</module>
+        <module>examples/shop</module>
         <module>examples/spring</module>
       </modules>
       <properties>

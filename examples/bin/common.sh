@@ -3,7 +3,13 @@
 # The programs' folder and the project's, wherever the caller stands.
 bin="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
 project="$(cd "$bin/../.." && pwd)"
-target="$project/examples/target"
+# The module with the programs, the modules that they are built from, and further options for Maven.
+own_module=examples
+target="$project/$own_module/target"
+modules=(raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/metrics raft-cluster-bridge/state examples examples/tools)
+build_options=()
+builder=kv-cluster # the script that builds them
+more_jars=
 java_found=
 
 fail() {
@@ -31,7 +37,7 @@ jar_of() {
 
 # The programs' own jar. Not their folder of classes: the JVM shares only classes of jars between processes.
 own_jar() {
-  jar_of examples
+  jar_of "$own_module"
 }
 
 # With $with_tools, the benchmark and the chaos runner must be built, too.
@@ -43,7 +49,7 @@ is_built() {
 # True if a jar is missing, or a source is younger than what was built from it, by Maven or by build below.
 is_stale() {
   local module jar younger
-  for module in raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/metrics raft-cluster-bridge/state examples examples/tools; do
+  for module in "${modules[@]}"; do
     jar="$(jar_of "$module")"
     [ -n "$jar" ] || return 0
     younger=(-newer "$jar")
@@ -54,13 +60,13 @@ is_stale() {
 }
 
 need_built() {
-  is_built || fail "the project is not built yet: run 'mvn -B -Dmaven.test.skip package' in $project, or examples/bin/kv-cluster, which does it"
+  is_built || fail "the project is not built yet: run 'mvn -B -Dmaven.test.skip ${build_options[*]+${build_options[*]} }package' in $project, or examples/bin/$builder, which does it"
 }
 
 build() {
   command -v mvn >/dev/null || fail "there is no Maven ('mvn') to build the project with: install Maven 3.8.6 or later"
   echo "Building the project (a few minutes the first time) ..." >&2
-  (cd "$project" && mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package) >&2 || fail "the build failed"
+  (cd "$project" && mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip ${build_options[@]+"${build_options[@]}"} package) >&2 || fail "the build failed"
   touch "$target/built"
 }
 
@@ -102,7 +108,7 @@ translate_log_level() {
 }
 
 # Replaces this process by a program of the examples. With $with_ca, the program can make certificates.
-# With $with_tools, it can be one of examples/tools. Their jars come last, because the JVM uses the
+# With $with_tools, it can be one of examples/tools. Their jars and $more_jars come last, because the JVM uses the
 # archive of classes only if the class path begins like that of a node.
 run_program() {
   use_utf8
@@ -110,5 +116,5 @@ run_program() {
   find_java
   need_built
   # shellcheck disable=SC2086 # JAVA_OPTS is a list of words
-  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}" "$@"
+  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
 }

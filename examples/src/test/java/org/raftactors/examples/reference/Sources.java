@@ -16,7 +16,9 @@ import java.util.Set;
 /** Finds the main sources and resources of all modules, from which the reference is generated. */
 final class Sources {
 
-  private static final Set<String> SKIPPED = Set.of("target", "test", "data", ".git");
+  /** The shop has an application.conf of its own, which the reference does not describe. */
+  private static final Set<String> SKIPPED = Set.of("target", "test", "data", ".git", "shop");
+
   private static final List<Path> FILES = walk();
 
   private Sources() {}

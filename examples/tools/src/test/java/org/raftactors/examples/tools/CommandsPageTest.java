@@ -43,6 +43,7 @@ class CommandsPageTest {
       | [`kv-node`](#kv-node) | run one node of that service |
       | [`kv`](#kv) | read and write keys |
       | [`kv-admin`](#kv-admin) | look at, change, back up and recover a cluster |
+      | [`shop`](#shop) | start three processes of a shop that uses Pekko Persistence |
       | [`demo`](#demo) | watch three nodes in one process replace their leader |
       | [`benchmark`](#benchmark) | measure speed on your machine |
       | [`beside-etcd`](#beside-etcd) | compare the service's speed with that of etcd |
@@ -50,7 +51,7 @@ class CommandsPageTest {
       | [`chaos-node`](#chaos-node) | run a node for `chaos`, which does so itself |
       | [`simulate`](#simulate) | test the protocol in a simulation |
 
-      `kv-cluster` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
+      `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
       if the build or Java 17 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
       options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
 
@@ -68,6 +69,8 @@ class CommandsPageTest {
     section("## kv-node", printed(() -> KvNode.main(HELP)));
     section("## kv", printed(KvHelp::kv));
     admin("");
+    section("## shop", script("shop"));
+    section("### shop bench", script("shop", "bench"));
     section("## demo", script("demo"));
     section("## benchmark", printed(() -> Benchmark.main(HELP)));
     section("## beside-etcd", script("beside-etcd"));
@@ -146,8 +149,11 @@ class CommandsPageTest {
     return CODE.matcher(text).replaceAll("`$0`");
   }
 
-  private static String script(String name) throws Exception {
-    Programs.Result help = Programs.run(BIN.resolve(name).toString(), "--help");
+  private static String script(String name, String... command) throws Exception {
+    List<String> line = new ArrayList<>(List.of(BIN.resolve(name).toString()));
+    line.addAll(List.of(command));
+    line.add("--help");
+    Programs.Result help = Programs.run(line.toArray(String[]::new));
     assertThat(help.status()).as(help.output()).isZero();
     return help.output();
   }

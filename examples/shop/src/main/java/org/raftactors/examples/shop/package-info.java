@@ -1,0 +1,8 @@
+/**
+ * A shop with sharded carts and a projection. It is an ordinary application of Pekko Persistence,
+ * and only its configuration names Raft Actors.
+ */
+@NullMarked
+package org.raftactors.examples.shop;
+
+import org.jspecify.annotations.NullMarked;

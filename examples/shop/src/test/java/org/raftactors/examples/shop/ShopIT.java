@@ -1,0 +1,247 @@
+package org.raftactors.examples.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@code examples/bin/shop}, and does what the script tells its user to try. */
+@Tag("long")
+class ShopIT {
+
+  private static final Path SCRIPT = Path.of("..", "bin", "shop").toAbsolutePath();
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final int CARTS = 12;
+
+  /** Below the ports of outgoing connections, which could take the port of a restarting process. */
+  private static final int FIRST_PORT = 18_400;
+
+  /** A program, and the file with its output. */
+  private record Run(Process process, Path log) {
+    String output() throws IOException {
+      return Files.readString(log);
+    }
+
+    int status() throws InterruptedException {
+      assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      return process.exitValue();
+    }
+
+    /** Lists the commands that the script offers to its user. */
+    List<String> commands() throws IOException {
+      return output().lines().filter(line -> line.matches(" {2}\\D.*")).map(String::strip).toList();
+    }
+  }
+
+  @TempDir private Path directory = Path.of("");
+  private final List<Run> runs = new ArrayList<>();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final int port =
+      IntStream.iterate(FIRST_PORT, first -> first < FIRST_PORT + 600, first -> first + 6)
+          .filter(first -> IntStream.range(first, first + 6).allMatch(ShopIT::isFree))
+          .findFirst()
+          .orElseThrow();
+
+  @AfterEach
+  void endAll() throws InterruptedException {
+    for (Run run : runs) {
+      List<ProcessHandle> children = run.process().descendants().toList();
+      run.process().destroyForcibly().waitFor();
+      children.forEach(ProcessHandle::destroyForcibly);
+      children.forEach(child -> child.onExit().join());
+    }
+  }
+
+  @Test
+  void shop_keepsCartsAndCountsEachSaleOnce_throughAKillAndARestart() throws Exception {
+    Run shop = startShop();
+    Iterator<String> printed = shop.commands().iterator();
+    // So many carts that the killed process has some of them.
+    for (int cart = 0; cart < CARTS; cart++) {
+      assertThat(send(1, "POST /carts/c" + cart + "/items/fig")).isEqualTo("200 {\"fig\": 1}");
+    }
+    assertThat(send(2, "POST /carts/c0/checkout")).isEqualTo("200 {\"fig\": 1}");
+    assertThat(send(3, "POST /carts/c0/checkout")).isEqualTo("409 The cart is empty.");
+    assertThat(send(3, "GET /carts/c0/checkout")).startsWith("404 The shop has these routes.");
+    awaitAnswer(1, "GET /sales", "200 {\"fig\": 1}");
+    Run second = run(shopWith("--fresh"));
+    assertThat(second.status()).isEqualTo(1);
+    assertThat(second.output()).contains("process 1 of the shop", "is running");
+
+    String alice = "{\"apple\": 1, \"pear\": 1}";
+    assertThat(outputOf(printed.next())).contains("{\"apple\": 1}");
+    assertThat(outputOf(printed.next())).contains(alice);
+    assertThat(outputOf(printed.next())).as("the output of kill -9").isEmpty();
+    awaitOutput(printed.next(), alice);
+    assertThat(outputOf(printed.next())).contains(alice);
+    for (int cart = 1; cart < CARTS; cart++) {
+      awaitAnswer(2, "GET /carts/c" + cart, "200 {\"fig\": 1}");
+      assertThat(send(2, "POST /carts/c" + cart + "/checkout")).isEqualTo("200 {\"fig\": 1}");
+    }
+    awaitOutput(printed.next(), sales(1));
+    assertThat(shop.output()).contains("Process 1 has ended");
+    Run again = run(List.of("bash", "-c", "exec " + printed.next().replace(" &", "")));
+    awaitOutput(printed.next(), sales(1));
+    assertThat(printed).isExhausted();
+    awaitAnswer(1, "GET /carts/c1", "200 {}");
+    assertThat(send(1, "POST /carts/c1/items/pear")).isEqualTo("200 {\"pear\": 1}");
+
+    shop.process().destroy();
+    assertThat(shop.status()).isEqualTo(143);
+    assertThat(again.status())
+        .as("the script also stops a process that --only started")
+        .isNotZero();
+    startShop();
+    assertThat(send(3, "POST /carts/c1/checkout")).isEqualTo("200 {\"pear\": 1}");
+    for (int process = 1; process <= 3; process++) {
+      awaitAnswer(process, "GET /sales", "200 " + sales(2));
+    }
+  }
+
+  @Test
+  void bench_printsEachFigure_withoutLeavingFiles() throws Exception {
+    String brief = "--warm 1 --measure 1 --recover-entities 20 --recover-events 3";
+
+    Run bench = run(shopWith(("bench " + brief).split(" ", -1)));
+
+    assertThat(bench.status()).as(bench.output()).isZero();
+    assertThat(bench.output().replaceAll("(_ms|_second|seconds)\": [0-9.]+", "$1\": X"))
+        .endsWith(
+            """
+            {"kind": "write", "entities": 1, "events_per_second": X, "p50_ms": X, "p99_ms": X}
+            {"kind": "write", "entities": 256, "events_per_second": X, "p50_ms": X, "p99_ms": X}
+            {"kind": "recover", "entities": 20, "events_each": 3, "seconds": X}
+            {"kind": "query", "events": 100, "p50_ms": X, "p99_ms": X}
+            """);
+    assertThat(directory.resolve("the data")).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --port x         | a port is 'x'
+          --only 4         | --only is '4'
+          --only           | --only needs a value
+          --only 1 --fresh | cannot be used with --only
+          --only 1         | there is no shop in
+          --nodes 5        | is not an argument of shop
+          bench --fresh    | is not an argument of shop bench
+          bench --warm 0   | --warm is '0', but must be a number
+          bench --journal x | there is no such file
+          """)
+  void wrongCommandLine_isRefused(String arguments, String message) throws Exception {
+    Run refused = run(shopWith(arguments.split(" ", -1)));
+
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.output()).contains(message);
+  }
+
+  private static String sales(int pears) {
+    return "{\"apple\": 1, \"fig\": %d, \"pear\": %d}".formatted(CARTS, pears);
+  }
+
+  private String outputOf(String command) throws IOException, InterruptedException {
+    Run run = run(List.of("bash", "-c", command));
+    run.status();
+    return run.output();
+  }
+
+  private void awaitOutput(String command, String expected) {
+    awaiting(command).untilAsserted(() -> assertThat(outputOf(command)).contains(expected));
+  }
+
+  private Run startShop() throws IOException {
+    Run shop = run(shopWith());
+    awaiting("the shop is ready")
+        .until(() -> shop.output().contains("Ctrl-C stops") || !shop.process().isAlive());
+    assertThat(shop.output()).contains("The shop is ready");
+    return shop;
+  }
+
+  private List<String> shopWith(String... more) {
+    List<String> line = new ArrayList<>(List.of(SCRIPT.toString()));
+    line.addAll(List.of(more));
+    boolean isBench = line.contains("bench");
+    line.addAll(isBench ? 2 : 1, List.of("--data-dir", directory.resolve("the data").toString()));
+    line.addAll(isBench ? 2 : 1, List.of("--port", String.valueOf(port)));
+    line.addAll(1, isBench ? List.of() : List.of("--http-port", String.valueOf(port + 3)));
+    return line;
+  }
+
+  private Run run(List<String> line) throws IOException {
+    Path log = directory.resolve("output-" + runs.size());
+    ProcessBuilder builder =
+        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().put("KV_BUILD", "never");
+    // A slow machine must not get a running process downed.
+    builder
+        .environment()
+        .put(
+            "JAVA_OPTS",
+            "-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=160m"
+                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+                + " -Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=10s"
+                + " -Dpekko.cluster.split-brain-resolver.down-all-when-unstable=off");
+    runs.add(new Run(builder.start(), log));
+    return runs.get(runs.size() - 1);
+  }
+
+  private void awaitAnswer(int process, String request, String answer) {
+    awaiting(request)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> assertThat(send(process, request)).isEqualTo(answer));
+  }
+
+  private String send(int process, String request) throws IOException, InterruptedException {
+    String[] parts = request.split(" ", 2);
+    URI uri = URI.create("http://127.0.0.1:" + (port + 2 + process) + parts[1]);
+    HttpResponse<String> response =
+        http.send(
+            HttpRequest.newBuilder(uri)
+                .method(parts[0], HttpRequest.BodyPublishers.noBody())
+                .timeout(PATIENCE)
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body().strip();
+  }
+
+  private static ConditionFactory awaiting(String what) {
+    return Awaitility.await(what)
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(250))
+        .pollInSameThread();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return probe.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+}
