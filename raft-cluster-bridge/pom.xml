@@ -72,6 +72,27 @@
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
+      <!-- The simulation of whole nodes, for the tests of the module persistence. The jar has its own folder, so that no script or image takes it. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>simulation-of-nodes</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves the jar even with -Dmaven.test.skip, so it must exist then, too. -->
+              <skip>false</skip>
+              <outputDirectory>${project.build.directory}/test-helpers</outputDirectory>
+              <includes>
+                <include>org/raftactors/cluster/nodesim/**</include>
+                <include>org/raftactors/cluster/ExitCodes.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>

@@ -23,6 +23,13 @@
       <artifactId>raft-cluster-state</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-bridge</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
       <scope>test</scope>

@@ -7,12 +7,12 @@ import java.util.function.Predicate;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 
 /** Drops the steps of a failing schedule that the failure does not need. */
-final class Shrinker {
+public final class Shrinker {
 
   private Shrinker() {}
 
   /** Tries to drop ever smaller groups of steps, and keeps each schedule that still fails. */
-  static Schedule shrink(Schedule failing, Predicate<Schedule> stillFails) {
+  public static Schedule shrink(Schedule failing, Predicate<Schedule> stillFails) {
     Schedule smallest = failing;
     for (int group = Integer.highestOneBit(failing.steps().size()); group > 0; group /= 2) {
       List<Integer> numbers = numbers(smallest);
@@ -27,7 +27,7 @@ final class Shrinker {
     return smallest;
   }
 
-  static List<Integer> numbers(Schedule schedule) {
+  public static List<Integer> numbers(Schedule schedule) {
     return schedule.steps().stream().map(Schedule.Step::number).toList();
   }
 }

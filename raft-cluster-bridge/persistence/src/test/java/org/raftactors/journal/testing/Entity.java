@@ -17,10 +17,13 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.DeleteSnapshotsFailure;
+import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.Tagged;
 import scala.Option;
 
@@ -95,6 +98,15 @@ public final class Entity {
         });
   }
 
+  /** Deletes the snapshots up to a sequence number. */
+  public CompletionStage<List<Object>> deleteSnapshotsTo(long number) {
+    return call(
+        (self, result) -> {
+          self.waiting.add(result);
+          self.deleteSnapshots(SnapshotSelectionCriteria.create(number, Long.MAX_VALUE));
+        });
+  }
+
   /** Stops the instance, without waiting. */
   public void stop() {
     actor.tell(PoisonPill.getInstance(), ActorRef.noSender());
@@ -139,6 +151,10 @@ public final class Entity {
           .match(Call.class, call -> call.action.accept(this, call.result))
           .match(SaveSnapshotSuccess.class, done -> answer(waiting.remove()))
           .match(DeleteMessagesSuccess.class, done -> answer(waiting.remove()))
+          .match(DeleteSnapshotsSuccess.class, done -> answer(waiting.remove()))
+          .match(
+              DeleteSnapshotsFailure.class,
+              no -> waiting.remove().completeExceptionally(no.cause()))
           .match(
               SaveSnapshotFailure.class, no -> waiting.remove().completeExceptionally(no.cause()))
           .match(

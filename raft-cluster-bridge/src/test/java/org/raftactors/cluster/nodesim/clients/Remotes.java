@@ -26,7 +26,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
  * they come and go, crash, pause and are cut off. These faults are not steps of the schedule, since
  * they cannot harm the nodes, and would make the faults of the nodes rarer.
  */
-final class Remotes {
+public final class Remotes {
 
   private static final int MOST = 3;
 
@@ -43,7 +43,7 @@ final class Remotes {
   private boolean storm;
   private int starts;
 
-  Remotes(Site site, String cluster, Supplier<List<Machine>> nodes) {
+  public Remotes(Site site, String cluster, Supplier<List<Machine>> nodes) {
     this.cluster = cluster;
     this.nodes = nodes;
     this.site = site;
@@ -56,7 +56,7 @@ final class Remotes {
   }
 
   /** Starts or stops the faults. The first storm brings the first client. */
-  void storm(boolean on) {
+  public void storm(boolean on) {
     storm = on;
     if (on && used && clients.isEmpty()) {
       start(newHost());
@@ -64,7 +64,7 @@ final class Remotes {
   }
 
   /** Returns the processes in which an application can make a request now. */
-  List<RemoteProcess> up() {
+  public List<RemoteProcess> up() {
     return clients.stream().map(Client::at).filter(RemoteProcess::isUp).toList();
   }
 

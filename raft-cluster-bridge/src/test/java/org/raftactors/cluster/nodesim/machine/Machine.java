@@ -57,6 +57,7 @@ public final class Machine {
   private final StateDisk state;
   private String host;
   private @Nullable NodeProcess process;
+  private @Nullable Program program;
   private int starts;
   private boolean moved;
   private boolean wanted;
@@ -87,6 +88,15 @@ public final class Machine {
   /** Returns the settings of the next start, by their paths. The operator may edit them. */
   public Map<String, Object> settings() {
     return settings;
+  }
+
+  /** Lets another program start the node, in place of the program with the ledgers. */
+  public void install(Program other) {
+    program = other;
+  }
+
+  @Nullable Program program() {
+    return program;
   }
 
   public String nodeId() {

@@ -128,6 +128,10 @@ public final class NodeProcess implements Caller {
       var unusedStore = StateStore.get(system);
     }
     node = RaftNode.get(system);
+    if (machine.program() != null) {
+      var unusedProgram = machine.program().start(this).thenAccept(done -> started = done);
+      return;
+    }
     var unusedStart =
         node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())
             .thenAccept(done -> started = done);
@@ -153,7 +157,7 @@ public final class NodeProcess implements Caller {
 
   /** Tells whether {@link #node} and {@link #client} exist. The node need not have started. */
   public boolean hasNode() {
-    return client != null;
+    return node != null;
   }
 
   /** Tells whether the start of the node has succeeded. */

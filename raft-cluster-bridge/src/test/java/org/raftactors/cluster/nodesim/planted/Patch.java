@@ -43,7 +43,7 @@ public final class Patch {
     if (file.startsWith("state/")) {
       return STATE;
     }
-    return file.startsWith("cluster/") ? OWN : LIBRARY;
+    return file.startsWith("cluster/") || file.startsWith("journal/") ? OWN : LIBRARY;
   }
 
   /** Returns the paths of the changed files. */

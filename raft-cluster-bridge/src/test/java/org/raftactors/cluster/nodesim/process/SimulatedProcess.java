@@ -88,6 +88,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     this.clock = clock;
     this.files = files;
     this.random = world.random("process " + name);
+    world.prepare(this);
   }
 
   public World world() {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.testkit.actors.EventLoop;
@@ -33,6 +34,7 @@ public final class World implements AutoCloseable {
   private final ClassLoader loaderBefore = Thread.currentThread().getContextClassLoader();
   private @Nullable SimulatedProcess current;
   private @Nullable Violation violation;
+  private Consumer<SimulatedProcess> preparation = process -> {};
 
   /** Begins a run at time zero, and captures the log of this JVM until the world is closed. */
   public World(long seed) {
@@ -131,6 +133,15 @@ public final class World implements AutoCloseable {
   /** Returns the number of tasks and timers that have run. */
   public long tasks() {
     return loop.executed();
+  }
+
+  /** Sets the code that gets each new process before that process starts its actor system. */
+  public void prepareProcesses(Consumer<SimulatedProcess> code) {
+    preparation = code;
+  }
+
+  void prepare(SimulatedProcess process) {
+    preparation.accept(process);
   }
 
   EventLoop loop() {

@@ -1,0 +1,142 @@
+package org.raftactors.journal.nodesim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.journal.nodesim.History.Write;
+import org.raftactors.journal.testing.Entity;
+
+/** A real persistent actor. Its snapshot lists the names of all its events. */
+final class EventInstance extends Instance {
+
+  private static final String SNAPSHOT = "snapshot ";
+  private static final List<String> TAGS = List.of("", "a", "a", "b", "ab");
+
+  private final boolean deletes;
+  private final List<String> events = new ArrayList<>();
+  private Entity entity;
+
+  /** Takes whether the entity deletes the events and snapshots that precede a snapshot. */
+  EventInstance(Caller at, History history, boolean deletes) {
+    super(at, history);
+    this.deletes = deletes;
+  }
+
+  @Override
+  CompletableFuture<Boolean> recover() {
+    long highest = history.highest();
+    long snapshot = history.newestSnapshot();
+    return call(
+        "recovery",
+        () -> {
+          entity = new Entity(at.system(), history.id);
+          return entity.state();
+        },
+        state -> recovered(state, highest, snapshot),
+        failure -> stop());
+  }
+
+  private void recovered(List<Object> state, long highest, long snapshot) {
+    int inSnapshot = 0;
+    for (Object each : state) {
+      String text = ((String) each).strip();
+      if (text.startsWith(SNAPSHOT)) {
+        events.addAll(List.of(text.substring(SNAPSHOT.length()).split(" ", -1)));
+        inSnapshot = events.size();
+        world.count("recovery from a snapshot");
+      } else {
+        events.add(text);
+      }
+    }
+    for (String event : events) {
+      history.found(++number, event, "a recovery in " + at.process());
+      last = event;
+    }
+    say("has recovered up to " + number + ", with a snapshot of " + inSnapshot);
+    history.recovered("its events", number, highest);
+    history.recovered("a snapshot", inSnapshot, snapshot);
+  }
+
+  @Override
+  CompletableFuture<Boolean> write() {
+    return persist(List.of("a"), true, "");
+  }
+
+  @Override
+  void act(RandomGenerator random) {
+    int count = random.nextInt(3) == 0 ? random.nextInt(2, 6) : 1;
+    List<String> tags =
+        Stream.generate(() -> TAGS.get(random.nextInt(TAGS.size()))).limit(count).toList();
+    boolean savesSnapshot = random.nextInt(6) == 0;
+    boolean isLarge = random.nextInt(4) == 0;
+    // Only the writer of an event saves its snapshot. Otherwise the real time that Pekko gives each
+    // snapshot would decide between the snapshots of one number.
+    var unused =
+        persist(tags, random.nextBoolean(), random.nextInt(60) == 0 ? PADDING : "")
+            .thenAccept(
+                done -> {
+                  if (done && savesSnapshot && isAlive()) {
+                    saveSnapshot(isLarge);
+                  }
+                });
+  }
+
+  private CompletableFuture<Boolean> persist(List<String> tags, boolean isAtomic, String padding) {
+    List<Write> writes = history.begin(number, last, tags, isAtomic);
+    List<Object> payloads = new ArrayList<>();
+    for (Write write : writes) {
+      Set<String> letters = new TreeSet<>();
+      tags.get(payloads.size()).chars().forEach(tag -> letters.add(Character.toString(tag)));
+      events.add(write.name);
+      boolean isLast = payloads.size() == writes.size() - 1;
+      payloads.add(new Tagged(write.name + (isLast ? padding : ""), letters));
+    }
+    return store(
+        "write of events",
+        writes,
+        () -> isAtomic ? entity.persist(payloads.toArray()) : entity.persistEach(payloads));
+  }
+
+  private void saveSnapshot(boolean needsParts) {
+    String value = SNAPSHOT + String.join(" ", events) + (needsParts ? PADDING : "");
+    var unused =
+        call(
+            "snapshot",
+            () -> entity.snapshot(value),
+            state -> {
+              history.snapshotSaved(number);
+              if (deletes && isAlive()) {
+                deleteTheOlder();
+              }
+            },
+            failure -> {});
+  }
+
+  private void deleteTheOlder() {
+    history.mayRemoveUpTo(number);
+    var unused =
+        call(
+            "deletion",
+            () -> entity.deleteTo(number).thenCompose(done -> entity.deleteSnapshotsTo(number - 1)),
+            state -> {},
+            failure -> {});
+  }
+
+  @Override
+  void stop() {
+    super.stop();
+    at.process()
+        .execute(
+            () -> {
+              if (entity != null) {
+                entity.stop();
+              }
+            });
+  }
+}

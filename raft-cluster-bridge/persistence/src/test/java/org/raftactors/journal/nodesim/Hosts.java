@@ -1,0 +1,141 @@
+package org.raftactors.journal.nodesim;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.persistence.Persistence;
+import org.raftactors.cluster.Started;
+import org.raftactors.cluster.nodesim.clients.Remotes;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.process.SimulatedProcess;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.journal.RaftPersistence;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.connection.JournalSetup;
+import org.raftactors.journal.query.javadsl.RaftReadJournal;
+import org.raftactors.journal.reading.QuerySettings;
+import org.raftactors.journal.streams.EventQueries;
+import org.raftactors.journal.streams.Queries;
+import org.raftactors.journal.streams.StateQueries;
+
+/** The processes of the application: the nodes, and the processes in the mode client. */
+final class Hosts {
+
+  /** The queries of one process. */
+  record Reads(RaftReadJournal events, StateQueries<String> states) {}
+
+  /** Less than the setting allows, so that small events fill pages and exceed their share. */
+  private static final List<Integer> BUFFER_BYTES = List.of(1 << 10, 8 << 10, 64 << 10, 32 << 20);
+
+  private final Site site;
+  private final Remotes remotes;
+  private final Map<SimulatedProcess, Reads> reads = new HashMap<>();
+
+  /** Installs the journal on each machine that is added from now on. */
+  Hosts(Site site) {
+    this.site = site;
+    this.remotes = new Remotes(site, "a", site::serving);
+    site.world().prepareProcesses(Hosts::prepare);
+    site.onNewMachine(
+        machine -> {
+          machine.settings().put(JournalSchedules.MODE, JournalSchedules.modeOf(site.shape()));
+          machine.install(this::start);
+        });
+  }
+
+  private static void prepare(SimulatedProcess process) {
+    RandomGenerator random = process.random();
+    process.install(
+        new JournalSetup(process::nanoTime, () -> new UUID(random.nextLong(), random.nextLong())));
+  }
+
+  private CompletionStage<Started> start(NodeProcess process) {
+    if (!JournalSchedules.isAlone(site.shape())) {
+      var named = List.of(RaftPersistence.application(process.system()));
+      return process.node().start(process.application(), named);
+    }
+    var unused = Connection.of(process.system());
+    return process
+        .state()
+        .started()
+        .thenApply(id -> new Started(process.node().id(), id, List.of()));
+  }
+
+  /** Starts or stops the faults of the processes in the mode client. */
+  void storm(boolean on) {
+    remotes.storm(on);
+  }
+
+  /** Returns the processes that run, even if their nodes have not started yet. */
+  List<Caller> up() {
+    List<Caller> up = new ArrayList<>(remotes.up());
+    for (Machine machine : site.machines()) {
+      if (machine.isUp() && machine.process().hasNode()) {
+        up.add(machine.process());
+      }
+    }
+    return up;
+  }
+
+  Optional<Caller> any(RandomGenerator random) {
+    List<Caller> up = up();
+    return up.isEmpty() ? Optional.empty() : Optional.of(up.get(random.nextInt(up.size())));
+  }
+
+  /** Returns the queries of a process. Call this only in a task of that process. */
+  Reads readsOf(Caller at) {
+    return reads.computeIfAbsent(at.process(), process -> newReads(at));
+  }
+
+  private static Reads newReads(Caller at) {
+    QuerySettings usual = QuerySettings.read(at.system().settings().config());
+    int bytes = BUFFER_BYTES.get(at.process().random().nextInt(BUFFER_BYTES.size()));
+    var settings = new QuerySettings(usual.pollInterval(), usual.idlePollInterval(), bytes);
+    Queries queries = new Queries(Connection.of(at.system()), settings);
+    Persistence persistence = Persistence.get(at.system());
+    var events = new EventQueries(queries, persistence.adaptersFor(RaftPersistence.JOURNAL));
+    return new Reads(new RaftReadJournal(events, persistence), new StateQueries<>(queries));
+  }
+
+  /** Makes a request in a process. The result stays open if that process is stopping or ends. */
+  static <T> CompletableFuture<T> in(Caller at, Supplier<CompletionStage<T>> request) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    at.process()
+        .execute(
+            () -> {
+              if (!at.isStopping()) {
+                // The executor is named because a future from Scala would choose the common pool.
+                var unused =
+                    request
+                        .get()
+                        .handleAsync(
+                            (value, failure) ->
+                                failure == null
+                                    ? result.complete(value)
+                                    : result.completeExceptionally(failure),
+                            Runnable::run);
+              }
+            });
+    return result;
+  }
+
+  /** Fails the run if a stage of the judges fails, since nobody else would see that exception. */
+  static <T> CompletableFuture<T> watched(World world, CompletableFuture<T> stage) {
+    return stage.whenComplete(
+        (value, failure) -> {
+          if (failure != null) {
+            var unused = world.unexpected(failure);
+          }
+        });
+  }
+}

@@ -1,0 +1,191 @@
+package org.raftactors.journal.nodesim;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.judges.Copies;
+import org.raftactors.cluster.nodesim.judges.Exits;
+import org.raftactors.cluster.nodesim.judges.Maps;
+import org.raftactors.cluster.nodesim.judges.Plans;
+import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.process.Trace;
+import org.raftactors.cluster.nodesim.process.Violation;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.schedule.Storm;
+
+/** One run of the journal on real nodes: founding, storms and calms, and a final healing. */
+final class JournalRun {
+
+  /** The end of a run. The violation is null if the judges have found nothing. */
+  record Outcome(@Nullable Violation violation, Trace trace, Map<String, Long> counters) {}
+
+  private final World world;
+  private final Schedule schedule;
+  private final Site site;
+  private final Hosts hosts;
+  private final Entities entities;
+  private final Projections projections;
+  private final Probes probes;
+  private final Progress progress;
+
+  private JournalRun(World world, Schedule schedule) {
+    this.world = world;
+    this.schedule = schedule;
+    this.site = new Site(world, schedule.shape(), machine -> null); // No ledger gets a command.
+    this.hosts = new Hosts(site);
+    this.entities = new Entities(world, hosts);
+    this.projections = new Projections(world, hosts, entities);
+    this.probes = new Probes(world, hosts, entities);
+    // That judge knows the partitions of a key only if they are ranges.
+    List<String> keys = JournalSchedules.isAlone(schedule.shape()) ? Probes.KEYS : List.of();
+    this.progress = new Progress(site, keys, probes::ofKey);
+    var unusedExits = new Exits(site);
+    var unusedMaps = new Maps(site);
+    var unusedCopies = new Copies(site, List.of());
+  }
+
+  static Outcome of(Schedule schedule) {
+    try (World world = new World(schedule.seed())) {
+      Violation violation = null;
+      try {
+        new JournalRun(world, schedule).perform();
+      } catch (Violation found) {
+        violation = found;
+      } catch (RuntimeException | AssertionError e) {
+        violation = world.unexpected(e);
+      }
+      world.counters().put("tasks", world.tasks());
+      world.counters().put("virtual seconds", world.now() / 1_000_000_000);
+      return new Outcome(violation, world.trace(), world.counters());
+    }
+  }
+
+  private void perform() {
+    world.trace().add("schedule", schedule.shape().toString());
+    site.addFounders();
+    site.machines().forEach(Machine::start);
+    if (!schedule.hitsTheFounding()) {
+      demand("the nodes start", () -> site.serving().size() == site.machines().size());
+    }
+    Storm storm = new Storm(site, schedule);
+    for (int round = 0; round < schedule.rounds(); round++) {
+      load(true);
+      storm.rage(round);
+      load(false);
+      countReshapes();
+      progress.demand();
+      projections.demandProgress(probes::usesAllPartitions);
+      new Plans(site).demandTheirEnd();
+    }
+    storm.heal();
+    progress.demand();
+    new Plans(site).demandTheirEnd();
+    finish();
+    world.runFor(Duration.ZERO);
+  }
+
+  private void load(boolean on) {
+    hosts.storm(on);
+    entities.load(on);
+    projections.load(on);
+  }
+
+  private void countReshapes() {
+    for (Machine machine : site.serving()) {
+      boolean isReshaped =
+          machine.process().partitions().stream()
+              .anyMatch(it -> it.range().isPresent() && it.generation() > 1);
+      if (isReshaped && JournalSchedules.isAlone(site.shape())) {
+        world.count("storm with a split or merged journal");
+        return;
+      }
+    }
+  }
+
+  /** The last recoveries and queries show to the judges whatever has been lost. */
+  private void finish() {
+    entities.stop();
+    demand(
+        "a node uses all partitions",
+        () -> steadyNode() != null && probes.usesAllPartitions(steadyNode()));
+    for (History history : entities.working()) {
+      demand(history.id + " recovers and writes", () -> recoversAndWrites(history));
+    }
+    projections.demandProgress(probes::usesAllPartitions);
+    demand("a node serves", () -> steadyNode() != null);
+    projections.finish(steadyNode());
+    demand("the ids are listed", this::listsTheIds);
+  }
+
+  /** Returns a serving node, if possible one that the operator has never asked to leave. */
+  private @Nullable Caller steadyNode() {
+    return site.serving().stream()
+        .min(Comparator.comparing(each -> site.marks(each).contains(Mark.DISMISSED)))
+        .map(Machine::process)
+        .orElse(null);
+  }
+
+  private boolean recoversAndWrites(History history) {
+    Caller at = steadyNode();
+    if (at == null) {
+      return false;
+    }
+    Instance instance = Entities.newInstance(at, history);
+    boolean done = succeeds(instance.recover()) && succeeds(instance.write());
+    instance.stop();
+    return done;
+  }
+
+  private boolean succeeds(CompletableFuture<Boolean> call) {
+    return world.runUntil(call::isDone, Duration.ofSeconds(30)) && call.join();
+  }
+
+  private boolean listsTheIds() {
+    Caller at = steadyNode();
+    if (at == null) {
+      return false;
+    }
+    List<String> known =
+        entities.histories().values().stream()
+            .filter(each -> each.highest() > 0 && !each.id.startsWith(Entities.DURABLE))
+            .map(each -> each.id)
+            .toList();
+    var query =
+        Hosts.in(
+            at,
+            () ->
+                hosts
+                    .readsOf(at)
+                    .events()
+                    .currentPersistenceIds()
+                    .runWith(Sink.seq(), at.system()));
+    if (!succeeds(query.handle((ids, failure) -> failure == null))) {
+      return false;
+    }
+    List<String> ids = query.join();
+    if (!ids.containsAll(known) || ids.stream().distinct().count() < ids.size()) {
+      world.fail("queries", "the ids are listed as " + ids + " instead of " + known);
+    }
+    return true;
+  }
+
+  private void demand(String what, BooleanSupplier attempt) {
+    long end = world.now() + Progress.PATIENCE.toNanos();
+    while (!attempt.getAsBoolean()) {
+      if (world.now() > end) {
+        world.fail("progress", "without any fault, it does not come true that " + what);
+      }
+      world.runFor(Duration.ofMillis(500));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package org.raftactors.journal.nodesim;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.raftactors.cluster.nodesim.faults.DataLoss;
+import org.raftactors.cluster.nodesim.faults.DiskFault;
+import org.raftactors.cluster.nodesim.faults.NetworkFault;
+import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.faults.SpaceFault;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.operator.Operator;
+import org.raftactors.cluster.nodesim.operator.PartitionCall;
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Guests;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
+import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
+import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.StateFault;
+import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.testkit.actors.Randoms;
+
+/**
+ * Draws the schedules for the journal. They lose no disk and no machine for good, since that can
+ * lead to a recovery or a restore, after which projections must be rebuilt.
+ */
+final class JournalSchedules {
+
+  static final String MODE = JournalSettings.PATH + ".mode";
+
+  /** So small that a snapshot can have several parts, and an event can be too large. */
+  static final int MAX_ENTRY_BYTES = 8 << 10;
+
+  /** Further nodes cost time, and show nothing new to the journal. */
+  private static final int MOST_FOUNDERS = 5;
+
+  private static final String MODE_OF_NODES = JournalSettings.PATH + ".mode-of-nodes";
+
+  private static final List<Action> FAULTS =
+      Stream.<Action[]>of(
+              ProcessFault.values(),
+              NetworkFault.values(),
+              DiskFault.values(),
+              SpaceFault.values(),
+              new Action[] {
+                StateFault.DAMAGED_STATE,
+                StateFault.FULL_STATE,
+                StateFault.FAILED_STATE_READ,
+                StateFault.FAILED_STATE_WRITE
+              })
+          .flatMap(Stream::of)
+          .toList();
+
+  private static final List<Action> RESHAPING = List.of(PartitionCall.SPLIT, PartitionCall.MERGE);
+
+  private JournalSchedules() {}
+
+  /** Draws faults and calls as the simulation of nodes does, and adds splits and merges. */
+  static Schedule draw(long seed) {
+    RandomGenerator random = new Randoms(seed).of("journal");
+    Schedule usual = Operator.addTo(Schedule.draw(seed, FAULTS));
+    Shape shape = withJournal(usual.shape(), random);
+    List<Step> steps = new ArrayList<>(usual.steps());
+    for (int round = 0; round < usual.rounds(); round++) {
+      for (int left = random.nextInt(1, 4); left > 0; left--) {
+        Duration at = Duration.ofMillis(random.nextLong(Schedule.STORM.toMillis()));
+        Action call = isAlone(shape) ? RESHAPING.get(random.nextInt(2)) : PartitionCall.MOVE;
+        steps.add(new Step(steps.size(), round, at, call, Trigger.NONE, Duration.ZERO, 0));
+      }
+    }
+    steps.removeIf(step -> step.action() instanceof DataLoss);
+    return new Schedule(seed, shape, usual.rounds(), List.copyOf(steps));
+  }
+
+  static String modeOf(Shape shape) {
+    return (String) shape.settings().get(MODE_OF_NODES);
+  }
+
+  static boolean isAlone(Shape shape) {
+    return modeOf(shape).equals("alone");
+  }
+
+  /** The settings of a shape are those of the mode client. A machine replaces that mode. */
+  private static Shape withJournal(Shape shape, RandomGenerator random) {
+    Map<String, Object> settings = new TreeMap<>(shape.settings());
+    settings.remove(SecondLedger.SETTING);
+    ConfigFactory.parseResources("raft-persistence-plugins.conf")
+        .entrySet()
+        .forEach(each -> settings.put(each.getKey(), each.getValue().unwrapped()));
+    // A simulated process gets its network only after its actor system has started.
+    settings.put(JournalSettings.PATH + ".start-with-actor-system", false);
+    settings.put(MODE, "client");
+    settings.put(MODE_OF_NODES, random.nextInt(6) == 0 ? "beside" : "alone");
+    settings.put(JournalSettings.PATH + ".partitions-beside", random.nextInt(1, 4));
+    settings.put(JournalSettings.PATH + ".deadline", random.nextBoolean() ? "2s" : "20s");
+    settings.put(JournalSettings.MAX_ENTRY_BYTES, MAX_ENTRY_BYTES);
+    if (random.nextInt(20) == 0 && shape.nodes() <= 3) {
+      settings.put("raft-actors.node.partitions", 16);
+    }
+    int nodes = Math.min(shape.nodes(), MOST_FOUNDERS);
+    Shape onDisk = OnDisk.of(new Shape(nodes, shape.zones(), shape.networkNanos(), settings));
+    // raft-persistence.conf makes each node a guest.
+    return isAlone(onDisk) ? Guests.of(onDisk, random.nextInt(3) == 0) : onDisk;
+  }
+}

@@ -1,0 +1,123 @@
+package org.raftactors.journal.nodesim;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.raftactors.cluster.nodesim.Shrinker;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.journal.nodesim.JournalRun.Outcome;
+
+/**
+ * Runs the journal on real nodes through random schedules. {@code src-docs/simulators.md} describes
+ * the system properties that choose the seeds.
+ */
+@Tag("long")
+class JournalSimulationTest {
+
+  private static final boolean HAS_SEED = System.getProperty("nodes.seed") != null;
+  private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
+  private static final int SCHEDULES = Integer.getInteger("nodes.schedules", HAS_SEED ? 1 : 4);
+  private static final String STEPS = System.getProperty("nodes.steps");
+  private static final boolean SHRINKS =
+      Boolean.parseBoolean(System.getProperty("nodes.shrink", String.valueOf(STEPS == null)));
+
+  @Test
+  void randomSchedules_breakNoPromise() throws IOException {
+    Map<String, Long> reached = new TreeMap<>();
+    List<String> failures = new ArrayList<>();
+    Path verdicts = Files.writeString(output("schedules-from-" + FIRST_SEED + ".txt"), "");
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
+      Schedule schedule = chosenSteps(JournalSchedules.draw(seed));
+      Outcome outcome = JournalRun.of(schedule);
+      outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
+      String verdict = "nothing found";
+      if (outcome.violation() != null) {
+        verdict = report(schedule, outcome);
+        failures.add(verdict);
+      } else if (SCHEDULES == 1) {
+        writeTrace(seed, outcome);
+      }
+      // A long run can be watched in these files, and stopped at any time.
+      String line =
+          "seed %d, %d tasks: %s%n".formatted(seed, outcome.counters().get("tasks"), verdict);
+      Files.writeString(verdicts, line, StandardOpenOption.APPEND);
+      Files.write(
+          output("counters-from-" + FIRST_SEED + ".txt"),
+          reached.entrySet().stream().map(Object::toString).toList());
+    }
+    assertThat(failures).isEmpty();
+    if (!HAS_SEED) {
+      assertThat(reached)
+          .containsKeys(
+              "write of events failed with StaleWriterException",
+              "recovery from a snapshot",
+              "deletion",
+              "deletion of a state",
+              "query from a stored offset",
+              "query demanded to catch up",
+              "storm with a split or merged journal");
+    }
+  }
+
+  /** Pekko gives each persistent actor a random id, so the bytes and the digests differ. */
+  @Test
+  @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
+  void seed_repeatsItsCourse() {
+    Schedule whole = JournalSchedules.draw(FIRST_SEED);
+    Schedule oneStorm = new Schedule(whole.seed(), whole.shape(), 1, whole.steps());
+
+    assertThat(JournalRun.of(oneStorm).counters()).isEqualTo(JournalRun.of(oneStorm).counters());
+  }
+
+  private static Schedule chosenSteps(Schedule schedule) {
+    return STEPS == null
+        ? schedule
+        : schedule.keeping(
+            Stream.of(STEPS.split(","))
+                .filter(step -> !step.equals("none"))
+                .map(Integer::valueOf)
+                .collect(toSet()));
+  }
+
+  private static String report(Schedule schedule, Outcome outcome) throws IOException {
+    Schedule shortest =
+        SHRINKS ? Shrinker.shrink(schedule, shorter -> failsAlike(shorter, outcome)) : schedule;
+    Outcome last = SHRINKS ? JournalRun.of(shortest) : outcome;
+    String steps = Shrinker.numbers(shortest).stream().map(String::valueOf).collect(joining(","));
+    return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge/persistence -am %s -Dnodes.seed=%d -Dnodes.steps=%s"
+        .formatted(
+            (last.violation() == null ? outcome : last).violation().getMessage(),
+            writeTrace(schedule.seed(), last),
+            "-Dtest=JournalSimulationTest -Dsurefire.failIfNoSpecifiedTests=false",
+            schedule.seed(),
+            steps.isEmpty() ? "none" : steps);
+  }
+
+  private static boolean failsAlike(Schedule schedule, Outcome original) {
+    var violation = JournalRun.of(schedule).violation();
+    return violation != null && violation.judge().equals(original.violation().judge());
+  }
+
+  private static Path writeTrace(long seed, Outcome outcome) throws IOException {
+    return Files.write(output("seed-" + seed + ".txt"), outcome.trace().lines());
+  }
+
+  static Path output(String name) throws IOException {
+    return Files.createDirectories(Path.of("target", "node-simulation"))
+        .resolve(name)
+        .toAbsolutePath();
+  }
+}

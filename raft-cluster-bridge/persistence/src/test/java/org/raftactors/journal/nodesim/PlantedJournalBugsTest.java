@@ -1,0 +1,87 @@
+package org.raftactors.journal.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.nodesim.planted.NodeBug;
+import org.raftactors.cluster.nodesim.planted.Patch;
+import org.raftactors.cluster.nodesim.planted.Switches;
+import org.raftactors.cluster.nodesim.process.Violation;
+
+/**
+ * The judges of the simulated journal find the bugs in {@code src/test/resources/planted-bugs}. A
+ * build compiles all bugs, and searches for those that almost every schedule reveals.
+ */
+@Tag("long")
+class PlantedJournalBugsTest {
+
+  @Test
+  void bugs_areFoundByRandomSchedules(@TempDir Path directory) throws Exception {
+    Patch patch = new Patch(NodeBug.all().stream().flatMap(bug -> bug.edits().stream()).toList());
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    try (URLClassLoader buggy = patch.plant(directory)) {
+      Thread.currentThread().setContextClassLoader(buggy);
+      Callable<?> search =
+          (Callable<?>) buggy.loadClass(Search.class.getName()).getConstructor().newInstance();
+
+      assertThat(search.call()).as("the bugs that were not found").isEqualTo(List.of());
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
+  }
+
+  /** Runs in the copy of the code that has the bugs, and returns the bugs that it has missed. */
+  public static final class Search implements Callable<List<String>> {
+
+    private static final String ONLY =
+        System.getProperty(
+            "planted.only",
+            "missing-fence|query-emits-what-one-page-covers|full-page-covers-the-clock");
+    private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
+    private static final int SCHEDULES = Integer.getInteger("planted.schedules", 100);
+
+    public Search() {}
+
+    @Override
+    public List<String> call() throws IOException {
+      List<NodeBug> bugs = NodeBug.all().stream().filter(bug -> bug.name().matches(ONLY)).toList();
+      assertThat(bugs).as("the bugs whose names match %s", ONLY).isNotEmpty();
+      List<String> missed = new ArrayList<>();
+      List<String> results = new ArrayList<>();
+      for (NodeBug bug : bugs) {
+        Optional<String> found = find(bug);
+        if (found.isEmpty()) {
+          missed.add(bug.name());
+        }
+        results.add(bug + ": " + found.orElse("missed"));
+        Files.write(JournalSimulationTest.output("planted-bugs.txt"), results);
+      }
+      return missed;
+    }
+
+    /** The switch must have been asked for, so that the violation can come from the bug. */
+    private static Optional<String> find(NodeBug bug) {
+      for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
+        var schedule = JournalSchedules.draw(seed);
+        var played = Switches.with(List.of(bug.name()), () -> JournalRun.of(schedule));
+        Violation violation = played.outcome().violation();
+        if (violation != null
+            && played.reached().contains(bug.name())
+            && bug.breaks().matcher(violation.getMessage()).lookingAt()) {
+          return Optional.of("seed " + seed + ", " + violation.getMessage());
+        }
+      }
+      return Optional.empty();
+    }
+  }
+}
