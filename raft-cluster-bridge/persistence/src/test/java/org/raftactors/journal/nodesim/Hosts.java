@@ -19,6 +19,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSetup;
@@ -61,7 +62,7 @@ final class Hosts {
 
   private CompletionStage<Started> start(NodeProcess process) {
     if (!JournalSchedules.isAlone(site.shape())) {
-      var named = List.of(RaftPersistence.application(process.system()));
+      var named = List.of(RaftPersistence.application(process.system()), RaftLease.application());
       return process.node().start(process.application(), named);
     }
     var unused = Connection.of(process.system());

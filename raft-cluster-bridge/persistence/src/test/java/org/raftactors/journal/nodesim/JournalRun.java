@@ -36,6 +36,7 @@ final class JournalRun {
   private final Entities entities;
   private final Projections projections;
   private final Probes probes;
+  private final Contenders contenders;
   private final Progress progress;
 
   private JournalRun(World world, Schedule schedule) {
@@ -46,6 +47,7 @@ final class JournalRun {
     this.entities = new Entities(world, hosts);
     this.projections = new Projections(world, hosts, entities);
     this.probes = new Probes(world, hosts, entities);
+    this.contenders = new Contenders(world, hosts, schedule);
     // That judge knows the partitions of a key only if they are ranges.
     List<String> keys = JournalSchedules.isAlone(schedule.shape()) ? Probes.KEYS : List.of();
     this.progress = new Progress(site, keys, probes::ofKey);
@@ -98,6 +100,7 @@ final class JournalRun {
     hosts.storm(on);
     entities.load(on);
     projections.load(on);
+    contenders.load(on);
   }
 
   private void countReshapes() {
@@ -125,6 +128,13 @@ final class JournalRun {
     demand("a node serves", () -> steadyNode() != null);
     projections.finish(steadyNode());
     demand("the ids are listed", this::listsTheIds);
+    demand("the lease is acquired", this::acquiresTheLease);
+  }
+
+  private boolean acquiresTheLease() {
+    contenders.releaseAll();
+    world.runFor(Duration.ofSeconds(1));
+    return steadyNode() != null && succeeds(contenders.acquire(steadyNode()));
   }
 
   /** Returns a serving node, if possible one that the operator has never asked to leave. */

@@ -101,6 +101,8 @@ final class JournalSchedules {
     settings.put(JournalSettings.PATH + ".partitions-beside", random.nextInt(1, 4));
     settings.put(JournalSettings.PATH + ".deadline", random.nextBoolean() ? "2s" : "20s");
     settings.put(JournalSettings.MAX_ENTRY_BYTES, MAX_ENTRY_BYTES);
+    settings.put(Contenders.PATH + ".heartbeat-timeout", "6s");
+    settings.put(Contenders.PATH + ".heartbeat-interval", "1s");
     if (random.nextInt(20) == 0 && shape.nodes() <= 3) {
       settings.put("raft-actors.node.partitions", 16);
     }

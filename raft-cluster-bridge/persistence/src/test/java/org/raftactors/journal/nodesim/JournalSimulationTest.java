@@ -65,6 +65,7 @@ class JournalSimulationTest {
               "write of events failed with StaleWriterException",
               "recovery from a snapshot",
               "deletion",
+              "lease refused",
               "deletion of a state",
               "query from a stored offset",
               "query demanded to catch up",
