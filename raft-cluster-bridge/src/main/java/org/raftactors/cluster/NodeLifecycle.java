@@ -159,6 +159,7 @@ final class NodeLifecycle {
     // Not on a dispatcher that the application blocks, too: its threads may all wait for this node.
     return CompletableFuture.completedFuture(system)
         .thenAccept(RaftPartition::checkSharedSettings)
+        .thenRun(this::refuseDuringShutdown)
         .thenCompose(
             checked ->
                 CompletableFuture.supplyAsync(
@@ -407,6 +408,14 @@ final class NodeLifecycle {
         phase,
         "raft-stop",
         () -> HandOver.beforeStop(system, state, within).thenCompose(done -> stopReplicas()));
+  }
+
+  /** A shutdown that began before the start may have passed the phases that stop the node. */
+  private void refuseDuringShutdown() {
+    if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) {
+      throw new NodeStartException(
+          "node " + settings.self() + " cannot start, because its actor system is shutting down");
+    }
   }
 
   private synchronized CompletionStage<Done> handOver() {

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -300,6 +302,31 @@ class RaftNodeTest {
     assertThatThrownBy(() -> done(cluster.up("n1").started()))
         .hasCauseInstanceOf(NodeStartException.class)
         .hasMessageContaining(directory.resolve("n1").toString());
+  }
+
+  /** The phases that stop a node in order may have passed already. */
+  @Test
+  void start_fails_whileTheActorSystemShutsDown() {
+    ActorSystem<Void> system = cluster.system("n1");
+    RaftNode.get(system);
+    CompletableFuture<Done> reached = new CompletableFuture<>();
+    CompletableFuture<Done> goOn = new CompletableFuture<>();
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+        "hold",
+        () -> {
+          reached.complete(Done.getInstance());
+          return goOn;
+        });
+    var unused = shutdown.runAll(CoordinatedShutdown.unknownReason());
+    done(reached);
+
+    assertThatThrownBy(() -> done(cluster.start("n1", system).started()))
+        .hasCauseInstanceOf(NodeStartException.class)
+        .hasMessageContaining("node n1 cannot start, because its actor system is shutting down");
+    assertThat(directory.resolve("n1")).doesNotExist();
+    goOn.complete(Done.getInstance());
   }
 
   @Test

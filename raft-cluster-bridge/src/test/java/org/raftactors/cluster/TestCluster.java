@@ -139,7 +139,8 @@ public final class TestCluster implements AutoCloseable {
     return new CutOff(start(id, system).node(), cut);
   }
 
-  private ActorSystem<Void> system(String id, String... config) {
+  /** Creates the actor system of a node, which {@link #start(String, ActorSystem)} starts. */
+  ActorSystem<Void> system(String id, String... config) {
     return ActorSystem.create(
         Behaviors.empty(),
         "node-test",
@@ -169,7 +170,7 @@ public final class TestCluster implements AutoCloseable {
     return get(id);
   }
 
-  private Running start(String id, ActorSystem<Void> system) {
+  Running start(String id, ActorSystem<Void> system) {
     return start(id, system, Register.APPLICATION, List.of());
   }
 

@@ -75,6 +75,7 @@ final class KvServer {
    *
    * @param port 0 for any free one
    * @throws ExecutionException if the address cannot be used
+   * @throws IllegalStateException if the actor system has begun to shut down
    */
   KvServer(
       ActorSystem<?> system,
@@ -99,6 +100,7 @@ final class KvServer {
         new ServerBootstrap()
             .group(threads)
             .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.AUTO_READ, false)
             .option(ChannelOption.SO_BACKLOG, settings.getBacklog())
             // One connection at a time, so that there is never one too many.
             .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator())
@@ -125,7 +127,7 @@ final class KvServer {
     binding.get();
     socket = binding.channel();
     socket.closeFuture().addListener(closed -> failUnlessEnding());
-    stopWith(system);
+    acceptUntilShutdown(system);
   }
 
   private static HttpDecoderConfig decoding(ServerSettings settings) {
@@ -172,7 +174,7 @@ final class KvServer {
     return https.isPresent() ? "https" : "http";
   }
 
-  private void stopWith(ActorSystem<?> system) {
+  private void acceptUntilShutdown(ActorSystem<?> system) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseServiceUnbind(), "http-unbind-" + port(), this::unbind);
@@ -180,6 +182,12 @@ final class KvServer {
         CoordinatedShutdown.PhaseServiceRequestsDone(),
         "http-terminate-" + port(),
         () -> terminate(LAST_REQUESTS));
+    // A shutdown that began earlier may have passed these phases, and would not stop the server.
+    if (shutdown.getShutdownReason().isPresent()) {
+      var unused = unbind();
+      throw new IllegalStateException("the node is shutting down, so it serves no requests");
+    }
+    socket.config().setAutoRead(true);
   }
 
   /** Milliseconds of a time-out, which may be infinite. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -106,6 +108,34 @@ class KvServerTest {
 
   private static void assertEnd(Socket socket) throws IOException {
     assertThat(socket.getInputStream().read()).isNegative();
+  }
+
+  /** The phases that stop a server in order may have passed already. */
+  @Test
+  void server_doesNotStart_whileTheActorSystemShutsDown() throws Exception {
+    ActorSystem<Void> ending = ActorSystem.create(Behaviors.empty(), "ending");
+    ServerSettings settings = ServerSettings.create(ending.classicSystem());
+    CompletableFuture<Done> reached = new CompletableFuture<>();
+    CompletableFuture<Done> goOn = new CompletableFuture<>();
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(ending);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+        "hold",
+        () -> {
+          reached.complete(Done.getInstance());
+          return goOn;
+        });
+    CompletionStage<Done> ended = shutdown.runAll(CoordinatedShutdown.unknownReason());
+    reached.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    try {
+      assertThatIllegalStateException()
+          .isThrownBy(
+              () -> new KvServer(ending, "127.0.0.1", 0, settings, backend, FakeBackend.limits()))
+          .withMessageContaining("shutting down");
+    } finally {
+      goOn.complete(Done.getInstance());
+      ended.toCompletableFuture().get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   @Test
