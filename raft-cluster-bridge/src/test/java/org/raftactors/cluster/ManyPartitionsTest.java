@@ -178,10 +178,12 @@ class ManyPartitionsTest {
         this.end = ends.getOrDefault(partition, 0L) - 1;
       }
 
-      /** Asked of the first machine of a start only. */
+      /** Asked of the first machine of a start only, but perhaps more than once. */
       @Override
       public long durableIndex() {
-        count();
+        if (!counted) {
+          count();
+        }
         return 0;
       }
 
