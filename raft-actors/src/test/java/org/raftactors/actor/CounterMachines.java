@@ -219,7 +219,8 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
     @Override
     public SnapshotView snapshot() {
-      mayFail("snapshot");
+      String ofWhat = partition == TEMPORARY ? " of a seed" : "";
+      mayFail("snapshot" + ofWhat);
       SnapshotView view = state.snapshot();
       viewed = true;
       return new SnapshotView() {
@@ -230,7 +231,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
             failedViews.incrementAndGet();
             throw new IOException("the disk is full, says the test");
           }
-          mayFail("writeTo");
+          mayFail("writeTo" + ofWhat);
           view.writeTo(out);
         }
 

@@ -137,7 +137,7 @@ class RebuildableStateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"split", "onKeyRange", "snapshot", "writeTo"})
+  @ValueSource(strings = {"split", "onKeyRange", "snapshot of a seed", "writeTo of a seed"})
   void storageFailure_restartsTheReplica_whenThrownInSplit(String call) {
     try (ReshapingCluster cluster = filled(1)) {
       ReshapingNode node = cluster.node(1);
