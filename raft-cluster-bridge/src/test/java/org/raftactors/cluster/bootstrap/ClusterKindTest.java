@@ -35,6 +35,25 @@ class ClusterKindTest {
   }
 
   @Test
+  void founder_refusesTheRecord_whenItsKindHasChangedSinceItsGreeting() {
+    world.ids.forEach(id -> world.disk(id).kind = new ClusterKind("disk"));
+    world.ids.forEach(world::up);
+    world.ids.forEach(world::hello);
+    while (!world.network.isEmpty()) {
+      world.deliver(0);
+    }
+    world.written("n1");
+
+    world.disk("n3").kind = ClusterKind.NONE;
+    world.up("n3");
+    world.hello("n1");
+    List.copyOf(world.network).forEach(world::deliver);
+
+    assertThat(world.node("n3").refused).contains(SETTING, "the other nodes belong to");
+    assertThat(world.node("n3").writing).isNull();
+  }
+
+  @Test
   void restart_isRefusedWithAnotherKindAndAcceptedWithAuto() {
     start("disk", "disk", "disk");
     start("", "other", "auto");
