@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.snapshot.TimerLimit;
 
 /**
@@ -25,10 +28,37 @@ final class HostTasks {
     this.handler = handler;
   }
 
-  void receive(HostMessage message) {
+  /**
+   * Runs the host's first step, and returns the behavior that receives its messages.
+   *
+   * @param last runs when the host stops. It also runs if the first step throws, since Pekko sends
+   *     no signal to an actor that has no behavior yet.
+   */
+  Behavior<HostMessage> behavior(Runnable first, Runnable last) {
+    try {
+      first.run();
+    } catch (Throwable e) {
+      last.run();
+      throw e;
+    }
+    return Behaviors.receive(HostMessage.class)
+        .onAnyMessage(
+            message -> {
+              receive(message);
+              return Behaviors.same();
+            })
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              last.run();
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private void receive(HostMessage message) {
     if (message instanceof HostMessage.Continue ended) {
       ended.next().run();
-
     } else if (paused) {
       waiting.add(message);
     } else {

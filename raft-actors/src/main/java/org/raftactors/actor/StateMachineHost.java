@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -153,11 +152,13 @@ final class StateMachineHost<C, Q, R> {
               new StateMachineHost<>(context, start, progress, shell, replica);
           // The replica may have ended before its child began.
           boolean mayBegin = start.tenancy().begin(Tenancy.Use.RUNNING);
-          return mayBegin ? host.begin(start.ahead()) : Behaviors.stopped();
+          return mayBegin
+              ? host.tasks.behavior(() -> host.begin(start.ahead()), host::onStop)
+              : Behaviors.stopped();
         });
   }
 
-  private Behavior<HostMessage> begin(HostedReplay.@Nullable Ahead ahead) {
+  private void begin(HostedReplay.@Nullable Ahead ahead) {
     blueprint.reshapeWatch().started(divisible);
     if (ahead != null) {
       source.beganAheadOf(ahead.savedGeneration(), ahead.unsaved());
@@ -173,19 +174,6 @@ final class StateMachineHost<C, Q, R> {
       fenceApplied();
     }
     review();
-    return Behaviors.receive(HostMessage.class)
-        .onAnyMessage(
-            message -> {
-              tasks.receive(message);
-              return Behaviors.same();
-            })
-        .onSignal(
-            PostStop.class,
-            signal -> {
-              onStop();
-              return Behaviors.same();
-            })
-        .build();
   }
 
   private void handle(HostMessage message) {

@@ -199,6 +199,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     @Override
     public void onKeyRange(KeyRange range) {
       mayFail("onKeyRange");
+      mayFail("onKeyRange of p" + partition);
       ranges.put(partition, range);
     }
 

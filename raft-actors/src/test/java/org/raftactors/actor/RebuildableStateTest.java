@@ -137,7 +137,7 @@ class RebuildableStateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"split", "onKeyRange", "snapshot of a seed", "writeTo of a seed"})
+  @ValueSource(strings = {"split", "onKeyRange of p1", "snapshot of a seed", "writeTo of a seed"})
   void storageFailure_restartsTheReplica_whenThrownInSplit(String call) {
     try (ReshapingCluster cluster = filled(1)) {
       ReshapingNode node = cluster.node(1);
@@ -182,6 +182,22 @@ class RebuildableStateTest {
       assertThat(node.state(1, 1)).isEqualTo(once(STAYS, MOVES));
       assertThat(node.machines.failsOnce).isEmpty();
       assertThat(node.machines.contexts.stream().distinct()).hasSize(1);
+      assertThat(node.machines.open).hasValue(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"onKeyRange", "storedBytes"})
+  void storageFailure_closesTheStateMachine_whenThrownInItsFirstCalls(String call) {
+    try (ReshapingCluster cluster = filled(1)) {
+      ReshapingNode node = cluster.node(1);
+      node.crash();
+      node.machines.failsOnce.add(call);
+
+      node.start(1);
+
+      assertThat(node.state(1, 1)).isEqualTo(once(STAYS, MOVES));
+      assertThat(node.machines.failsOnce).isEmpty();
       assertThat(node.machines.open).hasValue(1);
     }
   }
