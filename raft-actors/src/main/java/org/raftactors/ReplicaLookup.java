@@ -112,8 +112,8 @@ public interface ReplicaLookup {
   default void holdsHostedState() {}
 
   /**
-   * Learns that the replica holds request ids, timers or entries that releases before 0.3.0 cannot
-   * read. Called as {@link #holdsHostedState} is.
+   * Learns that the replica holds request ids, timers, refusals or entries that releases before
+   * 0.3.0 cannot read. Called as {@link #holdsHostedState} is.
    */
   default void holdsThirdReleaseState() {}
 

@@ -119,8 +119,13 @@ public final class HostedState {
     writes = writes.refused(partition.value(), entry.index());
     refused.add(entry.index(), reason.position());
     if (entry.kind() != EntryKind.HOSTED) { // the table has noted a hosted entry
-      table.skip(entry.index());
+      skipRefused(entry);
     }
+  }
+
+  private void skipRefused(LogEntry entry) {
+    table.noteRefusal();
+    table.skip(entry.index());
   }
 
   /** Notes that the state machine has taken over the state of a merge's source. */
@@ -234,7 +239,7 @@ public final class HostedState {
     OptionalLong refusedKey = refused.positionAt(entry.index());
     if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
-      refusedKey.ifPresent(position -> table.skip(entry.index()));
+      refusedKey.ifPresent(position -> skipRefused(entry));
     } else if (refusedKey.isPresent()) {
       apply(
           entry,

@@ -18,6 +18,7 @@ public final class HostedRestore {
   private Ranges skipped = Ranges.EMPTY;
   private @Nullable TableState state;
   private @Nullable LaneState lane;
+  private boolean hasRefusal;
 
   /**
    * Begins a table.
@@ -53,7 +54,11 @@ public final class HostedRestore {
     holders.sort(Comparator.comparingLong(holder -> holder.outcome().index()));
     holders.forEach(holder -> state().results.add(holder));
     holders.clear();
-    return new HostedTable(partition, keptResultBytes, state, new Skipped(skipped));
+    HostedTable table = new HostedTable(partition, keptResultBytes, state, new Skipped(skipped));
+    if (hasRefusal) {
+      table.noteRefusal();
+    }
+    return table;
   }
 
   private void read(RowKind kind, ByteBuffer in) {
@@ -102,7 +107,7 @@ public final class HostedRestore {
   private void readRecord(ByteBuffer in) {
     long number = in.getLong();
     long position = in.getLong();
-    Outcome outcome = Outcome.decode(tail(in));
+    Outcome outcome = outcome(in);
     if (lane == null || !lane.fitsNext(number, outcome)) {
       throw new IllegalArgumentException("the record " + number + " does not fit into a lane");
     }
@@ -111,11 +116,17 @@ public final class HostedRestore {
 
   private Receipts.Receipt receipt(Id owner, ByteBuffer in) {
     Receipts.Receipt receipt =
-        new Receipts.Receipt(key(in), owner, in.getLong(), duration(in), Outcome.decode(tail(in)));
+        new Receipts.Receipt(key(in), owner, in.getLong(), duration(in), outcome(in));
     if (receipt.outcome().kind() == Kind.RESULT) {
       holders.add(receipt);
     }
     return receipt;
+  }
+
+  private Outcome outcome(ByteBuffer in) {
+    Outcome outcome = Outcome.decode(tail(in));
+    hasRefusal |= outcome.isRefusal();
+    return outcome;
   }
 
   private static Deferred deferred(Id owner, ByteBuffer in) {

@@ -71,6 +71,7 @@ public final class HostedTable {
   private final long keptResultBytes;
   private Skipped skipped;
   private boolean sawVersion2;
+  private boolean sawRefusal;
 
   /** Null while there is no lane, id, ticket or timer. */
   private @Nullable TableState state;
@@ -130,6 +131,7 @@ public final class HostedTable {
               ? Outcome.of(Kind.ABSENT)
               : new Step<>(entry, 0, read, machine).apply();
       if (outcome.isRefusal()) {
+        noteRefusal();
         skip(entry.index());
       }
       return outcome;
@@ -139,6 +141,7 @@ public final class HostedTable {
     Step<X> step = new Step<>(entry, used.clock(), read, machine);
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
+    sawRefusal |= outcome.isRefusal();
     if (step.wasSkipped()) {
       skip(entry.index());
     }
@@ -152,6 +155,11 @@ public final class HostedTable {
    */
   public void skip(long index) {
     skipped = new Skipped(skipped.indexes().plus(index, index));
+  }
+
+  /** Notes that the state machine has refused an entry, which release 0.2.0 would apply. */
+  public void noteRefusal() {
+    sawRefusal = true;
   }
 
   /**
@@ -273,6 +281,7 @@ public final class HostedTable {
   /** {@return true if this table or its log holds something that release 0.2.0 cannot read} */
   public boolean needsThirdRelease() {
     return sawVersion2
+        || sawRefusal
         || (state != null && (state.ids.hadOwner() || state.timers.pending.hadOwner()));
   }
 

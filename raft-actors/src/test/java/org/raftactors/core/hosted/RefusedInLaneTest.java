@@ -1,8 +1,10 @@
 package org.raftactors.core.hosted;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.raftactors.core.hosted.TestTable.body;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.HostedEntry.Numbered;
 import org.raftactors.core.hosted.Outcome.Kind;
@@ -49,5 +51,29 @@ class RefusedInLaneTest {
     assertThat(apply(table, request).kind()).isEqualTo(Kind.NEVER);
     child.trimResults(0);
     assertThat(apply(child, request).kind()).isEqualTo(Kind.NEVER);
+  }
+
+  @Test
+  void refusal_needsTheLevelOfTheThirdRelease() {
+    assertThat(restored(table).needsThirdRelease()).isFalse();
+    assertThat(table.needsThirdRelease()).isFalse();
+
+    apply(table, request);
+
+    assertThat(table.needsThirdRelease()).isTrue();
+    assertThat(restored(table).needsThirdRelease()).isTrue();
+  }
+
+  @Test
+  void duplicate_getsTheRefusalWithoutBeingApplied() {
+    HostedEntry once = new HostedEntry.Once(5, new Id(1, 1), 7, 60_000, body("foreign"));
+    for (HostedEntry entry : List.of(request, once)) {
+      apply(table, entry);
+
+      for (HostedTable at : List.of(restored(table), table)) {
+        Outcome again = at.apply(log.append(entry.encode()), hosted -> fail("applied " + hosted));
+        assertThat(NotOwned.of(again)).isEqualTo(REASON);
+      }
+    }
   }
 }
