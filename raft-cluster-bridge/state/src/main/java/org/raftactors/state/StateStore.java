@@ -55,9 +55,9 @@ public final class StateStore implements Extension, AutoCloseable {
 
   /**
    * Makes an empty store without an actor system, for inspection and for unit tests. Each state
-   * machine of its factories begins empty, and loses its rows when it is closed. Unlike the
-   * factories of a node, these factories also accept a bare {@link org.raftactors.PartitionId}, and
-   * then assume a cluster that was created with one partition.
+   * machine of its factories begins empty, and loses its rows when it is closed. Like the factories
+   * of a node, these factories need a {@link org.raftactors.ReplicaContext}, whose key space
+   * decides the order of the keys. A unit test makes a context with {@code ReplicaContext.of}.
    *
    * @param directory the store makes a folder of its own in it, which {@link #close} deletes; it
    *     needs room for the rows of the state machines that are open

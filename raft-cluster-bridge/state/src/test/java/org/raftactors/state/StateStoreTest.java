@@ -90,7 +90,7 @@ class StateStoreTest {
   void temporaryStore_beginsEmptyEachTimeAndLeavesNoFile() throws Exception {
     try (StateStore store = StateStore.temporary(directory)) {
       for (int i = 0; i < 2; i++) {
-        StateMachine<String, String, String> machine = store.factory(new Echo()).create(PARTITION);
+        StateMachine<String, String, String> machine = store.factory(new Echo()).create(REPLICA);
         assertThat(machine.durableIndex()).isZero();
         machine.endBatch(7);
         machine.close();
@@ -98,6 +98,17 @@ class StateStoreTest {
       assertThat(directory).isNotEmptyDirectory();
     }
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void temporaryStore_refusesAPartitionWithoutItsKeySpace() {
+    try (StateStore store = StateStore.temporary(directory)) {
+      var factory = store.factory(new Echo());
+
+      assertThatThrownBy(() -> factory.create(PARTITION)).hasMessageContaining("ReplicaContext");
+      assertThatThrownBy(() -> factory.createTemporary(PARTITION))
+          .hasMessageContaining("ReplicaContext");
+    }
   }
 
   @Test

@@ -1,15 +1,11 @@
 package org.raftactors.state.store;
 
-import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
-import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.rows.DiskMachineFactory;
 
@@ -23,8 +19,6 @@ import org.raftactors.state.rows.DiskMachineFactory;
  */
 @InternalApi
 public final class TemporaryFactory<C, Q, R> implements StateMachineFactory<C, Q, R> {
-
-  private static final ReplicaId NOBODY = new ReplicaId(1);
 
   private final SharedDatabase database;
   private final DiskMachineFactory<C, Q, R> factory;
@@ -43,10 +37,10 @@ public final class TemporaryFactory<C, Q, R> implements StateMachineFactory<C, Q
     return factory.createTemporary(replica, replica.spec().partition()).orElseThrow();
   }
 
+  /** Throws, because a guessed key space would list the keys in another order than the replica. */
   @Override
   public StateMachine<C, Q, R> create(PartitionId partition) {
-    ReplicaSpec spec = new ReplicaSpec("temporary", partition, NOBODY, List.of(NOBODY));
-    return create(ReplicaContext.of(spec, new KeySpace(1)));
+    return factory.create(partition);
   }
 
   @Override
@@ -57,6 +51,6 @@ public final class TemporaryFactory<C, Q, R> implements StateMachineFactory<C, Q
 
   @Override
   public Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
-    return Optional.of(create(source));
+    return factory.createTemporary(source);
   }
 }
