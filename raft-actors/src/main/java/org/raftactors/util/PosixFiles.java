@@ -2,7 +2,9 @@ package org.raftactors.util;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
@@ -43,13 +45,42 @@ public final class PosixFiles {
    * Makes the name of an existing file or directory durable, since a process may have been killed
    * between creating it and syncing its parent. Call this before you rely on it. Before you create
    * directories, call this for the lowest directory that exists.
+   *
+   * @throws IOException if the sync fails, unless this user cannot have created the name
    */
-  public static void syncNameOfExisting(Path existing) {
+  public static void syncNameOfExisting(Path existing) throws IOException {
+    Path parent = existing.getParent();
+    if (parent == null) {
+      return;
+    }
     try {
-      syncDirectory(existing.getParent());
+      syncDirectory(parent);
     } catch (IOException e) {
-      // The parent may be read-only or closed to this user, and then holds nothing that we created.
-      LOG.debug("The name of {} cannot be synced.", existing, e);
+      if (!(e instanceof AccessDeniedException)
+          && Files.isWritable(parent)
+          && !isOnReadOnlyFileSystem(parent)
+          && !isMountPoint(existing, parent)) {
+        throw new IOException("the name of " + existing + " cannot be synced: " + e, e);
+      }
+      LOG.debug("The name of {} cannot be synced, but no node has created it.", existing, e);
+    }
+  }
+
+  /** Tells whether a file is on a read-only file system. The result is false if that is unknown. */
+  public static boolean isOnReadOnlyFileSystem(Path file) {
+    try {
+      return Files.getFileStore(file).isReadOnly();
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  private static boolean isMountPoint(Path file, Path parent) {
+    try {
+      return !Files.isSymbolicLink(file)
+          && !Files.getFileStore(file).equals(Files.getFileStore(parent));
+    } catch (IOException unknown) {
+      return false;
     }
   }
 }

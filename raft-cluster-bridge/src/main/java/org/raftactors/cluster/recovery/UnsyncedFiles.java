@@ -2,10 +2,13 @@ package org.raftactors.cluster.recovery;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.util.PosixFiles;
@@ -26,43 +29,72 @@ final class UnsyncedFiles {
 
   private UnsyncedFiles() {}
 
-  /** Makes the files durable as they are now, as far as this process may sync them. */
-  static void sync(NodeFiles files) {
+  @FunctionalInterface
+  private interface Access {
+    void run() throws IOException;
+  }
+
+  /**
+   * Makes the files durable as they are now.
+   *
+   * @throws IOException if a sync fails, unless the file system is read-only, or the file is closed
+   *     to this user
+   */
+  static void sync(NodeFiles files) throws IOException {
     syncStore(files.directory());
     syncDirectories(files.snapshotDirectory(), SNAPSHOT_LEVELS);
     syncDirectories(new NodeDirectory(files.directory()).earlierSnapshots(), SNAPSHOT_LEVELS);
   }
 
   /** A node may have been killed between a write to a write-ahead log and the sync of it. */
-  private static void syncStore(Path store) {
-    try {
-      for (String name : NodeDirectory.entries(store)) {
-        if (name.endsWith(".log")) {
-          try (FileChannel log = FileChannel.open(store.resolve(name), StandardOpenOption.READ)) {
-            log.force(true);
-          }
-        }
+  private static void syncStore(Path store) throws IOException {
+    for (String name : NodeDirectory.entries(store)) {
+      if (name.endsWith(".log")) {
+        Path log = store.resolve(name);
+        attempt(log, () -> syncContent(log));
       }
-      PosixFiles.syncDirectory(store);
-    } catch (IOException e) {
-      LOG.debug("{} cannot be synced. It may be a read-only copy.", store, e);
+    }
+    attempt(store, () -> PosixFiles.syncDirectory(store));
+  }
+
+  private static void syncContent(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 
   /** The content of a snapshot is durable before it gets its name, so only names need a sync. */
-  private static void syncDirectories(Path directory, int levelsBelow) {
-    try {
-      if (Files.isDirectory(directory)) {
-        PosixFiles.syncDirectory(directory);
-      }
-      for (String name : NodeDirectory.entries(directory)) {
-        Path child = directory.resolve(name);
-        if (levelsBelow > 0 && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
-          syncDirectories(child, levelsBelow - 1);
+  private static void syncDirectories(Path directory, int levelsBelow) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return;
+    }
+    attempt(directory, () -> PosixFiles.syncDirectory(directory));
+    if (levelsBelow > 0) {
+      List<String> names = new ArrayList<>();
+      attempt(directory, () -> names.addAll(NodeDirectory.entries(directory)));
+      for (String name : names) {
+        if (!Files.isSymbolicLink(directory.resolve(name))) {
+          syncDirectories(directory.resolve(name), levelsBelow - 1);
         }
       }
+    }
+  }
+
+  private static void attempt(Path file, Access access) throws IOException {
+    try {
+      access.run();
+    } catch (AccessDeniedException | NoSuchFileException e) {
+      // Other nodes and users may share the directory of the snapshots, and may be changing it.
+      LOG.debug("{} is not synced, because it belongs to somebody else.", file, e);
     } catch (IOException e) {
-      LOG.debug("{} cannot be synced. It may be read-only, or another user's.", directory, e);
+      if (!PosixFiles.isOnReadOnlyFileSystem(file)) {
+        throw new IOException(
+            ("%s cannot be synced, so a power cut could undo what the recovery relies on: %s."
+                    + " Repair the disk, or copy the node's files to another disk")
+                .formatted(file, NodeDirectory.describe(e)),
+            e);
+      }
+      LOG.debug("{} is not synced, because its file system is read-only.", file, e);
     }
   }
 }

@@ -1,8 +1,11 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
 import org.raftactors.cluster.nodesim.files.Volume;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -133,6 +139,61 @@ class SnapshotDirectoriesTest {
     PosixFiles.syncDirectory(deleted.getParent());
     Files.delete(deleted);
 
+    collect();
+    node.disk().powerCut(() -> 0); // This outcome undoes all that has not been synced.
+
+    assertThat(node.disk().files(SNAPSHOTS)).isNotEmpty().doesNotContain(deleted.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NodeConfiguration.DIRECTORY, SNAPSHOTS, SNAPSHOTS + "/c-[^/]*/1"})
+  void reportForARecovery_fails_ifASyncFails(String directory) {
+    failSyncsOf(directory, new IOException("Input/output error"));
+
+    assertThatThrownBy(this::collect)
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("cannot be synced", "Input/output error");
+  }
+
+  @Test
+  void reportForARecovery_skipsADirectoryOfAnotherUser() {
+    failSyncsOf(SNAPSHOTS + "/c-[^/]*/1", new AccessDeniedException("1"));
+
+    assertThatCode(this::collect).doesNotThrowAnyException();
+  }
+
+  @Test
+  void reportForARecovery_acceptsAReadOnlyFileSystem() {
+    node.room().ofTheStore().setReadOnly(true);
+    node.room().ofTheSnapshots().setReadOnly(true);
+    failSyncsOf(".*", new IOException("Invalid argument"));
+
+    assertThatCode(this::collect).doesNotThrowAnyException();
+  }
+
+  @Test
+  void existingDirectory_isNotReliedOn_ifTheSyncOfItsNameFails() throws IOException {
+    failSyncsOf("/second", new IOException("Input/output error"));
+    Path directory = node.disk().path(SNAPSHOTS);
+
+    assertThatThrownBy(() -> NodeDirectory.create(directory))
+        .hasMessageContaining("Input/output error");
+
+    node.room().ofTheSnapshots().setReadOnly(true);
+    NodeDirectory.create(directory);
+  }
+
+  private void failSyncsOf(String pattern, IOException failure) {
+    node.disk()
+        .intercept(
+            (operation, path) -> {
+              if (operation == Operation.SYNC && path.matches(pattern)) {
+                throw failure;
+              }
+            });
+  }
+
+  private void collect() throws IOException {
     Tool.run(
         node,
         "recover collect",
@@ -141,8 +202,5 @@ class SnapshotDirectoriesTest {
                     files.getPath(NodeConfiguration.DIRECTORY),
                     NodeConfiguration.with(node.settings()))
                 .collect());
-    node.disk().powerCut(() -> 0); // This outcome undoes all that has not been synced.
-
-    assertThat(node.disk().files(SNAPSHOTS)).isNotEmpty().doesNotContain(deleted.toString());
   }
 }

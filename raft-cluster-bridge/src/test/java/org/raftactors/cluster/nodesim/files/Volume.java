@@ -43,6 +43,7 @@ public final class Volume extends FileStore {
   private LongSupplier externalBytes = () -> 0;
   private boolean readsFail;
   private boolean writesFail;
+  private boolean readOnly;
 
   Volume(SimulatedDisk disk, String mountPoint) {
     this.disk = disk;
@@ -82,6 +83,11 @@ public final class Volume extends FileStore {
   /** Lets all changes and syncs fail with an I/O error, or succeed again. */
   public void failWrites(boolean fail) {
     writesFail = fail;
+  }
+
+  /** Sets what {@link #isReadOnly} reports. Use {@link #failWrites} to let changes fail, too. */
+  public void setReadOnly(boolean reported) {
+    readOnly = reported;
   }
 
   /** True while reads fail. */
@@ -267,7 +273,7 @@ public final class Volume extends FileStore {
 
   @Override
   public boolean isReadOnly() {
-    return false;
+    return readOnly;
   }
 
   @Override

@@ -42,13 +42,22 @@ final class Directories {
   }
 
   /** A process may have been killed between the creation of a directory and the sync. */
-  private static void syncNameOfExisting(Path directory) {
+  private static void syncNameOfExisting(Path directory) throws IOException {
+    Path parent = directory.getParent();
     try {
-      sync(directory.getParent());
+      sync(parent);
     } catch (IOException e) {
-      // The parent may be on a read-only file system, where no store has created anything.
-      LOG.debug("The name of {} cannot be synced.", directory, e);
+      if (parent != null && mayHaveBeenCreatedIn(parent, directory)) {
+        throw e;
+      }
+      LOG.debug("The name of {} cannot be synced, but no store has created it.", directory, e);
     }
+  }
+
+  /** A store creates neither a mount point, nor anything in a read-only directory. */
+  private static boolean mayHaveBeenCreatedIn(Path parent, Path directory) throws IOException {
+    return Files.isWritable(parent)
+        && Files.getFileStore(parent).equals(Files.getFileStore(directory));
   }
 
   /**
