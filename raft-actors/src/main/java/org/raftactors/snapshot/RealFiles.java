@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.util.FullDisk;
 import org.raftactors.util.PosixFiles;
 
 /** The machine's file system, for one directory. */
@@ -38,8 +39,12 @@ final class RealFiles implements FileOperations {
     }
     for (Path each : missing) {
       // Several replicas of a node may do this at once.
-      Files.createDirectories(each, PosixFiles.permissions("rwx------"));
-      PosixFiles.syncDirectory(each.getParent());
+      write(
+          each,
+          () -> {
+            Files.createDirectories(each, PosixFiles.permissions("rwx------"));
+            PosixFiles.syncDirectory(each.getParent());
+          });
     }
   }
 
@@ -56,18 +61,10 @@ final class RealFiles implements FileOperations {
 
   @Override
   public Handle openOrCreate(Path file) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            file,
-            Set.of(
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.CREATE,
-                LinkOption.NOFOLLOW_LINKS),
-            PosixFiles.permissions("rw-------"));
+    FileChannel channel = create(file);
     try {
       if (channel.tryLock() != null) {
-        return new Channel(channel);
+        return new Channel(file, channel);
       }
     } catch (OverlappingFileLockException e) {
       // By this very process; falls through.
@@ -79,14 +76,34 @@ final class RealFiles implements FileOperations {
     throw new IOException(file + " is in use");
   }
 
+  private static FileChannel create(Path file) throws IOException {
+    try {
+      return FileChannel.open(
+          file,
+          Set.of(
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.CREATE,
+              LinkOption.NOFOLLOW_LINKS),
+          PosixFiles.permissions("rw-------"));
+    } catch (IOException e) {
+      throw FullDisk.named(e, file);
+    }
+  }
+
   @Override
   public Handle open(Path file) throws IOException {
-    return new Channel(FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+    return new Channel(
+        file, FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    write(
+        to,
+        () ->
+            Files.move(
+                from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
   }
 
   @Override
@@ -106,10 +123,23 @@ final class RealFiles implements FileOperations {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    PosixFiles.syncDirectory(directory);
+    write(directory, () -> PosixFiles.syncDirectory(directory));
   }
 
-  private record Channel(FileChannel channel) implements Handle {
+  @FunctionalInterface
+  private interface Change {
+    void run() throws IOException;
+  }
+
+  private static void write(Path file, Change change) throws IOException {
+    try {
+      change.run();
+    } catch (IOException e) {
+      throw FullDisk.named(e, file);
+    }
+  }
+
+  private record Channel(Path file, FileChannel channel) implements Handle {
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -122,10 +152,14 @@ final class RealFiles implements FileOperations {
 
     @Override
     public void write(long position, ByteBuffer bytes) throws IOException {
-      long at = position;
-      while (bytes.hasRemaining()) {
-        at += channel.write(bytes, at);
-      }
+      RealFiles.write(
+          file,
+          () -> {
+            long at = position;
+            while (bytes.hasRemaining()) {
+              at += channel.write(bytes, at);
+            }
+          });
     }
 
     @Override
@@ -135,7 +169,7 @@ final class RealFiles implements FileOperations {
 
     @Override
     public void sync() throws IOException {
-      channel.force(true);
+      RealFiles.write(file, () -> channel.force(true));
     }
 
     @Override

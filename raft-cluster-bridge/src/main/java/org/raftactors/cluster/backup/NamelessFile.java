@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.util.FullDisk;
 
 /**
  * Bytes on disk that nobody else sees: the system deletes the file as soon as it is closed, also by
@@ -69,8 +70,12 @@ final class NamelessFile implements SnapshotStore.Content {
   void append(ByteBuffer bytes) throws IOException {
     room.check(bytes.remaining());
     long at = channel.size();
-    while (bytes.hasRemaining()) {
-      at += channel.write(bytes, at);
+    try {
+      while (bytes.hasRemaining()) {
+        at += channel.write(bytes, at);
+      }
+    } catch (IOException e) {
+      throw FullDisk.named(e, room.directory());
     }
   }
 

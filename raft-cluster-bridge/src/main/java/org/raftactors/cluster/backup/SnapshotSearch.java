@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.util.FullDisk;
 
 /**
  * Attempts to get the snapshot of one partition for a backup, again and again, until there is one
@@ -122,7 +122,7 @@ final class SnapshotSearch {
     }
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
-    if (RoomWait.NO_ROOM.matcher(reason).find()) {
+    if (FullDisk.isNamedIn(reason)) {
       withoutRoom.merge(node, 1, Integer::sum);
       asksAll = true;
     }

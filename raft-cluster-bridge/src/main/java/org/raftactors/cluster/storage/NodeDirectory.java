@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.util.FullDisk;
 import org.raftactors.util.PosixFiles;
 
 /**
@@ -127,8 +128,12 @@ public record NodeDirectory(Path store) {
       PosixFiles.syncNameOfExisting(existing);
     }
     for (Path each : missing) {
-      Files.createDirectories(each, PosixFiles.permissions("rwx------"));
-      PosixFiles.syncDirectory(each.getParent());
+      try {
+        Files.createDirectories(each, PosixFiles.permissions("rwx------"));
+        PosixFiles.syncDirectory(each.getParent());
+      } catch (IOException e) {
+        throw FullDisk.named(e, each);
+      }
     }
   }
 

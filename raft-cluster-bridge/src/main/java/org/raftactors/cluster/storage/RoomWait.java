@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.util.FullDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,10 +19,6 @@ import org.slf4j.LoggerFactory;
  * since a full disk has that effect.
  */
 public final class RoomWait {
-
-  /** Matches the message of a failure for lack of room, which another node may have sent. */
-  public static final Pattern NO_ROOM =
-      Pattern.compile("snapshot-min-free-disk|No space left on device|Disk quota exceeded");
 
   private static final Logger LOG = LoggerFactory.getLogger(RoomWait.class);
 
@@ -84,7 +80,7 @@ public final class RoomWait {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(IOException.class::isInstance)
         .map(cause -> String.valueOf(cause.getMessage()))
-        .filter(message -> NO_ROOM.matcher(message).find())
+        .filter(FullDisk::isNamedIn)
         .findFirst()
         .map(message -> "it waits for room %s: %s".formatted(purpose, message));
   }

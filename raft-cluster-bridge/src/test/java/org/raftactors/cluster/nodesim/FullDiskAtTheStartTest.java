@@ -98,6 +98,41 @@ class FullDiskAtTheStartTest {
     assertThat(served).as(when).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"CREATE, /second/snapshots", "CREATE, /second/snapshots/c-.*", "WRITE, /second/.*"})
+  void restoredNode_waitsForRoom_ifTheSystemSpeaksAnotherLanguage(Operation failing, String paths)
+      throws IOException {
+    byte[] backup = SampleBackups.PLAIN;
+    try (World world = new World(1)) {
+      Site site = siteOf(world, true);
+      Machine machine = site.machines().get(0);
+      Restoring.atOnce(machine, backup);
+      Volume volume = machine.room().ofTheSnapshots();
+      List<Machine.Exit> exits = new ArrayList<>();
+      machine.onExit(exits::add);
+      machine
+          .disk()
+          .intercept(
+              (operation, path) -> {
+                if (operation == failing && path.matches(paths)) {
+                  volume.setFreeSpace(0);
+                  throw new IOException("Aucun espace disponible");
+                } else if (operation == Operation.DELETE) {
+                  volume.setFreeSpace(Volume.DEFAULT_CAPACITY); // A discarded draft frees space.
+                }
+              });
+      machine.start();
+      world.runFor(Duration.ofSeconds(5));
+
+      assertThat(exits).isEmpty();
+      assertThat(machine.process().state().waitsFor()).contains("waits for room", "Aucun espace");
+
+      machine.disk().intercept((operation, path) -> {});
+      volume.setFreeSpace(Volume.DEFAULT_CAPACITY);
+      assertServes(site, "with room");
+    }
+  }
+
   @Test
   void waitingNode_namesTheReasonAndStopsOnRequest() throws IOException {
     byte[] backup = SampleBackups.PLAIN;
