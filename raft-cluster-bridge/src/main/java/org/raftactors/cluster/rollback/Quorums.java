@@ -14,6 +14,13 @@ import org.raftactors.cluster.system.Whereabouts;
  * nodes that hold voters, and the nodes that are up, each with or without a node that is leaving.
  * Each node remembers the stores of all others, whatever replicas it holds.
  *
+ * <p>Safety does not rest on an intersection of these majorities. The asking node is the node in
+ * doubt and counts in each of them, so even two majorities of one group may share no other node. An
+ * older copy is detected if any node answers that has heard a later state of the store, and a
+ * majority only sets the least number of such answers. A leaving node hears the stores like any
+ * other node, and adding it to a group never lowers that number. The founders, which count until a
+ * map is stored, are the group that the first map would give.
+ *
  * @param awaited the nodes that are given some time, even when a majority has answered
  * @param groups each without the asking node, which counts in all of them
  */

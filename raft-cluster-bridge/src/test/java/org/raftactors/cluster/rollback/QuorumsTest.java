@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,5 +95,43 @@ class QuorumsTest {
 
     assertThat(quorums.awaited()).containsExactly("n2", "n3");
     assertThat(quorums.isMajority(Set.of())).isTrue();
+  }
+
+  @Test
+  void leavingNodes_neverLowerTheNumberOfAnswersThatAreNeeded() {
+    for (int voters = 2; voters <= 6; voters++) {
+      for (int leaving = 1; leaving <= 3; leaving++) {
+        List<MappedNode> nodes = new ArrayList<>();
+        for (int number = 1; number <= voters + leaving; number++) {
+          NodeStanding standing = number <= voters ? NodeStanding.UP : NodeStanding.LEAVING;
+          nodes.add(
+              new MappedNode(
+                  new NodeId("n" + number), "s" + number, "a", 1, "", 1, true, standing));
+        }
+        List<NodeId> holders = nodes.stream().limit(voters).map(MappedNode::id).toList();
+        Quorums quorums = Quorums.of("n1", new Whereabouts(1, nodes, THREE.system(), holders, 1));
+
+        for (int answers = 0; answers < 1 << (nodes.size() - 1); answers++) {
+          Set<String> answered = new HashSet<>();
+          BitSet.valueOf(new long[] {answers}).stream().forEach(i -> answered.add("n" + (i + 2)));
+          if (answered.size() < voters / 2) {
+            assertThat(quorums.isMajority(answered)).as("%s of %s", answered, nodes).isFalse();
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void founders_areTheMajorityThatTheFirstMapWouldDemand() {
+    List<String> founders = List.of("n1", "n2", "n3");
+    Quorums listed = Quorums.of("n1", List.of("n1", "n2", "n3", "n4", "n5"));
+    Quorums withoutAMap = listed.or(Quorums.of("n1", founders));
+    Quorums withTheFirstMap = Quorums.of("n1", Whereabouts.of(THREE));
+
+    for (Set<String> answered : List.of(Set.<String>of(), Set.of("n2"), Set.of("n4"))) {
+      assertThat(withoutAMap.isMajority(answered)).isEqualTo(withTheFirstMap.isMajority(answered));
+    }
+    assertThat(withoutAMap.awaited()).containsExactly("n2", "n3", "n4", "n5");
   }
 }
