@@ -156,8 +156,16 @@ class SnapshotDirectoriesTest {
   }
 
   @Test
-  void reportForARecovery_skipsADirectoryOfAnotherUser() {
-    failSyncsOf(SNAPSHOTS + "/c-[^/]*/1", new AccessDeniedException("1"));
+  void reportForARecovery_skipsADirectoryOfAnotherUser() throws IOException {
+    String closed = SNAPSHOTS + "/other";
+    NodeDirectory.create(node.disk().path(closed));
+    node.disk()
+        .intercept(
+            (operation, path) -> {
+              if (operation == Operation.READ && path.equals(closed)) {
+                throw new AccessDeniedException(path);
+              }
+            });
 
     assertThatCode(this::collect).doesNotThrowAnyException();
   }
