@@ -164,7 +164,7 @@ final class RealFiles implements FileOperations {
 
     @Override
     public void truncate(long size) throws IOException {
-      channel.truncate(size);
+      RealFiles.write(file, () -> channel.truncate(size));
     }
 
     @Override
