@@ -8,7 +8,8 @@ import java.util.random.RandomGenerator;
 public interface ApplyContext {
 
   /**
-   * The log index.
+   * The log index. It may fall for a key when a split or merge moves that key to another log, see
+   * {@link #generation}.
    *
    * @return from 1, growing, with gaps where the log holds entries of its own; the commands of an
    *     atomic batch share one

@@ -3,6 +3,7 @@ package org.raftactors.examples.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -91,5 +92,60 @@ class VisitsSimulationTest {
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("replicasAgree")
         .hasMessageContaining("home/visit 0=note ");
+  }
+
+  @Test
+  void commandThatTouchesASecondKey_isNamed_whenNoAnswerShowsIt() {
+    Visits withTotals =
+        new Visits() {
+          @Override
+          public String apply(ApplyContext context, String page, DiskState state) {
+            state.of("totals").put(page, PlainCodecs.TEXT, "visited");
+            return super.apply(context, page, state);
+          }
+        };
+
+    assertThatThrownBy(() -> splitAndMerge(withTotals, Operation::command))
+        .isInstanceOf(SimulationFailure.class)
+        .hasMessageContaining("splitsAndMerges: a request touches a second key: the command 'page")
+        .hasMessageContaining("touches the key \"totals\"");
+  }
+
+  @Test
+  void queryThatTouchesASecondKey_isNamed() {
+    Visits withPrefix =
+        new Visits() {
+          @Override
+          public String apply(ApplyContext context, String page, DiskState state) {
+            return "ignored";
+          }
+
+          @Override
+          public String query(String page, DiskState state) {
+            return super.query("pages/" + page, state);
+          }
+        };
+
+    assertThatThrownBy(() -> splitAndMerge(withPrefix, Operation::query))
+        .isInstanceOf(SimulationFailure.class)
+        .hasMessageContaining("splitsAndMerges: a request touches a second key: the query 'page")
+        .hasMessageContaining("touches the key \"pages/page ");
+  }
+
+  private static void splitAndMerge(
+      Visits visits, Function<String, Operation<String, String>> request) {
+    DiskSimulation.of(
+            Visits.CODECS,
+            visits,
+            (random, number) -> {
+              String page = "page " + random.nextInt(3);
+              return random.nextBoolean() ? Operation.command(page) : request.apply(page);
+            })
+        .operations(12)
+        .faults()
+        .withoutSnapshots()
+        .splitsAndMerges()
+        .seed(1)
+        .run();
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.SnapshotView;
@@ -63,6 +64,8 @@ final class Reshapes<C, Q, R> {
       } else {
         violated("isDivisible() is false: no cluster would split this state machine");
       }
+    } catch (KeyNotOwnedException e) {
+      shares.violated(step + " fails with " + e);
     } catch (IOException | RuntimeException | AssertionError e) {
       violated(step + " fails with " + e);
     } finally {

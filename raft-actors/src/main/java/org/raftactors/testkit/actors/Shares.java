@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
 
@@ -45,6 +46,11 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
           + " \"%s\" changes the answer to a query of key \"%s\". The two keys can be in different"
           + " partitions, so give state that changes together one key, or use an outbox and a"
           + " second command for the other key. The check then found: ";
+
+  private static final String SECOND_KEY =
+      "a request touches a second key: the %s %s of key \"%s\" touches the key \"%s\". A cluster"
+          + " rejects the request if the two keys are in different partitions, so touch only the"
+          + " state of the request's own key.";
 
   private record Keyed(String key, AppliedLog.Entry entry) {}
 
@@ -134,7 +140,7 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     M share = shareOf(range);
     try {
       for (Q query : questions) {
-        byte[] answer = states.answer(part, query);
+        byte[] answer = answerOfPart(part, range, query);
         byte[] expected = states.answer(share, query);
         if (!Arrays.equals(answer, expected)) {
           String key = keys.ofQuery().apply(query);
@@ -155,6 +161,21 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
+  /** A part may refuse only the queries that a cluster would send to another part. */
+  private byte[] answerOfPart(StateMachine<C, Q, R> part, KeyRange range, Q query) {
+    try {
+      return plan.codecs().result().encode(part.query(query));
+    } catch (KeyNotOwnedException e) {
+      String key = keys.ofQuery().apply(query);
+      if (range.contains(key) && !key.equals(e.key())) {
+        String text = ReadableBytes.text(plan.codecs().query().encode(query));
+        findings.violated(
+            Checks.SPLITS_AND_MERGES, SECOND_KEY.formatted("query", text, key, e.key()));
+      }
+      return States.refusal(e);
+    }
+  }
+
   /** A child of another class has no digest before it is restored. */
   @SuppressWarnings("unchecked") // of the class of an M
   private void checkDigest(StateMachine<C, Q, R> part, M share, Origin origin) {
@@ -170,9 +191,39 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
-  private void violated(String what) {
+  /** Reports a violation. If a command uses a second key, that command is named first. */
+  void violated(String what) {
     if (!findings.isViolated()) {
-      findings.violated(Checks.SPLITS_AND_MERGES, crossingOfKeys() + what);
+      String cause = touchOfASecondKey();
+      findings.violated(
+          Checks.SPLITS_AND_MERGES, (cause.isEmpty() ? crossingOfKeys() : cause) + what);
+    }
+  }
+
+  /**
+   * Looks for a command that the state machine refuses when it owns only the command's own key.
+   *
+   * @return the beginning of the failure's text; empty if no such command is found
+   */
+  private String touchOfASecondKey() {
+    M whole = fresh();
+    try {
+      whole.onKeyRange(States.ALL_KEYS);
+      for (Keyed command : applied) {
+        try {
+          var unused = states.resultOf(whole, command.key()::equals, command.entry());
+        } catch (KeyNotOwnedException e) {
+          String text = ReadableBytes.text(command.entry().command());
+          return SECOND_KEY.formatted("command", text, command.key(), e.key())
+              + " The check then found: ";
+        }
+        whole.endBatch(command.entry().index());
+      }
+      return "";
+    } catch (RuntimeException | AssertionError e) {
+      return ""; // The violation that led here must still be reported.
+    } finally {
+      States.close(whole);
     }
   }
 

@@ -83,8 +83,13 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     try {
       return plan.codecs().result().encode(machine.query(query));
     } catch (KeyNotOwnedException e) {
-      return ("a refusal of the key " + e.key()).getBytes(StandardCharsets.UTF_8);
+      return refusal(e);
     }
+  }
+
+  /** Stands for the answer to a query that touches a key of another partition. */
+  static byte[] refusal(KeyNotOwnedException e) {
+    return ("a refusal of the key " + e.key()).getBytes(StandardCharsets.UTF_8);
   }
 
   /** Two instances have applied the same commands. */
