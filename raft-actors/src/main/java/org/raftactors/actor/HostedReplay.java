@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
 import org.raftactors.core.Effect;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
@@ -15,6 +16,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.process.Stages;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.HostedState;
@@ -164,8 +166,9 @@ final class HostedReplay<C, Q, R> {
   }
 
   private void replay(long from, List<LogEntry> entries) {
-    if (incarnation.tenancy().isLeftOrFailed()) {
-      throw new IllegalStateException("the replica has ended, or its storage has failed");
+    incarnation.tenancy().checkStorage();
+    if (incarnation.tenancy().isLeft()) {
+      throw new IllegalStateException("the replica has ended");
     }
     if (entries.isEmpty()) {
       throw new IllegalStateException("the journal does not have them");
@@ -223,7 +226,10 @@ final class HostedReplay<C, Q, R> {
   }
 
   /** The replica starts again, unless the cause is damage. */
-  private IllegalStateException failed(long index, Throwable cause) {
+  private RuntimeException failed(long index, Throwable cause) {
+    if (Stages.cause(cause) instanceof StorageFailure ofStateMachine) {
+      return ofStateMachine;
+    }
     return new IllegalStateException(
         incarnation.blueprint().label() + " cannot read entries from " + index + " back", cause);
   }

@@ -140,6 +140,14 @@ final class Tenancy {
     return left || failure != null;
   }
 
+  /** Throws the failure of storage that was reported after the last attempt began, if any. */
+  void checkStorage() {
+    StorageFailure reported = failure;
+    if (reported != null) {
+      throw reported;
+    }
+  }
+
   /**
    * Makes one attempt to start the state machine, on a thread that may block.
    *
@@ -174,9 +182,7 @@ final class Tenancy {
    * @throws StorageFailure if one was reported after the last attempt
    */
   synchronized void restartBy(Consumer<StorageFailure> handler) {
-    if (failure != null) {
-      throw failure;
-    }
+    checkStorage();
     restart = handler;
   }
 

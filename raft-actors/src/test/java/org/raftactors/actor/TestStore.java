@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.testkit.actors.JournalStore;
@@ -34,6 +35,7 @@ final class TestStore implements JournalStore {
   private CompletableFuture<?> tail = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
   private final AtomicInteger refusals = new AtomicInteger();
+  private final AtomicReference<Runnable> beforeQuery = new AtomicReference<>(() -> {});
   private long highestLost;
   private int failuresToCome;
   private boolean writesThoughFailing;
@@ -165,8 +167,14 @@ final class TestStore implements JournalStore {
     return inTurn(() -> CompletableFuture.completedFuture(events()));
   }
 
+  /** Runs an action once, when entries are next read back. */
+  void beforeNextQuery(Runnable action) {
+    beforeQuery.set(action);
+  }
+
   @Override
   public List<Event> query() {
+    beforeQuery.getAndSet(() -> {}).run();
     return events();
   }
 
