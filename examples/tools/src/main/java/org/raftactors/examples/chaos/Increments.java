@@ -1,9 +1,13 @@
 package org.raftactors.examples.chaos;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.raftactors.Token;
@@ -19,6 +23,9 @@ final class Increments {
 
   /** Well within the time for which the service keeps an id. */
   private static final long REPEAT_WITHIN_MILLIS = 120_000;
+
+  /** Another replica may still have the result, which the judge can then check. */
+  private static final int ATTEMPTS_FOR_A_LOST_RESULT = 10;
 
   private static final int REPEAT_ONE_IN = 8;
   private static final int USUAL_PER_SECOND = 10;
@@ -58,7 +65,14 @@ final class Increments {
   private final AtomicInteger inDoubt = new AtomicInteger();
   private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
 
-  Increments(Calls calls, Waiting waiting, Clock clock, Findings findings) {
+  /** Counts the answers 410 of each id. */
+  private final Map<Integer, Integer> lostResults = new ConcurrentHashMap<>();
+
+  /** A start does not apply commands to rows again, so all replicas may have lost a result. */
+  private final boolean mayLoseResults;
+
+  Increments(Calls calls, Waiting waiting, Clock clock, Findings findings, boolean onDisk) {
+    this.mayLoseResults = onDisk;
     this.calls = calls;
     this.waiting = waiting;
     this.clock = clock;
@@ -107,6 +121,8 @@ final class Increments {
       answers.add(
           new Answer(
               request.id(), reply.json().path("value").asLong(), token, reply.body().strip()));
+    } else if (status == 410 && mayLoseResults) {
+      return lostResults.merge(request.id(), 1, Integer::sum) >= ATTEMPTS_FOR_A_LOST_RESULT;
     } else if (status == 410 || status == 504 || status == Reply.NO_ANSWER) {
       inDoubt.incrementAndGet();
     } else if (status != 503 && status != Reply.NOT_SENT && !Calls.isIncomplete(reply)) {
@@ -127,5 +143,17 @@ final class Increments {
 
   List<Answer> answers() {
     return List.copyOf(answers);
+  }
+
+  /** Ids that got the final answer 410: the increment was applied, but its result is lost. */
+  Set<Integer> lostResults() {
+    return Set.copyOf(lostResults.keySet());
+  }
+
+  /** Number of ids of which no answer has said that they were applied. */
+  int unknown() {
+    Set<Integer> applied = new HashSet<>(lostResults.keySet());
+    answers.forEach(answer -> applied.add(answer.id()));
+    return sent() - applied.size();
   }
 }

@@ -17,9 +17,16 @@ final class OnceJudge {
    *
    * @param sent number of ids that were used
    * @param answers all, those to repeated requests included
+   * @param lostResults ids for which a node said that the increment was applied, but its result
+   *     lost
    * @param value of the counter in the end
    */
-  static void counter(int sent, List<Increments.Answer> answers, long value, Findings findings) {
+  static void counter(
+      int sent,
+      List<Increments.Answer> answers,
+      Set<Integer> lostResults,
+      long value,
+      Findings findings) {
     Map<Integer, Increments.Answer> first = new HashMap<>();
     Set<Long> values = new HashSet<>();
     List<String> changed = new ArrayList<>();
@@ -36,13 +43,16 @@ final class OnceJudge {
     findings.violations("a repeated request got another answer", changed);
     findings.violations(
         "an increment got the value of another one, or one that the counter never had", impossible);
-    if (value < first.size() || value > sent) {
+    Set<Integer> applied = new HashSet<>(first.keySet());
+    applied.addAll(lostResults);
+    if (value < applied.size() || value > sent) {
       findings.violation(
           "the counter is %d after %d increments, of which %d were acknowledged"
-              .formatted(value, sent, first.size()));
+              .formatted(value, sent, applied.size()));
     }
-    if (first.size() < sent) {
-      findings.doubt("the outcome of %d increments stayed unknown".formatted(sent - first.size()));
+    if (applied.size() < sent) {
+      findings.doubt(
+          "the outcome of %d increments stayed unknown".formatted(sent - applied.size()));
     }
   }
 

@@ -63,7 +63,7 @@ final class OnceLoad implements AutoCloseable {
     this.findings = findings;
     this.random = new Random(options.seed());
     this.calls = new Calls(cluster, clock, waiting, findings);
-    this.increments = new Increments(calls, waiting, clock, findings);
+    this.increments = new Increments(calls, waiting, clock, findings, options.onDisk());
     this.trials = new Trials(calls, waiting, findings);
     this.floods = new Floods(options, cluster, calls, clock, findings);
     this.cluster = cluster;
@@ -197,13 +197,15 @@ final class OnceLoad implements AutoCloseable {
       return 0;
     }
     long counter = values.getOrDefault(Increments.KEY, 0L);
-    OnceJudge.counter(increments.sent(), increments.answers(), counter, findings);
+    OnceJudge.counter(
+        increments.sent(), increments.answers(), increments.lostResults(), counter, findings);
     OnceJudge.trials(done, values, findings);
     figures
         .put("increments", increments.sent())
         .put("counter", counter)
         .put("attemptsInDoubt", increments.inDoubt())
-        .put("incrementsUnknown", unknownIncrements());
+        .put("incrementsUnknown", increments.unknown())
+        .put("incrementResultsLost", increments.lostResults().size());
     for (Trial.Kind kind : Trial.Kind.values()) {
       String name = kind.name().toLowerCase(Locale.ROOT);
       long once = steps(kind, Trial.Promise.ONCE);
@@ -232,7 +234,7 @@ final class OnceLoad implements AutoCloseable {
     return Floods.commands(floods.done(), values);
   }
 
-  private long unknownIncrements() {
+  private long incrementsWithoutResult() {
     return increments.sent()
         - increments.answers().stream().map(Increments.Answer::id).distinct().count();
   }
@@ -292,7 +294,7 @@ final class OnceLoad implements AutoCloseable {
     streams.count(commands - Floods.commands(unstreamed, values), gaps == 0 && !options.reshapes());
     streams.showOnlyEffects(trials.done(), values);
     streams.showAtMost(Increments.KEY, values.getOrDefault(Increments.KEY, 0L));
-    if (unknownIncrements() == 0
+    if (incrementsWithoutResult() == 0
         && increments.answers().stream().allMatch(Increments.Answer::namesItsEntry)) {
       streams.showOnlyAt(Increments.KEY, incremented);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Token;
@@ -29,7 +30,7 @@ class OnceJudgeTest {
   }
 
   private static String counter(int sent, long value, Answer... answers) {
-    return found(findings -> OnceJudge.counter(sent, List.of(answers), value, findings));
+    return found(findings -> OnceJudge.counter(sent, List.of(answers), Set.of(), value, findings));
   }
 
   private static String trial(Kind kind, long value, Step... steps) {
@@ -54,8 +55,21 @@ class OnceJudgeTest {
   @Test
   void unansweredIncrement_makesTheRunInconclusive() {
     Findings findings = new Findings();
-    OnceJudge.counter(2, List.of(answer(0, 1, 5)), 2, findings);
+    OnceJudge.counter(2, List.of(answer(0, 1, 5)), Set.of(), 2, findings);
     assertThat(findings.verdict()).isEqualTo(Findings.Verdict.INCONCLUSIVE);
+  }
+
+  @Test
+  void incrementWithALostResult_mustBeAppliedOnce() {
+    List<Answer> answers = List.of(answer(0, 1, 5));
+    Set<Integer> lost = Set.of(0, 1);
+    Findings exact = new Findings();
+    OnceJudge.counter(2, answers, lost, 2, exact);
+    assertThat(exact.verdict()).isEqualTo(Findings.Verdict.PASSED);
+    assertThat(found(findings -> OnceJudge.counter(2, answers, lost, 1, findings)))
+        .contains("the counter is 1 after 2 increments, of which 2 were acknowledged");
+    assertThat(found(findings -> OnceJudge.counter(2, answers, lost, 3, findings)))
+        .contains("the counter is 3");
   }
 
   @Test
