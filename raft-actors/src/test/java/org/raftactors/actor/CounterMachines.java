@@ -199,6 +199,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
     @Override
     public void onKeyRange(KeyRange range) {
       mayFail("onKeyRange");
+      mayFail("onKeyRange of p" + partition);
       ranges.put(partition, range);
     }
 
@@ -219,7 +220,8 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
 
     @Override
     public SnapshotView snapshot() {
-      mayFail("snapshot");
+      String ofWhat = partition == TEMPORARY ? " of a seed" : "";
+      mayFail("snapshot" + ofWhat);
       SnapshotView view = state.snapshot();
       viewed = true;
       return new SnapshotView() {
@@ -230,7 +232,7 @@ final class CounterMachines implements StateMachineFactory<String, String, Strin
             failedViews.incrementAndGet();
             throw new IOException("the disk is full, says the test");
           }
-          mayFail("writeTo");
+          mayFail("writeTo" + ofWhat);
           view.writeTo(out);
         }
 
