@@ -42,6 +42,7 @@ public final class Connection implements Extension {
   private final Turns snapshots;
   private final Turns recoveries;
   private final Handover<Done> withoutSnapshot = new Handover<>(16 << 20);
+  private final Handover<String> failedWriters = new Handover<>(16 << 20);
   private final AtomicBoolean hasWarnedOfPartitions = new AtomicBoolean();
 
   /** Connects to the given cluster, which a test may provide. Plugins call {@link #of}. */
@@ -114,7 +115,15 @@ public final class Connection implements Extension {
    * a large start neither overloads the cluster nor waits for one partition without a leader.
    */
   public <T> CompletionStage<T> recovering(String id, Supplier<? extends CompletionStage<T>> call) {
-    return inTurn(id, () -> recoveries.take(partitionOf(id), call));
+    return inTurn(id, () -> recoveries.take(queueOf(id), call));
+  }
+
+  /**
+   * Runs a later step of a recovery, before the first steps of other recoveries. Otherwise no
+   * entity of a large start would be ready until all entities had loaded their snapshots.
+   */
+  public <T> CompletionStage<T> replaying(String id, Supplier<? extends CompletionStage<T>> call) {
+    return inTurn(id, () -> recoveries.take(queueOf(id), true, call));
   }
 
   /**
@@ -126,9 +135,20 @@ public final class Connection implements Extension {
     return snapshots.take(id, call);
   }
 
-  /** Gives the entities whose recovery has looked for the newest snapshot, and has found none. */
+  /** Gives the entities whose recovery has looked for the newest snapshot, and has got none. */
   public Handover<Done> withoutSnapshot() {
     return withoutSnapshot;
+  }
+
+  /** Gives the id of each entity's writer whose write has failed, until the entity recovers. */
+  public Handover<String> failedWriters() {
+    return failedWriters;
+  }
+
+  // A shard stops if the store of its remembered entities has not recovered within two seconds. So
+  // the stores of Cluster Sharding must not wait after the entities of other shards.
+  private Object queueOf(String id) {
+    return List.of(partitionOf(id), id.startsWith("/sharding/"));
   }
 
   private Object partitionOf(String id) {

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps what one step of an entity's recovery has learnt for the next step. That step may never
- * come, so the oldest values are dropped when the values together are too large. Thread-safe.
+ * Keeps what one call for an entity has learnt for the next call. That call may never come, so the
+ * oldest values are dropped when the values together are too large. Thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -36,9 +36,14 @@ public final class Handover<T> {
     }
   }
 
+  /** Gives the entity's value. */
+  public synchronized Optional<T> get(String id) {
+    return Optional.ofNullable(kept.get(id)).map(Kept::value);
+  }
+
   /** Removes the entity's value, and gives it. */
   public synchronized Optional<T> take(String id) {
-    Optional<T> value = Optional.ofNullable(kept.get(id)).map(Kept::value);
+    Optional<T> value = get(id);
     drop(id);
     return value;
   }

@@ -1,6 +1,7 @@
 package org.raftactors.journal.connection;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -9,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
@@ -26,6 +28,10 @@ public final class Requests {
   private static final long ATTEMPT_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
   private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+
+  // The client has stopped for good, so retries would only hold up the shutdown of its process.
+  private static final List<RejectCause> ENDED =
+      List.of(RejectCause.NODE_STOPPED, RejectCause.OTHER_CLUSTER);
 
   private final JournalCluster cluster;
   private final ActorSystem<?> system;
@@ -120,7 +126,7 @@ public final class Requests {
         answer.complete((Answer) answered.result());
       } else if (outcome instanceof Rejection rejection) {
         problem = rejection.detail();
-        retry(rejection.reason() != RejectReason.TOO_LARGE);
+        retry(rejection.reason() != RejectReason.TOO_LARGE && !ENDED.contains(rejection.cause()));
       } else {
         mayBeStored = true;
         if (problem.isEmpty()) { // An earlier rejection says more about the cause.

@@ -17,6 +17,7 @@ public final class Turns {
 
   private static final class Line {
     final Queue<Runnable> waiting = new ArrayDeque<>(0);
+    final Queue<Runnable> preferred = new ArrayDeque<>(0);
     int running;
   }
 
@@ -32,12 +33,18 @@ public final class Turns {
 
   /** Runs a call when it is its turn. What the call throws fails the stage. */
   public <T> CompletionStage<T> take(Object key, Supplier<? extends CompletionStage<T>> call) {
+    return take(key, false, call);
+  }
+
+  /** Runs a call when it is its turn. A preferred call waits only after other preferred calls. */
+  <T> CompletionStage<T> take(
+      Object key, boolean isPreferred, Supplier<? extends CompletionStage<T>> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Runnable start = () -> run(key, call, result);
     synchronized (this) {
       Line line = lines.computeIfAbsent(key, absent -> new Line());
       if (line.running == atOnce) {
-        line.waiting.add(start);
+        (isPreferred ? line.preferred : line.waiting).add(start);
         return result;
       }
       line.running++;
@@ -48,7 +55,9 @@ public final class Turns {
 
   /** Gives the number of calls that wait for their turn. */
   synchronized long waiting() {
-    return lines.values().stream().mapToLong(line -> line.waiting.size()).sum();
+    return lines.values().stream()
+        .mapToLong(line -> line.waiting.size() + line.preferred.size())
+        .sum();
   }
 
   private <T> void run(
@@ -71,7 +80,7 @@ public final class Turns {
     lines.computeIfPresent(
         key,
         (same, line) -> {
-          Runnable next = line.waiting.poll();
+          Runnable next = (line.preferred.isEmpty() ? line.waiting : line.preferred).poll();
           if (next != null) {
             executor.execute(next);
             return line;

@@ -26,7 +26,7 @@ public sealed interface Command {
       case 1 -> new Append(in.text(), in.id(), in.number(), in.number(), in.list(Change::read));
       case 2 -> new DeleteEvents(in.text(), in.number());
       case 3 -> new SavePart(in.text(), in.id(), in.count(), in.bytes());
-      case 4 -> new PublishSnapshot(in.text(), Snapshot.read(in), in.bytes());
+      case 4 -> new PublishSnapshot(in.text(), Snapshot.read(in), in.bytes(), in.id());
       case 5 -> new DeleteSnapshots(in.text(), in.list(Snapshot::read));
       case 6 ->
           new PutState(in.text(), in.id(), in.number(), in.number(), in.flag(), Change.read(in));
@@ -92,13 +92,26 @@ public sealed interface Command {
 
   /**
    * Stores the last part of a snapshot and makes the snapshot visible. It replaces a snapshot with
-   * the same sequence number. The answer is {@code Done}, or {@code Missing} if a part is missing
-   * or that snapshot has a later timestamp.
+   * the same sequence number only if that has the write id {@code replaces}. The answer is {@code
+   * Done}, {@code Missing} if a part is missing, or {@code Snapshots} with the snapshot that it has
+   * not replaced.
    */
-  record PublishSnapshot(String id, Snapshot snapshot, ByteString lastPart) implements OfEntity {
+  record PublishSnapshot(String id, Snapshot snapshot, ByteString lastPart, UUID replaces)
+      implements OfEntity {
+
+    /** Makes a command that replaces no snapshot. */
+    public PublishSnapshot(String id, Snapshot snapshot, ByteString lastPart) {
+      this(id, snapshot, lastPart, new UUID(0, 0));
+    }
+
+    /** Gives this command with the permission to replace a snapshot. */
+    public PublishSnapshot replacing(Snapshot stored) {
+      return new PublishSnapshot(id, snapshot, lastPart, stored.writeId());
+    }
+
     @Override
     public void writeTo(Out out) {
-      Snapshot.write(out.number(4).text(id), snapshot).bytes(lastPart);
+      Snapshot.write(out.number(4).text(id), snapshot).bytes(lastPart).id(replaces);
     }
   }
 

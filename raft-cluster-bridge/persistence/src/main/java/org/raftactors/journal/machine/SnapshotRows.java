@@ -41,8 +41,9 @@ final class SnapshotRows {
     if (old.isPresent() && old.get().writeId().equals(writeId)) {
       return Answer.Plain.DONE;
     }
-    if (old.isPresent() && old.get().timestamp() > snapshot.timestamp()) {
-      return Answer.Plain.MISSING; // A late copy must not replace a newer snapshot.
+    // A late copy must not replace a newer snapshot. Timestamps cannot tell, since clocks differ.
+    if (old.isPresent() && !old.get().writeId().equals(publication.replaces())) {
+      return new Answer.Snapshots(List.of(old.get()), ByteString.emptyByteString());
     }
     int last = snapshot.parts() - 1;
     for (int part = 0; part < last; part++) {

@@ -9,6 +9,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
@@ -22,6 +23,9 @@ import scala.jdk.javaapi.CollectionConverters;
 /** Writes and deletes the events of entities. */
 final class EventCalls {
 
+  /** Stands in for the first event of a batch for which an event adapter has thrown. */
+  record NotAdapted(Throwable cause) {}
+
   private final Connection connection;
 
   EventCalls(Connection connection) {
@@ -30,16 +34,35 @@ final class EventCalls {
 
   /** Serializes all events first, so that nothing is stored if any of them cannot be stored. */
   CompletionStage<Done> write(Iterable<AtomicWrite> writes) {
-    List<Command.Append> appends = appends(writes);
+    PersistentRepr first = writes.iterator().next().payload().head();
+    String id = first.persistenceId();
+    String writer = first.writerUuid();
+    var serialized = completedStage(writes).thenApply(this::appends);
     return connection.inTurn(
-        appends.get(0).id(),
-        () -> {
-          CompletionStage<Done> written = completedStage(Done.done());
-          for (Command.Append append : appends) {
-            written = written.thenCompose(done -> send(append));
-          }
-          return written;
-        });
+        id,
+        () ->
+            serialized
+                .thenCompose(appends -> sendAll(id, writer, appends))
+                .whenComplete(
+                    (done, failure) -> {
+                      if (failure != null) {
+                        connection.failedWriters().put(id, writer, 2L * writer.length());
+                      }
+                    }));
+  }
+
+  // A restarted classic actor can send a batch before it learns that its last batch has failed. The
+  // new batch would pass the fence if another instance had written the numbers of the failed batch.
+  private CompletionStage<Done> sendAll(String id, String writer, List<Command.Append> appends) {
+    if (connection.failedWriters().get(id).filter(writer::equals).isPresent()) {
+      String text = "nothing was stored for '%s', because the write before this write has failed";
+      throw new JournalException(text.formatted(id), null);
+    }
+    CompletionStage<Done> written = completedStage(Done.done());
+    for (Command.Append append : appends) {
+      written = written.thenCompose(done -> send(append));
+    }
+    return written;
   }
 
   private List<Command.Append> appends(Iterable<AtomicWrite> writes) {
@@ -80,6 +103,12 @@ final class EventCalls {
   }
 
   private Change change(PersistentRepr event) {
+    if (event.payload() instanceof NotAdapted failed) {
+      String text = "nothing was stored for '%s': an event adapter has thrown %s";
+      throw connection
+          .counters()
+          .unusable(text.formatted(event.persistenceId(), failed.cause), failed.cause);
+    }
     List<String> tags = List.of();
     PersistentRepr plain = event;
     if (event.payload() instanceof Tagged tagged) {

@@ -20,41 +20,45 @@ import scala.util.control.NonFatal;
  */
 public final class RaftJournal extends AsyncWriteJournal {
 
-  private record NotAdapted(Throwable cause) {}
+  private static final AtomicWrite NO_EVENTS =
+      AtomicWrite.apply(PersistentRepr.apply("", 0, "", "", false, null, ""));
 
   private final Connection connection = Connection.of(context().system());
   private final EventCalls calls = new EventCalls(connection);
   private final Replays replays = new Replays(connection);
+  private final AnswerOrder answers = new AnswerOrder();
 
   /** Pekko makes the plugin. */
   public RaftJournal() {}
 
-  // Pekko would turn what an event adapter throws into a rejection.
+  // Pekko would turn what an event adapter throws into a rejection. It would also answer a batch
+  // that has only deferred calls at once, even before the actor's earlier batch.
   @Override
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
     try {
-      return super.preparePersistentBatch(batch);
+      Seq<AtomicWrite> writes = super.preparePersistentBatch(batch);
+      return writes.isEmpty() ? only(NO_EVENTS) : writes;
     } catch (Throwable e) {
       if (!NonFatal.apply(e)) {
         throw e;
       }
       AtomicWrite first = (AtomicWrite) batch.find(AtomicWrite.class::isInstance).get();
-      PersistentRepr marker = first.payload().head().withPayload(new NotAdapted(e));
-      return CollectionConverters.asScala(List.of(AtomicWrite.apply(marker))).toList();
+      var marker = first.payload().head().withPayload(new EventCalls.NotAdapted(e));
+      return only(AtomicWrite.apply(marker));
     }
+  }
+
+  private static Seq<AtomicWrite> only(AtomicWrite write) {
+    return CollectionConverters.asScala(List.of(write)).toList();
   }
 
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
-    PersistentRepr first = writes.iterator().next().payload().head();
-    if (first.payload() instanceof NotAdapted failed) {
-      String text = "nothing was stored for '%s': an event adapter has thrown %s";
-      return Futures.failed(
-          connection
-              .counters()
-              .unusable(text.formatted(first.persistenceId(), failed.cause), failed.cause));
-    }
-    return Outcomes.of(() -> calls.write(writes), done -> List.of());
+    return answers.inOrder(
+        context().sender(),
+        NO_EVENTS.equals(writes.iterator().next())
+            ? Futures.successful(List.of())
+            : Outcomes.of(() -> calls.write(writes), done -> List.of()));
   }
 
   @Override

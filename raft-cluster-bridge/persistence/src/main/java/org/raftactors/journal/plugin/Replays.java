@@ -33,12 +33,13 @@ final class Replays {
 
   /** Gives the highest number, and keeps the events for a replay that begins at {@code from}. */
   CompletionStage<Long> highest(String id, long from) {
-    return connection.recovering(
+    return connection.replaying(
         id,
         () ->
             read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE)
                 .thenApply(
                     page -> {
+                      connection.failedWriters().drop(id);
                       if (page.highest() < from) {
                         firstPages.drop(id);
                         connection.withoutSnapshot().drop(id);
@@ -95,7 +96,7 @@ final class Replays {
     }
 
     CompletionStage<Done> goOnInTurn() {
-      return connection.recovering(id, this::goOn);
+      return connection.replaying(id, this::goOn);
     }
 
     private CompletionStage<Done> goOn() {
@@ -130,7 +131,7 @@ final class Replays {
       if (page.deletedTo() >= next && (hasBegun || missedASnapshot)) {
         throw new JournalException(
             ("the replay of '%s' needs event %d, but the events up to %d have been deleted."
-                    + " Another recovery will begin with the newest snapshot")
+                    + " The entity must recover from its newest snapshot")
                 .formatted(id, next, page.deletedTo()),
             null);
       }

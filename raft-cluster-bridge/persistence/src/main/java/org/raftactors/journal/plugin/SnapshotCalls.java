@@ -27,6 +27,7 @@ public final class SnapshotCalls {
   private static final int MAX_PART_BYTES = 512 << 10;
   private static final int DELETIONS_IN_A_COMMAND = 100;
   private static final int LOAD_ATTEMPTS = 5;
+  private static final int PUBLISH_ATTEMPTS = 3;
 
   private final Connection connection;
 
@@ -70,15 +71,22 @@ public final class SnapshotCalls {
       return write(new Command.SavePart(id, snapshot.writeId(), part, rest.take(size)))
           .thenCompose(done -> saveFrom(part + 1, id, snapshot, rest.drop(size), size));
     }
-    return write(new Command.PublishSnapshot(id, snapshot, rest))
-        .thenApply(
+    return publish(new Command.PublishSnapshot(id, snapshot, rest), PUBLISH_ATTEMPTS);
+  }
+
+  // Most snapshots replace nothing, so only a refusal tells which snapshot is to be replaced.
+  private CompletionStage<Done> publish(Command.PublishSnapshot publication, int attempts) {
+    return write(publication)
+        .thenCompose(
             answer -> {
-              if (answer != Answer.Plain.DONE) {
+              if (answer instanceof Answer.Snapshots stored && attempts > 1) {
+                return publish(publication.replacing(stored.snapshots().get(0)), attempts - 1);
+              } else if (answer != Answer.Plain.DONE) {
                 String text =
                     "the snapshot of '%s' was not saved, because a later save has overtaken it";
-                throw new JournalException(text.formatted(id), null);
+                throw new JournalException(text.formatted(publication.id()), null);
               }
-              return Done.done();
+              return completedStage(Done.done());
             });
   }
 
@@ -88,12 +96,13 @@ public final class SnapshotCalls {
     return connection
         .inTurnOfSnapshots(
             id, () -> connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS)))
-        .thenApply(
-            found -> {
-              if (found.isEmpty() && criteria.equals(SnapshotSelectionCriteria.latest())) {
+        .whenComplete(
+            (found, failure) -> {
+              // With snapshot-is-optional, Pekko goes on after a failure as if there were none.
+              boolean hasNone = failure != null || found.isEmpty();
+              if (hasNone && criteria.equals(SnapshotSelectionCriteria.latest())) {
                 connection.withoutSnapshot().put(id, Done.done(), 0);
               }
-              return found;
             });
   }
 

@@ -112,6 +112,18 @@ class EventRulesTest {
   }
 
   @Test
+  void append_isNotRetried_whenItsClientHasStoppedForGood() {
+    for (RejectCause cause : List.of(RejectCause.NODE_STOPPED, RejectCause.OTHER_CLUSTER)) {
+      var append = cluster.hold(Command.Append.class);
+      var written = journal.entity(ID).persist("1");
+
+      append.reject(cause);
+
+      assertFailure(written).hasMessageContaining("nother").hasMessageNotContaining("most nodes");
+    }
+  }
+
+  @Test
   void append_failsWithItsCause_atTheDeadline() {
     var first = cluster.hold(Command.Append.class);
     var second = cluster.hold(Command.Append.class);

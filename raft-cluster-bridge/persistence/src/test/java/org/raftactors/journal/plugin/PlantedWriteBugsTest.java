@@ -115,7 +115,7 @@ class PlantedWriteBugsTest {
             snapshots,
             "latePublication_replacesNoNewerSnapshot",
             "machine/SnapshotRows",
-            "old.get().timestamp() > snapshot.timestamp()",
+            "!old.get().writeId().equals(publication.replaces())",
             "false"),
         bug(
             states,

@@ -100,13 +100,18 @@ final class ScriptedJournal implements AutoCloseable {
   final ActorSystem<Void> system;
 
   ScriptedJournal() {
+    this("");
+  }
+
+  ScriptedJournal(String furtherSettings) {
+    Config settings = ConfigFactory.parseString(furtherSettings).withFallback(SETTINGS);
     var connection =
         new ExtensionSetup<Connection>(
             Connection.id(),
-            started -> new Connection(started, JournalSettings.read(SETTINGS), cluster)) {};
+            started -> new Connection(started, JournalSettings.read(settings), cluster)) {};
     var setups =
         ActorSystemSetup.create(
-            BootstrapSetup.create(SETTINGS).withClassloader(getClass().getClassLoader()),
+            BootstrapSetup.create(settings).withClassloader(getClass().getClassLoader()),
             new JournalSetup(cluster::nanoTime, UUID::randomUUID),
             connection);
     system = ActorSystem.create(Behaviors.empty(), "scripted", setups);

@@ -140,6 +140,43 @@ class SnapshotRulesTest {
   }
 
   @Test
+  void latePublication_replacesNoSnapshotOfTheSameMillisecond() {
+    var publication = cluster.hold(Command.PublishSnapshot.class);
+    var retried = save(1, 1, "old");
+    publication.timeOut();
+    await(retried);
+    await(save(1, 1, "new"));
+
+    publication.apply();
+
+    assertThat(await(load())).isEqualTo("new");
+  }
+
+  @Test
+  void save_replacesASnapshot_fromAClockThatWasAhead() {
+    await(save(0, 4_000_000_000_000L, THREE_PARTS));
+
+    await(save(0, 1, THREE_PARTS + "new"));
+
+    assertThat(await(load())).isEqualTo(THREE_PARTS + "new");
+  }
+
+  @Test
+  void optionalSnapshot_isNeeded_onceItsEventsAreDeleted() {
+    String optional = "raft-actors.persistence.replicated.snapshot.snapshot-is-optional = on";
+    try (var lenient = new ScriptedJournal(optional)) {
+      Entity entity = lenient.entity(ID, "1", "2");
+      await(entity.snapshot(ScriptedJournal.Broken.UNREADABLE));
+      await(entity.persist("3"));
+      assertThat(lenient.recover(ID)).containsExactly("1", "2", "3");
+
+      await(entity.deleteTo(2));
+
+      assertFailure(new Entity(lenient.system, ID).state()).hasMessageContaining("needs event 1");
+    }
+  }
+
+  @Test
   void deletion_removesAnyNumberOfSnapshots() {
     for (int number = 1; number <= 205; number++) {
       saveElsewhere(number, "up to " + number);
@@ -157,8 +194,11 @@ class SnapshotRulesTest {
 
   private void saveElsewhere(long number, String value) {
     var bytes = journal.connection().bodies().ofValue(value, Option.empty());
-    cluster.apply(
-        new Command.PublishSnapshot(ID, new Snapshot(number, 5, UUID.randomUUID(), 1), bytes));
+    var publication =
+        new Command.PublishSnapshot(ID, new Snapshot(number, 5, UUID.randomUUID(), 1), bytes);
+    if (cluster.apply(publication) instanceof Answer.Snapshots stored) {
+      cluster.apply(publication.replacing(stored.snapshots().get(0)));
+    }
   }
 
   private CompletionStage<Object> load() {
