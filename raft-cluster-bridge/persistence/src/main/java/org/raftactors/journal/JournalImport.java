@@ -103,6 +103,19 @@ public final class JournalImport {
   }
 
   /**
+   * Deletes each imported durable state of which the old store has no trace. Some stores, such as
+   * that of pekko-persistence-jdbc, forget a state when it is deleted. Without this option, the
+   * import reports such a state as a conflict, because the state may have come from another store,
+   * or this run may read the wrong database.
+   *
+   * @return this object
+   */
+  public JournalImport deleteMissingStates() {
+    move.deleteMissingStates();
+    return this;
+  }
+
+  /**
    * Sets a listener for the progress, which is also logged every ten seconds.
    *
    * @param listener is called on the thread of {@link #run}: once the ids are listed, every second,

@@ -45,6 +45,7 @@ public final class Move {
   private Predicate<String> filter = id -> true;
   private Consumer<MoveReport> listener = progress -> {};
   private boolean comparesAll = true;
+  private boolean deletesMissingStates;
 
   /** Takes the actor system of the replicated journal, and the other plugins. */
   public Move(ClassicActorSystemProvider system, Plugins plugins) {
@@ -85,6 +86,11 @@ public final class Move {
     comparesAll = false;
   }
 
+  /** Deletes the durable states of which the source has no trace. */
+  public void deleteMissingStates() {
+    deletesMissingStates = true;
+  }
+
   /** Runs an import. A tagger is null if the user has not set it. */
   public MoveReport runImport(
       @Nullable Function<EventEnvelope, Set<String>> tagger,
@@ -109,7 +115,8 @@ public final class Move {
             event -> tagged(event, Objects.requireNonNull(tagger)),
             (id, state) -> tagged(id, state, Objects.requireNonNull(stateTagger)),
             new Checksums(connection.bodies()),
-            comparesAll);
+            comparesAll,
+            deletesMissingStates);
     Tally tally = run("import", route, ids);
     MoveReport report = tally.report(Optional.empty());
     if (report.matches()) {
@@ -130,7 +137,8 @@ public final class Move {
             event -> event,
             (id, state) -> state,
             new Checksums(connection.bodies()),
-            comparesAll);
+            comparesAll,
+            true); // The other side refuses to replace a state by a lower revision.
     Tally tally = run("export", route, plugins.ids().orElse(Source.empty()));
     return logged("export", tally.report(Optional.empty()));
   }

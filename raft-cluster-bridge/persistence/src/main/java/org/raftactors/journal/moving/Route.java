@@ -14,6 +14,7 @@ import org.raftactors.journal.moving.Side.State;
  * @param stateTagger does the same for the durable state of an id
  * @param checksums what both sides are compared with
  * @param comparesAll false if only the events of this run are compared, and the event before them
+ * @param deletesMissingStates true if a state is deleted although the source has no trace of it
  */
 record Route(
     Side source,
@@ -21,4 +22,5 @@ record Route(
     UnaryOperator<Event> tagger,
     BiFunction<String, State, State> stateTagger,
     Checksums checksums,
-    boolean comparesAll) {}
+    boolean comparesAll,
+    boolean deletesMissingStates) {}

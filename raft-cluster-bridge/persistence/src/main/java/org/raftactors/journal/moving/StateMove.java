@@ -19,6 +19,15 @@ record StateMove(Route route, Tally tally, String id) {
     Side target = route.target();
     State wanted = source.state(id);
     State stored = target.state(id);
+    // Some stores forget a deleted state, but the state may also have come from another store.
+    boolean isMissing = wanted.value().isEmpty() && wanted.revision() == 0;
+    if (isMissing && stored.value().isPresent() && !route.deletesMissingStates()) {
+      throw new Conflict(
+          ("%s has a durable state of which %s has no trace. Nothing was changed. If the old system"
+                  + " has deleted the state, use the option deleteMissingStates. If the state comes"
+                  + " from elsewhere, leave its id out with the option only")
+              .formatted(target, source));
+    }
     if (!isSame(wanted, stored) || stored.revision() < wanted.revision()) {
       if (target.replace(id, stored, route.stateTagger().apply(id, wanted))) {
         tally.copied(Kind.STATE, 1);

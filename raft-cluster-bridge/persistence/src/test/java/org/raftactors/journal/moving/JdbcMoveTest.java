@@ -7,6 +7,7 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,11 @@ class JdbcMoveTest {
     String shop = postgres.newJournal("shop");
     ActorSystem<?> old = application(shop);
     fill(old);
+    var live =
+        queries()
+            .eventsByTag("carts", Offset.noOffset())
+            .take(701 + 3)
+            .runWith(Sink.seq(), nodes.system(1));
     crashAnImport(shop);
 
     ActorSystem<?> mover = nodes.client(shop + MOVER);
@@ -111,9 +117,13 @@ class JdbcMoveTest {
     change(old);
     List<Object> expected = seenBy(old);
     terminate(old);
+    importTheChanges(mover);
     MoveReport last = MoveFromJdbc.importAll(mover, postgres.url("shop"));
     assertThat(last.problems()).isEmpty();
-    assertThat(last.copied()).isEqualTo(new Counts(2, 1, 2));
+    assertThat(await(live))
+        .extracting(e -> e.persistenceId() + e.sequenceNr())
+        .doesNotHaveDuplicates()
+        .contains("Cart|long701", "Cart|retained4");
     assertThat(last.inTarget()).isEqualTo(last.inSource());
     assertThat(last.targetChecksum()).isEqualTo(last.sourceChecksum());
     assertThat(seenBy(nodes.system(1))).isEqualTo(expected);
@@ -203,6 +213,25 @@ class JdbcMoveTest {
     await(retained.deleteTo(3));
     await(states(old).upsertObject("Price|kept", 3, "three", "prices"));
     await(states(old).deleteObject("Price|deleted", 2));
+  }
+
+  private static void importTheChanges(ActorSystem<?> mover) throws SQLException {
+    MoveReport careful = MoveFromJdbc.importAll(mover, postgres.url("shop"));
+    assertThat(careful.copied()).isEqualTo(new Counts(2, 1, 1));
+    assertThat(careful.problems())
+        .extracting(Problem::id, Problem::kind)
+        .containsExactly(tuple("Price|deleted", Problem.Kind.CONFLICT));
+
+    var plugins =
+        jdbc().ids(Source.empty()).stateStore("jdbc-durable-state-store").stateIds(Source.empty());
+    MoveReport deleting =
+        JournalImport.from(mover, plugins)
+            .tagger(event -> Set.of())
+            .stateTagger(id -> "prices")
+            .only(PRICES::contains)
+            .deleteMissingStates()
+            .run();
+    assertThat(deleting.copied()).isEqualTo(new Counts(0, 0, 1));
   }
 
   private static void assertTagsAndTimesAreKept() {

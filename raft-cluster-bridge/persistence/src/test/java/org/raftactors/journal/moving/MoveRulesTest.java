@@ -58,6 +58,7 @@ class MoveRulesTest {
   private final MemorySide old = new MemorySide();
   private final RaftSide raft = new RaftSide(connection);
   private boolean comparesAll = true;
+  private boolean deletesMissingStates = true;
 
   @AfterAll
   static void stop() {
@@ -152,6 +153,20 @@ class MoveRulesTest {
         .hasSize(2)
         .allMatch(each -> each.detail().contains("an application has written"));
     assertThat(List.of(contents(raft, ID), contents(raft, "only snapshots"))).isEqualTo(written);
+  }
+
+  @Test
+  void import_keepsTheStatesOfAnotherStore() {
+    deletesMissingStates = false;
+    old.upsert(ID, "of the first store");
+    move(old, raft, ID);
+
+    assertOnly(move(new MemorySide(), raft, ID), Problem.Kind.CONFLICT, "deleteMissingStates");
+    assertThat(raft.state(ID).value()).contains("of the first store");
+
+    old.of(ID).state = new Side.State(2, Optional.empty(), ""); // This store keeps its deletions.
+    assertThat(move(old, raft, ID).problems()).isEmpty();
+    assertThat(raft.state(ID).value()).isEmpty();
   }
 
   @ParameterizedTest
@@ -290,7 +305,15 @@ class MoveRulesTest {
 
   private MoveReport move(Side source, Side target, String... ids) {
     var checksums = new Checksums(connection.bodies());
-    var route = new Route(source, target, e -> e, (id, state) -> state, checksums, comparesAll);
+    var route =
+        new Route(
+            source,
+            target,
+            e -> e,
+            (id, state) -> state,
+            checksums,
+            comparesAll,
+            deletesMissingStates);
     Set<String> all = new LinkedHashSet<>(List.of(ids));
     return new Workers("import", route, all, all).run(1, progress -> {}).report(Optional.empty());
   }
