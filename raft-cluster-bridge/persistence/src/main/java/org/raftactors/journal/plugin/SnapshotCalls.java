@@ -30,6 +30,7 @@ public final class SnapshotCalls {
   private static final int PUBLISH_ATTEMPTS = 3;
 
   private final Connection connection;
+  private final WaitingSaves waiting = new WaitingSaves();
 
   /** Takes the connection of the actor system. */
   public SnapshotCalls(Connection connection) {
@@ -53,7 +54,10 @@ public final class SnapshotCalls {
         (int) Math.max(1, Math.min(MAX_PART_BYTES, connection.settings().roomInACommandOf(id)));
     int parts = (bytes.size() + size - 1) / size;
     Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
-    return connection.inTurnOfSnapshots(id, () -> saveFrom(0, id, snapshot, bytes, size));
+    Runnable end = waiting.admit(id, bytes.size());
+    return connection
+        .inTurnOfSnapshots(id, () -> saveFrom(0, id, snapshot, bytes, size))
+        .whenComplete((done, failure) -> end.run());
   }
 
   private ByteString serialize(SnapshotMetadata metadata, Object value) {

@@ -1,6 +1,7 @@
 package org.raftactors.journal.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.journal.plugin.ScriptedJournal.assertFailure;
 import static org.raftactors.journal.testing.JournalNodes.await;
 
@@ -83,6 +84,26 @@ class SnapshotRulesTest {
     await(first);
     await(second);
     assertThat(await(load())).isEqualTo("second");
+  }
+
+  @Test
+  void save_fails_whenTooManySavesWaitForEarlierSaves() {
+    var publication = cluster.hold(Command.PublishSnapshot.class);
+    var first = save(1, 1, "first");
+    byte[] large = new byte[40 << 20];
+    var second = save(2, 2, large);
+
+    assertThatThrownBy(() -> save(3, 3, large)).hasMessageContaining("faster than");
+    await(calls.save(new SnapshotMetadata("another entity", 1, 1), large));
+
+    publication.deliver();
+    await(first);
+    await(second);
+    var next = cluster.hold(Command.PublishSnapshot.class);
+    var unused = save(4, 4, "fourth");
+    var waiting = save(5, 5, large);
+    next.deliver();
+    await(waiting);
   }
 
   @Test
