@@ -37,7 +37,7 @@ class PlantedLeaseBugsTest {
             "request.attempt() < 0"),
         bug(
             "a new attempt gets a new expiry",
-            "two holders",
+            "a lease is lost too soon",
             "LeaseMachine",
             "request.attempt() == granted.attempt()",
             "request.attempt() > 0"),
@@ -49,7 +49,7 @@ class PlantedLeaseBugsTest {
             ""),
         bug(
             "a late release leaves a later grant alone",
-            "two holders",
+            "a lease is lost too soon",
             "LeaseMachine",
             "&& held.request().attempt() <= release.attempt()",
             ""),
@@ -101,7 +101,7 @@ class PlantedLeaseBugsTest {
             ""),
         bug(
             "the margin leaves the actor time to stop",
-            "two actors",
+            "two holders",
             "LeaseTimes",
             "2 * interval.toNanos()",
             "interval.toNanos()"),
@@ -123,7 +123,7 @@ class PlantedLeaseBugsTest {
             "port.nanoTime() + keeper"),
         bug(
             "a renewal counts from the request",
-            "two holders",
+            "two actors",
             "LeaseHolder",
             "sent + keeper",
             "port.nanoTime() + keeper"),

@@ -33,9 +33,9 @@ final class Carts {
 
   static final String TAG = "carts";
 
-  /** The ids, of which each quarter of the slices has two. */
+  /** The ids, which are spread over the slices and over both partitions. */
   static final List<String> IDS =
-      IntStream.range(0, 8).mapToObj(i -> ModelPartitions.idIn("Cart", 128 * i + 64, 0)).toList();
+      IntStream.range(0, 8).mapToObj(i -> ModelPartitions.idIn("Cart", 137 * i + 32, 0)).toList();
 
   /** Lets the Pekko cluster react quickly. No member is downed unless the test does it. */
   static final String SETTINGS =

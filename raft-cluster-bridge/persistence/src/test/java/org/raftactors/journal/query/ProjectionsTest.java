@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.journal.StaleWriterException;
@@ -94,13 +96,14 @@ class ProjectionsTest {
     nodes.awaitReady();
 
     ClusterPartitions partitions = nodes.node(cut % 3 + 1).cluster().partitions();
-    reshape(partitions, partitions.split(nodes.partitionOf(Carts.IDS.get(0))));
+    List<PartitionId> first = ranges(partitions);
+    assertThat(Carts.IDS.stream().map(nodes::partitionOf)).hasSameElementsAs(first);
+    reshape(partitions, partitions.split(first.get(0)));
     awaitProgress("a split");
 
-    // The new neighbors lie on both sides of the border between the two projections by slices.
-    var lower = nodes.partitionOf(Carts.IDS.get(3));
-    assertThat(lower).isNotEqualTo(nodes.partitionOf(Carts.IDS.get(0)));
-    reshape(partitions, partitions.merge(lower, nodes.partitionOf(Carts.IDS.get(4))));
+    // The merge joins partitions whose clocks have never been the same.
+    assertThat(ranges(partitions)).hasSize(3);
+    reshape(partitions, partitions.merge(ranges(partitions).get(1), first.get(1)));
     awaitProgress("a merge");
 
     carts.stopWriting();
@@ -138,6 +141,13 @@ class ProjectionsTest {
     member(node % 3 + 1).down(address);
     String sessions = "SELECT pid FROM pg_stat_activity WHERE application_name = 'p" + node + "'";
     patiently("the end of its sessions").until(() -> postgres.sql(DATABASE, sessions).isEmpty());
+  }
+
+  private static List<PartitionId> ranges(ClusterPartitions partitions) {
+    return partitions.list().stream()
+        .filter(partition -> partition.range().isPresent())
+        .map(ClusterPartition::id)
+        .toList();
   }
 
   private static void reshape(ClusterPartitions partitions, CompletionStage<PartitionChange> plan) {

@@ -118,7 +118,7 @@ class QueriesOnNodesTest {
 
   private static List<String> idsInAllPartitions(String type) {
     List<String> ids =
-        IntStream.range(0, 4).mapToObj(i -> ModelPartitions.idIn(type, 256 * i + 9, 0)).toList();
+        IntStream.range(0, 4).mapToObj(i -> ModelPartitions.idIn(type, 320 * i + 9, 0)).toList();
     assertThat(ids.stream().map(nodes::partitionOf).distinct()).hasSize(2);
     return ids;
   }
