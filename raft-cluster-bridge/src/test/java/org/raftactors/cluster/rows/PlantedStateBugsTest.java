@@ -48,7 +48,22 @@ class PlantedStateBugsTest {
             "database-reopens-under-a-sleeping-replica",
             "store/SharedDatabase.java",
             "holder.replica.restart(failure);",
-            "holder.close();"));
+            "holder.close();"),
+        bug(
+            "snapshot-forgets-the-clock",
+            "rows/FrozenRows.java",
+            "writer.header(keySpace, clock, seed);",
+            "writer.header(keySpace, seed == null ? 0 : clock, seed);"),
+        bug(
+            "split-forgets-the-clock",
+            "rows/FrozenRows.java",
+            "writer.header(keySpace, clock, seed);",
+            "writer.header(keySpace, seed == null ? clock : 0, seed);"),
+        bug(
+            "merge-keeps-the-clock-of-the-survivor",
+            "rows/RowsMachine.java",
+            "open.clock = Math.max(open.clock, source.clock());",
+            ""));
   }
 
   private static Named<NodeBug.Edit> bug(
