@@ -8,11 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.faults.OldCopies;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.Trace;
@@ -53,6 +55,7 @@ final class JournalRun {
     this.progress = new Progress(site, keys, probes::ofKey);
     var unusedExits = new Exits(site);
     var unusedMaps = new Maps(site);
+    var unusedOldCopies = new OldCopies(site);
     var unusedCopies = new Copies(site, List.of());
   }
 
@@ -80,6 +83,7 @@ final class JournalRun {
       demand("the nodes start", () -> site.serving().size() == site.machines().size());
     }
     Storm storm = new Storm(site, schedule);
+    Losses losses = new Losses(site, storm);
     for (int round = 0; round < schedule.rounds(); round++) {
       load(true);
       storm.rage(round);
@@ -90,6 +94,13 @@ final class JournalRun {
       new Plans(site).demandTheirEnd();
     }
     storm.heal();
+    if (!losses.hasLostNothing()) {
+      world.count("run with a lost disk");
+    }
+    if (!losses.replaceWithoutARecovery()) {
+      world.count("run that needs a recovery"); // The judges would not know what it may lose.
+      return;
+    }
     progress.demand();
     new Plans(site).demandTheirEnd();
     finish();

@@ -12,7 +12,9 @@ import org.raftactors.cluster.nodesim.faults.DataLoss;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.faults.ReplicaFault;
 import org.raftactors.cluster.nodesim.faults.SpaceFault;
+import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
@@ -28,8 +30,8 @@ import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.testkit.actors.Randoms;
 
 /**
- * Draws the schedules for the journal. They lose no disk and no machine for good, since that can
- * lead to a recovery or a restore, after which projections must be rebuilt.
+ * Draws the schedules for the journal. They never lose the disks of a majority, since that leads to
+ * a recovery or a restore, after which projections must be rebuilt.
  */
 final class JournalSchedules {
 
@@ -58,6 +60,16 @@ final class JournalSchedules {
           .flatMap(Stream::of)
           .toList();
 
+  /** Each of these faults makes replicas build their rows and clocks again. */
+  private static final List<Action> LOSSES =
+      List.of(
+          DataLoss.WIPED_DISK,
+          DataLoss.OLDER_DISK,
+          DataLoss.LOST_SNAPSHOTS,
+          LossFault.LOSE_MINORITY,
+          ReplicaFault.DAMAGED_REPLICA,
+          StateFault.KILL_AFTER_RESHAPING);
+
   private static final List<Action> RESHAPING = List.of(PartitionCall.SPLIT, PartitionCall.MERGE);
 
   private JournalSchedules() {}
@@ -75,8 +87,20 @@ final class JournalSchedules {
         steps.add(new Step(steps.size(), round, at, call, Trigger.NONE, Duration.ZERO, 0));
       }
     }
-    steps.removeIf(step -> step.action() instanceof DataLoss);
+    if (random.nextInt(3) > 0) {
+      addLosses(steps, usual.rounds(), random);
+    }
     return new Schedule(seed, shape, usual.rounds(), List.copyOf(steps));
+  }
+
+  /** A loss is left out while it could take a majority, so each storm has an attempt. */
+  private static void addLosses(List<Step> steps, int rounds, RandomGenerator random) {
+    for (int round = 0; round < rounds; round++) {
+      Action loss = LOSSES.get(random.nextInt(LOSSES.size()));
+      Duration at = Duration.ofMillis(random.nextLong(Schedule.STORM.toMillis()));
+      Duration lasts = Duration.ofMillis(random.nextLong(Schedule.STORM.toMillis()));
+      steps.add(new Step(steps.size(), round, at, loss, Trigger.NONE, lasts, 0));
+    }
   }
 
   static String modeOf(Shape shape) {

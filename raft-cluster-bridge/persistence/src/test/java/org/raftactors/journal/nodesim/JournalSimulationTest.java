@@ -66,6 +66,7 @@ class JournalSimulationTest {
               "recovery from a snapshot",
               "deletion",
               "lease refused",
+              "lost node replaced",
               "deletion of a state",
               "query from a stored offset",
               "query demanded to catch up",

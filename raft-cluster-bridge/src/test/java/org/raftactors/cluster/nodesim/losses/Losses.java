@@ -168,8 +168,13 @@ public final class Losses {
    */
   public boolean replaceTheLost() {
     // A request that is committed only now can still create a partition on a lost machine.
-    struck = !lost.stream().allMatch(this::replace);
+    struck = !replaceWithoutARecovery();
     return rebuildIfStruck();
+  }
+
+  /** Replaces the lost machines, and returns false if only a recovery could do that. */
+  public boolean replaceWithoutARecovery() {
+    return lost.stream().allMatch(this::replace);
   }
 
   /** Returns false if a partition has no majority, so that the machine cannot be replaced. */
