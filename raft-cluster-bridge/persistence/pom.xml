@@ -64,6 +64,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The other side of imports, exports and projections. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -179,8 +179,8 @@ public final class RejectCause {
       passing(
           "node-not-started",
           RejectReason.UNAVAILABLE,
-          "The client's node has not started. Call RaftNode.start, and wait until it"
-              + " completes.");
+          "The client's node has not started. Either it still waits for the other nodes, which its"
+              + " log says, or RaftNode.start has not been called.");
 
   /** The cluster has not created the client's named application, or it was removed. */
   public static final RejectCause APPLICATION_MISSING =

@@ -24,19 +24,20 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.raftactors.security.NodeTls;
 
 /** A CA for the processes of one test. */
-final class Certificates {
+public final class Certificates {
   private static final X500Name NAME = new X500Name("CN=test");
 
   private final Path directory;
   private final KeyPair keys = newKeys();
   private long serials;
 
-  Certificates(Path directory) {
+  /** Makes a CA that writes its files into a directory. */
+  public Certificates(Path directory) {
     this.directory = directory;
   }
 
   /** Issues a certificate for a node id, and returns the settings that name the files. */
-  String issue(String id) {
+  public String issue(String id) {
     try {
       KeyPair own = newKeys();
       var name = new GeneralName(GeneralName.uniformResourceIdentifier, NodeTls.NODE_URI + id);

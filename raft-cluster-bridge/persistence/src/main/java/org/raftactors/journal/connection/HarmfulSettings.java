@@ -43,7 +43,34 @@ final class HarmfulSettings {
         config.getBoolean(JOURNAL + "write-response-global-order"),
         JOURNAL + "write-response-global-order",
         "One partition in an election holds up the answers of all partitions. Set it to off");
+    found.checkDefaultPlugins();
     return found.warnings;
+  }
+
+  // A line for the old plugins that is left after the include overrides the include.
+  private void checkDefaultPlugins() {
+    String journal = "pekko.persistence.journal.plugin";
+    String store = "pekko.persistence.snapshot-store.plugin";
+    boolean hasStore =
+        !List.of("", "pekko.persistence.no-snapshot-store").contains(config.getString(store));
+    warnIf(
+        hasStore && isReplicated(journal) && !isReplicated(store),
+        store,
+        "An entity that misses its snapshot in that store recovers without its deleted events, and"
+            + " nothing fails. Remove the setting, so that the include chooses the snapshot store");
+    warnIf(
+        isReplicated(store) && !isReplicated(journal),
+        journal,
+        "Only the snapshots are replicated, and the events go to that plugin. Remove the setting,"
+            + " so that the include chooses the journal");
+  }
+
+  // The plugin's section may be a copy under another id.
+  private boolean isReplicated(String setting) {
+    String id = config.getString(setting);
+    return !id.isEmpty()
+        && config.hasPath(id + ".class")
+        && config.getString(id + ".class").startsWith("org.raftactors.journal.");
   }
 
   private void checkBreaker(String breaker) {

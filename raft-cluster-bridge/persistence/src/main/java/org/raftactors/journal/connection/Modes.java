@@ -42,7 +42,9 @@ public final class Modes {
     }
     var application = application(system);
     // The node logs a failure of its start, and ends the actor system.
-    var unused = node.start(application, List.of(LeaseMachine.APPLICATION));
+    var unused =
+        node.start(application, List.of(LeaseMachine.APPLICATION))
+            .thenRun(() -> SecondJournals.watch(system, node));
     return new ClientOfCluster(
         node.client(application), () -> node.cluster().partitions().list(), false, setup);
   }

@@ -10,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,6 +114,21 @@ public final class LeaseKeeper {
   private LeaseTimeoutException timeout(String what, Object lastOutcome) {
     return new LeaseTimeoutException(
         "%s was not confirmed within the lease-operation-timeout of %dms. The last outcome was: %s"
-            .formatted(what, times.operation().toMillis(), lastOutcome));
+            .formatted(what, times.operation().toMillis(), describe(lastOutcome)));
+  }
+
+  private static String describe(Object outcome) {
+    if (!(outcome instanceof Rejection rejection)) {
+      return outcome.toString();
+    }
+    String text = "a rejection (%s). %s".formatted(rejection.cause(), rejection.detail());
+    if (rejection.cause().equals(RejectCause.NODE_NOT_STARTED)) {
+      return text + " In the mode alone, the include of raft-persistence.conf makes that call.";
+    } else if (rejection.cause().equals(RejectCause.APPLICATION_MISSING)) {
+      return text
+          + " This passes if the nodes have just started. If your code starts the nodes, it must"
+          + " pass RaftLease.application() to RaftNode.start.";
+    }
+    return text;
   }
 }

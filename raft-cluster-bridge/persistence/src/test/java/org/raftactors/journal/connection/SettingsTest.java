@@ -62,7 +62,9 @@ class SettingsTest {
     "~.snapshot.circuit-breaker.call-timeout, 20s",
     "~.journal.circuit-breaker.max-failures, 10",
     "~.snapshot.circuit-breaker.max-failures, 5",
-    "~.journal.write-response-global-order, on"
+    "~.journal.write-response-global-order, on",
+    "pekko.persistence.snapshot-store.plugin, pekko.persistence.snapshot-store.local",
+    "pekko.persistence.journal.plugin, jdbc-journal"
   })
   void defaultOfPekko_getsAWarning(String setting, String value) {
     String path = setting.replace("~", JournalSettings.PATH);
@@ -71,6 +73,18 @@ class SettingsTest {
         .first()
         .asString()
         .startsWith(path + " = " + value + " does harm");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "journal.plugin = jdbc-journal, snapshot-store.plugin = jdbc-snapshot-store",
+        "snapshot-store.plugin = \"\"",
+        "snapshot-store.plugin = pekko.persistence.no-snapshot-store",
+        "journal.plugin = pekko.persistence.copy, copy = ${" + RaftPersistence.JOURNAL + "}"
+      })
+  void defaultPluginsThatFitTogether_getNoWarning(String plugins) {
+    assertThat(warnings(load(NODE, "pekko.persistence { " + plugins + " }"))).isEmpty();
   }
 
   @ParameterizedTest

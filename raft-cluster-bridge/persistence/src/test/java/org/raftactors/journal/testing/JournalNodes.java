@@ -308,8 +308,8 @@ public final class JournalNodes implements AutoCloseable {
     await(FutureConverters.asJava(transport.managementCommand(command)));
   }
 
-  // As in the test kit, a UDP socket marks the TCP port with its number as taken.
-  private static DatagramSocket reservePort() {
+  /** Finds a free TCP port. As in the test kit, a UDP socket with its number marks it as taken. */
+  public static DatagramSocket reservePort() {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     for (int attempt = 1; ; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 15_000);

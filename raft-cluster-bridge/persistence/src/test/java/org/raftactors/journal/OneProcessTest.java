@@ -1,0 +1,179 @@
+package org.raftactors.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.journal.testing.JournalNodes.await;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.net.DatagramSocket;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.cluster.Certificates;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.journal.testing.Entity;
+import org.raftactors.journal.testing.JournalNodes;
+import org.raftactors.state.StateStore;
+
+/** An application on one process, as a developer or a test runs it. */
+@Tag("long")
+class OneProcessTest {
+
+  private static final String DEVELOPMENT = include("shop-development.conf");
+  private static final String OF_THE_TEST =
+      """
+      pekko.cluster.seed-nodes = []
+      pekko.actor.testkit.typed.filter-leeway = 90s
+      """;
+
+  @TempDir Path directory;
+  @AutoClose final DatagramSocket port = JournalNodes.reservePort();
+  private final Deque<ActorSystem<Void>> systems = new ArrayDeque<>();
+
+  @AfterEach
+  void stop() {
+    while (!systems.isEmpty()) {
+      ActorSystem<Void> system = systems.pop();
+      system.terminate();
+      // With TLS, the termination of Pekko's remoting sometimes never completes.
+      var end = system.getWhenTerminated().toCompletableFuture().copy();
+      await(end.completeOnTimeout(Done.done(), 80, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void settingsForDevelopment_keepTheEventsAcrossARestart() {
+    await(new Entity(startNode(DEVELOPMENT), "a").persist("1", "2"));
+    stop();
+
+    assertThat(Entity.recover(startNode(DEVELOPMENT), "a")).containsExactly("1", "2");
+  }
+
+  @Test
+  void client_writesToTheNode_withTls() {
+    Certificates ca = new Certificates(directory.resolve("tls"));
+    String ofNode = include("raft-persistence-tls.conf") + ca.issue("n1");
+    ActorSystem<Void> server = startNode(ofNode + "\nraft-actors.node.bootstrap = on");
+    ActorSystem<Void> client =
+        start(
+            include("raft-guest-tls.conf")
+                + include("raft-persistence-client-tls.conf")
+                + ca.issue("web"),
+            Map.of(
+                "pekko.remote.artery.canonical.port",
+                0,
+                "raft-actors.remote.nodes",
+                List.of("n1@127.0.0.1:" + port.getLocalPort())));
+    await(new Entity(server, "a").persist("1"));
+
+    assertThat(await(new Entity(client, "a").persist("2"))).containsExactly("1", "2");
+    assertThat(client.settings().config().getString("pekko.remote.artery.transport"))
+        .isEqualTo("tls-tcp");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "journal.plugin = pekko.persistence.journal.inmem",
+        "journal.plugin = pekko.persistence.testkit.journal",
+        "state.plugin = pekko.persistence.testkit.state"
+      })
+  void node_doesNotStart_withAPluginForTests(String plugin) {
+    ActorSystem<Void> system = startNode(include("shop-node.conf") + "pekko.persistence." + plugin);
+
+    assertThat(system.hasExtension(Connection.id())).isFalse();
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void leaseThatNoNodeServes_namesTheRemedy() {
+    ActorSystem<Void> system =
+        startNode(
+            DEVELOPMENT
+                + """
+                raft-actors.persistence.replicated.mode = beside
+                raft-actors.lease.lease-operation-timeout = 1s
+                """);
+    var lease = LeaseProvider.get(system).getLease("printer", "raft-actors.lease", "me");
+    assertThatThrownBy(() -> await(lease.acquire()))
+        .hasMessageContainingAll("node has not started", "raft-persistence.conf");
+
+    var machines = StateStore.get(system).factory(new JournalMachine());
+    await(RaftNode.get(system).start(RaftApplication.of(JournalMachine.CODECS, machines)));
+
+    assertThatThrownBy(() -> await(lease.acquire()))
+        .hasMessageContaining("RaftLease.application()");
+  }
+
+  @Test
+  void membersThatEachBeginAJournal_getAWarning() {
+    ActorSystem<Void> first = startNode(DEVELOPMENT);
+    try (DatagramSocket otherPort = JournalNodes.reservePort()) {
+      ActorSystem<Void> second = startNode(DEVELOPMENT, otherPort, "second");
+      Join join = Join.create(first.address());
+
+      LoggingTestKit.warn("is not a node of this process's journal")
+          .withOccurrences(2)
+          .expect(
+              first,
+              () -> {
+                Cluster.get(first).manager().tell(join);
+                Cluster.get(second).manager().tell(join);
+                return join;
+              });
+    }
+  }
+
+  private ActorSystem<Void> startNode(String settings) {
+    return startNode(settings, port, "journal");
+  }
+
+  private ActorSystem<Void> startNode(String settings, DatagramSocket at, String folder) {
+    return start(
+        settings,
+        Map.of(
+            "pekko.remote.artery.canonical.port",
+            at.getLocalPort(),
+            "raft-actors.node.node-id",
+            "n1",
+            "raft-actors.node.initial-nodes",
+            List.of("n1@127.0.0.1:" + at.getLocalPort()),
+            "raft-actors.persistence.rocksdb.store.directory",
+            directory.resolve(folder).toString()));
+  }
+
+  private ActorSystem<Void> start(String settings, Map<String, Object> fixed) {
+    Config config =
+        ConfigFactory.parseMap(fixed)
+            .withFallback(ConfigFactory.parseString(OF_THE_TEST))
+            .withFallback(ConfigFactory.parseResources("one-jvm.conf"))
+            .withFallback(ConfigFactory.parseString(settings));
+    systems.push(ActorSystem.create(Behaviors.empty(), "shop", ConfigFactory.load(config)));
+    return systems.getFirst();
+  }
+
+  private static String include(String file) {
+    return "include required(classpath(\"%s\"))%n".formatted(file);
+  }
+}
