@@ -111,6 +111,11 @@ final class Watch {
   void round() {
     mayAdvance = true;
     readsWaitForRound = false;
+    sendPoll();
+    serveQueue();
+  }
+
+  private void sendPoll() {
     if (!listeners.isEmpty() && !isPolling) {
       isPolling = true;
       ReadLevel level = levelOfPoll();
@@ -118,7 +123,6 @@ final class Watch {
       unseenWrite = null;
       poll.port().read(new Query.Poll(slices(), clock), level, result -> polled(result, moment));
     }
-    serveQueue();
   }
 
   // After a failure the leader is asked, since the nearest replica may be cut off or lagging.
@@ -192,7 +196,9 @@ final class Watch {
     } else {
       advancedTo = Math.max(advancedTo, stamp);
       if (((Answer.Advanced) committed.result()).clockBefore() > clock) {
+        // The changes of other partitions wait for this poll, so it does not wait for a round.
         wrote(committed.token());
+        sendPoll();
       } else if (stamp > clock) {
         // Nothing has been written since the last poll, so no further poll is needed.
         clock = stamp;

@@ -70,6 +70,24 @@ class SharedPollTest {
   }
 
   @Test
+  void write_waitsForNoFurtherRound_whenAnotherPartitionIsWrittenBeforeItsAdvance() {
+    ModelReader reader = live();
+    run(510);
+    writer.append(FIRST, 1, true, 0).ifPresent(process.poll::wrote);
+    for (int step = 0; step < 100 && process.commands.isEmpty(); step++) {
+      process.deliverOne();
+    }
+    assertThat(process.commands).isNotEmpty();
+
+    for (int slice = 300; slice < 1024; slice += 256) {
+      writer.append(ModelPartitions.idIn("A", slice, 0), 1, false, 0);
+    }
+    run(0);
+
+    assertThat(reader.taken).hasSize(1);
+  }
+
+  @Test
   void query_readsOnlyTheSlicesThatHaveChanged() {
     live();
     run(200);
