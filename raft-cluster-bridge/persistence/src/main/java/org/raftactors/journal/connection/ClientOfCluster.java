@@ -105,8 +105,7 @@ public final class ClientOfCluster implements JournalCluster {
   private static <T> CompletionStage<T> misdirected() {
     String text =
         "the nodes run the journal in the mode beside, but this process expects the mode alone. In"
-            + " the mode client, set %s.mode-of-nodes = beside. If the mode of the nodes was"
-            + " changed, see the section Modes in journal.md";
+            + " the mode client, set %s.mode-of-nodes = beside";
     return CompletableFuture.failedStage(
         new JournalException(text.formatted(JournalSettings.PATH), null));
   }

@@ -36,6 +36,13 @@ public record JournalSettings(
     boolean inRange = deadline.toSeconds() >= 1 && deadline.compareTo(Duration.ofMinutes(10)) <= 0;
     require(inRange, config, "deadline", "from 1s to 10m");
     boolean isClient = mode.equals("client");
+    // A node of the other mode would begin an empty journal, or apply another application's log.
+    String kind = config.getString("raft-actors.node.cluster-kind");
+    String other = mode.equals("alone") ? "beside" : "alone";
+    String rule = "%s in a cluster whose raft-actors.node.cluster-kind is %s. %s";
+    String remedy = "To change the mode, import the journal into a new cluster";
+    boolean isOfOtherMode = !isClient && kind.equals("journal" + other);
+    require(!isOfOtherMode, config, "mode", rule.formatted(other, kind, remedy));
     return new JournalSettings(
         isClient,
         (isClient ? ofNodes : mode).equals("beside"),

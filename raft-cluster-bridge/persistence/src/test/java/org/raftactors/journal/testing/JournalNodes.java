@@ -155,7 +155,7 @@ public final class JournalNodes implements AutoCloseable {
     fixed.put("raft-actors.persistence.rocksdb.store.directory", directory(node).toString());
     ActorSystem<Void> system = create(own, fixed, "raft-persistence.conf");
     running.put(node, system);
-    if (isBeside()) {
+    if (isBeside() && system.settings().config().getString(MODE).equals("beside")) {
       // Any state machine can be the main application. This second journal stays empty.
       var machines = StateStore.get(system).factory(new JournalMachine());
       var main = RaftApplication.of(JournalMachine.CODECS, machines);
