@@ -19,8 +19,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.nodesim.faults.DataLoss;
-import org.raftactors.cluster.nodesim.faults.SnapshotFault;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
@@ -38,9 +36,12 @@ class PairsTest {
 
   private static final String PATTERN = System.getProperty("nodes.pairs");
   private static final int MOST_SEEDS = 500_000;
-  private static final int SEEDS = PATTERN == null ? 50_000 : MOST_SEEDS;
+  private static final int SEEDS = PATTERN == null ? 20_000 : 150_000;
   private static final int ATTEMPTS = 40;
   private static final int PLACES_PER_PAIR = 10 * ATTEMPTS;
+
+  /** The cost that a run saves with each further missing pair that it contains. */
+  private static final int SAVING = 4;
 
   private record Pair(Action action, Trigger trigger) {
     @Override
@@ -50,14 +51,11 @@ class PairsTest {
   }
 
   /**
-   * A seed whose schedule has a pair in a round. Early rounds of small clusters are cheap, and each
-   * earlier step can keep the trigger from coming.
+   * A seed whose schedule has a pair in a round.
+   *
+   * @param counters those of the pair and of the steps that begin to wait at the same time
    */
-  private record Place(long seed, int round, int nodes, long earlierSteps, boolean unlikely) {
-    long cost() {
-      return round + nodes / 6 + earlierSteps / 2 + (unlikely ? 10 : 0);
-    }
-  }
+  private record Place(long seed, int round, long cost, List<String> counters) {}
 
   private static final List<Pair> POSSIBLE =
       Run.ACTIONS.stream()
@@ -68,6 +66,8 @@ class PairsTest {
   private static final Map<Pair, List<Place>> PLACES = draw();
 
   private final Set<String> reached = new HashSet<>();
+  private final Set<Place> played = new HashSet<>();
+  private final Set<String> missing = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
 
   private static Map<Pair, List<Place>> draw() {
@@ -78,11 +78,11 @@ class PairsTest {
         seed++) {
       Schedule schedule = Run.draw(seed);
       for (Step step : schedule.steps()) {
-        List<Place> known =
-            places.computeIfAbsent(
-                new Pair(step.action(), step.trigger()), any -> new ArrayList<>());
-        if (known.size() < PLACES_PER_PAIR && schedule.shape().nodes() >= 3) {
-          known.add(placeOf(step, schedule));
+        Pair pair = new Pair(step.action(), step.trigger());
+        if (places.getOrDefault(pair, List.of()).size() < PLACES_PER_PAIR
+            && schedule.shape().nodes() >= 3
+            && Prospects.areGood(step, schedule)) {
+          places.computeIfAbsent(pair, any -> new ArrayList<>()).add(placeOf(step, schedule));
         }
       }
     }
@@ -90,31 +90,13 @@ class PairsTest {
   }
 
   private static Place placeOf(Step step, Schedule schedule) {
-    long earlierSteps =
+    List<String> counters =
         schedule.steps().stream()
-            .filter(other -> other.round() == step.round() && other.at().compareTo(step.at()) < 0)
-            .count();
-    return new Place(
-        schedule.seed(),
-        step.round(),
-        schedule.shape().nodes(),
-        earlierSteps,
-        isUnlikely(step, schedule) || isTooEarly(step));
-  }
-
-  /** Only a cluster that has run for some seconds has snapshots and outdated copies of disks. */
-  private static boolean isTooEarly(Step step) {
-    return step.action() instanceof DataLoss && step.round() == 0 && step.at().toSeconds() < 8;
-  }
-
-  /** A node lacks the log of a child for only a moment, unless it cannot write the snapshot. */
-  private static boolean isUnlikely(Step step, Schedule schedule) {
-    return step.trigger() == Trigger.LACKS_A_LOG
-        && schedule.steps().stream()
-            .noneMatch(
-                other ->
-                    other.round() == step.round()
-                        && other.action() == SnapshotFault.FAILING_SNAPSHOTS);
+            .filter(each -> each.round() == step.round() && each.at().equals(step.at()))
+            .map(each -> Storm.counterOf(each.action(), each.trigger()).intern())
+            .distinct()
+            .toList();
+    return new Place(schedule.seed(), step.round(), Prospects.cost(step, schedule), counters);
   }
 
   @Test
@@ -130,12 +112,19 @@ class PairsTest {
       Stream.of(Trigger.values()).forEach(each -> goals.add(pairs(pair -> pair.trigger == each)));
     } else {
       pairs(pair -> pair.toString().matches(PATTERN)).forEach(each -> goals.add(List.of(each)));
+      goals.forEach(goal -> missing.add(goal.get(0).toString()));
+    }
+
+    assertThat(goals).isNotEmpty();
+
+    // The goals take turns, so that a search that is stopped early has not dwelt on a hard pair.
+    for (int left = ATTEMPTS; left > 0; left--) {
+      goals.forEach(this::attempt);
     }
 
     assertThat(goals)
         .as(() -> "unreached pairs, after runs with the violations " + violations)
-        .isNotEmpty()
-        .filteredOn(goal -> !reachOneOf(goal))
+        .filteredOn(goal -> !isReached(goal))
         .isEmpty();
     assertThat(violations).isEmpty();
   }
@@ -144,35 +133,42 @@ class PairsTest {
     return POSSIBLE.stream().filter(which).toList();
   }
 
-  private boolean reachOneOf(List<Pair> goal) {
-    List<String> counters = goal.stream().map(Pair::toString).toList();
-    List<Place> places =
-        goal.stream()
-            .flatMap(pair -> PLACES.getOrDefault(pair, List.of()).stream())
-            .distinct()
-            .sorted(Comparator.comparingLong(Place::cost))
-            .limit(ATTEMPTS)
-            .toList();
-    int runs = 0;
-    for (Place place : places) {
-      if (Collections.disjoint(reached, counters)) {
-        runs++;
-        Run.Outcome outcome =
-            Run.until(
-                Run.draw(place.seed),
-                counted ->
-                    !Collections.disjoint(counted.keySet(), counters)
-                        || counted.getOrDefault(Storm.ENDED, 0L) > place.round);
-        reached.addAll(outcome.counters().keySet());
-        if (outcome.violation() != null && !outcome.violation().judge().equals(Run.STOPPED)) {
-          violations.add("seed " + place.seed + ": " + outcome.violation().getMessage());
-          note(violations.get(violations.size() - 1));
-        }
-      }
+  private boolean isReached(List<Pair> goal) {
+    return goal.stream().anyMatch(pair -> reached.contains(pair.toString()));
+  }
+
+  private void attempt(List<Pair> goal) {
+    if (!isReached(goal)) {
+      goal.stream()
+          .flatMap(pair -> PLACES.getOrDefault(pair, List.of()).stream())
+          .filter(place -> !played.contains(place))
+          .min(Comparator.comparingLong(place -> place.cost - SAVING * missingAt(place).size()))
+          .ifPresent(place -> play(place, goal.stream().map(Pair::toString).toList()));
     }
-    boolean isReached = !Collections.disjoint(reached, counters);
-    note((isReached ? "reached" : "missed") + " after " + runs + " runs: " + counters);
-    return isReached;
+  }
+
+  private List<String> missingAt(Place place) {
+    return place.counters.stream().filter(missing::contains).toList();
+  }
+
+  private void play(Place place, List<String> goal) {
+    played.add(place);
+    List<String> others = missingAt(place);
+    Run.Outcome outcome =
+        Run.until(
+            Run.draw(place.seed),
+            counted ->
+                (!Collections.disjoint(counted.keySet(), goal)
+                        && counted.keySet().containsAll(others))
+                    || counted.getOrDefault(Storm.ENDED, 0L) > place.round);
+    reached.addAll(outcome.counters().keySet());
+    List<String> found = missing.stream().filter(reached::contains).sorted().toList();
+    found.forEach(missing::remove);
+    note("seed %d for %s adds %s; %d missing".formatted(place.seed, goal.get(0), found, missing.size()));
+    if (outcome.violation() != null && !outcome.violation().judge().equals(Run.STOPPED)) {
+      violations.add("seed " + place.seed + ": " + outcome.violation().getMessage());
+      note(violations.get(violations.size() - 1));
+    }
   }
 
   /** A long search can be watched in this file. */

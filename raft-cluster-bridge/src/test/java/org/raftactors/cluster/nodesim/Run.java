@@ -38,6 +38,7 @@ import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.schedule.Volleys;
 import org.raftactors.cluster.nodesim.state.LeftRows;
 
 /** One run of real nodes through a schedule: founding, storms and calms, and a final healing. */
@@ -84,7 +85,7 @@ final class Run {
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
     Schedule ordinary = Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
-    return Guests.addTo(Rush.sometimesInsteadOf(ordinary));
+    return Guests.addTo(Rush.sometimesInsteadOf(Volleys.addTo(ordinary, ACTIONS)));
   }
 
   static Outcome of(Schedule schedule) {
