@@ -260,7 +260,7 @@ public final class Chaos {
                 process.id(),
                 NodeLogs.lines(process),
                 node.soundLines(),
-                options.strikesStateStores()));
+                options.onDisk() && node.isStruck()));
       }
     }
     if (options.snapshots() == ChaosOptions.Snapshots.EAGER && cluster.snapshots() == 0) {

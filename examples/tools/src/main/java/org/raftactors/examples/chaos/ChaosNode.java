@@ -31,6 +31,7 @@ final class ChaosNode {
   private int paused;
   private int soundLines = Integer.MAX_VALUE;
   private @Nullable String lost;
+  private boolean struck;
   private boolean leaves;
   private boolean vacant;
 
@@ -129,6 +130,7 @@ final class ChaosNode {
     } else if (!onlyState) {
       soundLines = Math.min(soundLines, NodeLogs.lines(process()).size());
     }
+    struck = true;
     return Strike.Effect.full(killed + ", " + String.join(", ", done));
   }
 
@@ -138,6 +140,7 @@ final class ChaosNode {
     if (full == null) {
       throw new IllegalStateException(process().id() + " has no disk of its own");
     }
+    struck = true;
     return Strike.Effect.full(full.fill(leave) + " bytes left to " + process().id());
   }
 
@@ -161,6 +164,11 @@ final class ChaosNode {
   /** Lines in the node's log before the first damage; {@code Integer.MAX_VALUE} without any. */
   synchronized int soundLines() {
     return soundLines;
+  }
+
+  /** Tells whether any of its files was ever damaged, or its disk was ever filled. */
+  synchronized boolean isStruck() {
+    return struck;
   }
 
   synchronized boolean isDamaged() {

@@ -115,11 +115,6 @@ record ChaosOptions(
     return state == State.DISK;
   }
 
-  /** True if a fault of the run can make the state store of a node fail. */
-  boolean strikesStateStores() {
-    return onDisk() && (faults.contains(Fault.Kind.DAMAGE) || faults.contains(Fault.Kind.FULL));
-  }
-
   /** True if nodes join and leave. */
   boolean membersChange() {
     return faults.contains(Fault.Kind.MEMBERS);

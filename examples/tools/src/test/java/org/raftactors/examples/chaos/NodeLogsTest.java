@@ -43,6 +43,14 @@ class NodeLogsTest {
   }
 
   @Test
+  void failureOfTheStateStore_isAnAlarm_unlessTheNodeWasStruck() {
+    List<String> lines = List.of(CRASH, "org.raftactors.StorageFailure: a file is damaged");
+    assertThat(NodeLogs.alarms("n1", lines, ALL, false)).hasSize(1);
+    assertThat(NodeLogs.alarms("n1", lines, ALL, true)).isEmpty();
+    assertThat(NodeLogs.alarms("n1", List.of(CRASH, "java.lang.Error"), ALL, true)).hasSize(1);
+  }
+
+  @Test
   void damagedReplica_isNoAlarm_onceFilesWereDamaged() {
     String failed =
         "ERROR o.r.actor.PartitionParent - partition=p1 replica=r2 has FAILED and stays stopped,"

@@ -58,11 +58,7 @@ public final class Exits {
       site.marks(exit.machine()).add(Mark.GONE);
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
       exit.machine().restartAfterExit(); // as an operator does who has looked after the disk
-    } else if (site.marks(exit.machine()).contains(Mark.RAN_OUT_OF_SPACE)
-        && exit.code() == Machine.RESTART_CODE
-        && exit.reason().contains("could not be read or written")) {
-      // operating.md, "Exit codes": the disk has filled up after the store was opened, and before
-      // the node has written its record. The next process waits for room.
+    } else if (isForARecordWithoutRoom(exit)) {
       site.world().count("exit for a record without room");
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
@@ -70,12 +66,24 @@ public final class Exits {
   }
 
   /**
+   * disks.md, "No space is left": the disk has filled up in the middle of a start. A node that has
+   * started must survive a full disk, and writes its record again only when it leaves.
+   */
+  private boolean isForARecordWithoutRoom(Machine.Exit exit) {
+    return site.marks(exit.machine()).contains(Mark.RAN_OUT_OF_SPACE)
+        && (!exit.started() || site.marks(exit.machine()).contains(Mark.DISMISSED))
+        && exit.code() == Machine.RESTART_CODE
+        && exit.reason().contains("could not be read or written");
+  }
+
+  /**
    * existing-application.md: a guest also ends if half of the nodes that hold voters were downed in
    * its Pekko cluster. One voter may be on a node that is leaving, which does not count.
    */
   private boolean isOnTheSmallerSide(Machine.Exit exit) {
+    int leaving = site.anyHas(Mark.DISMISSED) ? 1 : 0;
     return exit.reason().equals("ClusterDowningReason")
-        && 2 * exit.downed() >= Math.max(1, site.fewestVoters() - 1);
+        && 2 * exit.downed() >= Math.max(1, site.fewestVoters() - leaving);
   }
 
   /** nodes.md: a node that has left stops with code 78, and so does a node that may not join. */
@@ -112,6 +120,7 @@ public final class Exits {
       return; // nodes.md: a damaged replica is replaced. It must not start with an empty journal.
     }
     if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
+        && machine.process().state().standstill().count() > 0
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
       return; // operating.md, "Later starts": a write waits for the answers of the other nodes.
     }

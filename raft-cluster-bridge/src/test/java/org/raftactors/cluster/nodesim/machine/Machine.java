@@ -36,9 +36,10 @@ public final class Machine {
   /**
    * A node has ended by itself or on request, rather than being killed.
    *
+   * @param started whether the node had finished its start
    * @param downed the number of other nodes that its Pekko cluster has lost to resolvers
    */
-  public record Exit(Machine machine, int code, String reason, boolean requested, long downed) {}
+  public record Exit(Machine machine, int code, String reason, boolean requested, boolean started, long downed) {}
 
   private final World world;
   private final Network network;
@@ -282,10 +283,10 @@ public final class Machine {
     crashListeners.forEach(listener -> listener.accept(cause));
   }
 
-  void exited(int code, String reason, boolean requested, long downed) {
+  void exited(int code, String reason, boolean requested, boolean started, long downed) {
     world.trace().add(name, "exits with " + code);
     world.trace().remark(name, reason);
-    Exit exit = new Exit(this, code, reason, requested, downed);
+    Exit exit = new Exit(this, code, reason, requested, started, downed);
     wanted &= requested || code == RESTART_CODE;
     exitListeners.forEach(listener -> listener.accept(exit));
     world.after(

@@ -257,7 +257,8 @@ public final class NodeProcess implements Caller {
     SimulatedMembership membership = SimulatedMembership.of(endpoint);
     String verdict = membership.wasDownedByResolver() ? " after the resolver's verdict" : "";
     long lost = membership.lostToResolvers();
+    boolean hadStarted = isStarted();
     kill();
-    machine.exited(code, reason + verdict, stopRequested, lost);
+    machine.exited(code, reason + verdict, stopRequested, hadStarted, lost);
   }
 }

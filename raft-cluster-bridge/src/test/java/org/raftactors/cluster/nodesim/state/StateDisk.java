@@ -1,7 +1,9 @@
 package org.raftactors.cluster.nodesim.state;
 
+import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.raftactors.StorageFailure;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
@@ -24,6 +26,7 @@ public final class StateDisk {
   private final World world;
   private final RandomGenerator random;
   private final IdentityHashMap<SimulatedDisk.Copy, MemoryDisk> copies = new IdentityHashMap<>();
+  private final Map<Fault, Long> failuresOfEarlierProcesses = new EnumMap<>(Fault.class);
   private final CrashTable crashes;
   private MemoryDisk disk;
   private Runnable beforeRestore = () -> {};
@@ -46,6 +49,9 @@ public final class StateDisk {
   /** Gives a process that has not started its actor system the store. */
   public void attach(SimulatedProcess process) {
     disk.follow(this::space);
+    for (Fault fault : Fault.values()) {
+      failuresOfEarlierProcesses.put(fault, disk.failures(fault));
+    }
     MemoryStorage storage = new MemoryStorage(disk);
     process.install(new StateSetup(storage, process::nanoTime, process.random()));
     process.onEnd(storage::end);
@@ -76,7 +82,7 @@ public final class StateDisk {
     crashes.forget();
   }
 
-  /** Tells whether a fault of this store explains the causes of a replica's crash. */
+  /** Tells whether a fault that the present process has met explains the crash of a replica. */
   public boolean explains(List<Throwable> causes) {
     Throwable failure =
         causes.stream().filter(StorageFailure.class::isInstance).findFirst().orElse(null);
@@ -85,7 +91,8 @@ public final class StateDisk {
     }
     Fault fault = Fault.of(failure);
     crashes.failed(fault);
-    return disk.failures(fault) > 0 && (hasBeenStruck || fault == Fault.FULL);
+    return disk.failures(fault) > failuresOfEarlierProcesses.getOrDefault(fault, 0L)
+ && (hasBeenStruck || fault == Fault.FULL);
   }
 
   MemoryDisk disk() {
