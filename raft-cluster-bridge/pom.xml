@@ -83,7 +83,7 @@
 
   <profiles>
     <profile>
-      <!-- Searches for every bug of src/test/resources/planted-bugs with the simulation of whole nodes. -->
+      <!-- Searches for the bugs of src/test/resources/planted-bugs, except those marked as missed, with the simulation of whole nodes. -->
       <id>planted-bugs</id>
       <build>
         <plugins>

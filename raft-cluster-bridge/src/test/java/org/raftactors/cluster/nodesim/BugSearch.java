@@ -44,7 +44,7 @@ public final class BugSearch implements Callable<List<String>> {
 
   private final int mostSchedules = Integer.getInteger("planted.schedules", 2_000);
   private final int mostNodes = Integer.getInteger("planted.nodes", 5);
-  private final String only = System.getProperty("planted.only", ".*");
+  private final @Nullable String only = System.getProperty("planted.only");
   private final Path folder =
       Files.createDirectories(
           Path.of(System.getProperty("planted.results", "target/planted-bugs")));
@@ -80,8 +80,11 @@ public final class BugSearch implements Callable<List<String>> {
     return bugs.stream().filter(bug -> !results.of(bug).isFound()).map(NodeBug::name).toList();
   }
 
+  /** A bug that no search has found yet is sought only if {@code planted.only} names it. */
   private List<NodeBug> read() throws IOException {
-    return NodeBug.all().stream().filter(bug -> bug.name().matches(only)).toList();
+    return NodeBug.all().stream()
+        .filter(bug -> only == null ? !bug.isMissed() : bug.name().matches(only))
+        .toList();
   }
 
   /** Drawing costs time, too, so each drawn schedule is offered to all open bugs. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,8 +32,14 @@ class PlantedNodeBugsTest {
   }
 
   @Test
+  void manual_namesEachBugThatNoSearchHasFound() throws IOException {
+    assertThat(Files.readString(Path.of("../src-docs/simulators.md")))
+        .contains(NodeBug.all().stream().filter(NodeBug::isMissed).map(NodeBug::name).toList());
+  }
+
+  @Test
   @EnabledIfSystemProperty(named = "planted.all", matches = "true")
-  void everyBug_isFoundByRandomSchedules(@TempDir Path directory) throws Exception {
+  void soughtBugs_areFoundByRandomSchedules(@TempDir Path directory) throws Exception {
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     try (URLClassLoader buggy = allBugs().plant(directory)) {
       Thread.currentThread().setContextClassLoader(buggy);

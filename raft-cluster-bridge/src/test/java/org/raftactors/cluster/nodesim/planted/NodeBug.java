@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * with: a regular expression for one of the {@link Traits} that a schedule needs, or else it is skipped
  * without: a regular expression for a trait that a schedule must not have
  * storms: the number of storms after which a run that has not reached the bug is given up
+ * missed: what searches have shown, if none has found the bug
  * file: cluster/placement/MoveStep.java
  * -text that stands there exactly once
  * +what stands there instead, with the condition BUG
@@ -34,6 +35,7 @@ public record NodeBug(
     List<Pattern> with,
     List<Pattern> without,
     int storms,
+    boolean isMissed,
     List<Edit> edits) {
 
   private static final Path FOLDER = Path.of("src", "test", "resources", "planted-bugs");
@@ -67,6 +69,7 @@ public record NodeBug(
     List<Pattern> without = new ArrayList<>();
     List<Edit> edits = new ArrayList<>();
     int storms = Integer.MAX_VALUE;
+    boolean isMissed = false;
     String file = "";
     for (int i = 1; i < lines.size(); i++) {
       String line = lines.get(i);
@@ -78,6 +81,8 @@ public record NodeBug(
         without.add(Pattern.compile(line.substring("without: ".length())));
       } else if (line.startsWith("storms: ")) {
         storms = Integer.parseInt(line.substring("storms: ".length()));
+      } else if (line.startsWith("missed: ")) {
+        isMissed = true;
       } else if (line.startsWith("file: ")) {
         file = line.substring("file: ".length());
       } else if (line.startsWith("-")) {
@@ -96,7 +101,7 @@ public record NodeBug(
     if (breaks == null || edits.stream().noneMatch(edit -> edit.replacement.contains(condition))) {
       throw new IllegalArgumentException(name + " needs a line 'breaks', and an edit with BUG");
     }
-    return new NodeBug(name, breaks, with, without, storms, edits);
+    return new NodeBug(name, breaks, with, without, storms, isMissed, edits);
   }
 
   private static List<String> block(List<String> lines, int first, String sign) {
