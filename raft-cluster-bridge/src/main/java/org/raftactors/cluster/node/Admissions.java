@@ -88,6 +88,12 @@ final class Admissions {
     ClusterKind kind = ClusterKind.from(request.kind());
     if (!kind.accepts(cluster.clusterId())) {
       keepOut(request, JoinRefusal.OTHER, kind.refusal("it asks to join", cluster.clusterId()));
+    } else if (!request.expected().map(cluster.lineage()::contains).orElse(true)) {
+      keepOut(
+          request,
+          JoinRefusal.OTHER,
+          "raft-actors.node.cluster-id is %s, but the nodes in raft-actors.node.initial-nodes belong to cluster %s: correct the one that is wrong"
+              .formatted(request.expected().orElseThrow(), cluster.clusterId()));
     } else if (older.isPresent()) {
       keepOut(request, JoinRefusal.OLDER_RELEASE, older.get());
     } else if (!present.isEmpty()) {

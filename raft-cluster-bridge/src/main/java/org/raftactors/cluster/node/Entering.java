@@ -309,7 +309,8 @@ final class Entering {
             entry.isSeeking() ? settings.join().replaces() : "",
             entry.greeting().record().map(NodeRecord::clusterId),
             Optional.of(settings.zone()).filter(zone -> !zone.isEmpty()),
-            settings.clusterKind().toSend()));
+            settings.clusterKind().toSend(),
+            Optional.of(settings.expected().id()).filter(id -> !id.isEmpty())));
   }
 
   /** The cluster has taken the node in. */

@@ -113,6 +113,7 @@ public sealed interface NodeCommand {
    *     are
    * @param zone of the node, if it has one
    * @param kind the node's setting for the kind of its cluster, if that is not empty
+   * @param expected the node's setting for the id of its cluster, if that is not empty
    */
   record JoinRequest(
       int version,
@@ -124,10 +125,11 @@ public sealed interface NodeCommand {
       String replaces,
       Optional<String> cluster,
       Optional<String> zone,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> kind)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> kind,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> expected)
       implements NodeCommand, NodeMessage {
 
-    /** Makes the request of a node that expects a cluster without a kind. */
+    /** Makes the request of a node that expects any cluster without a kind. */
     public JoinRequest(
         int version,
         String node,
@@ -138,7 +140,18 @@ public sealed interface NodeCommand {
         String replaces,
         Optional<String> cluster,
         Optional<String> zone) {
-      this(version, node, store, host, port, level, replaces, cluster, zone, Optional.empty());
+      this(
+          version,
+          node,
+          store,
+          host,
+          port,
+          level,
+          replaces,
+          cluster,
+          zone,
+          Optional.empty(),
+          Optional.empty());
     }
   }
 

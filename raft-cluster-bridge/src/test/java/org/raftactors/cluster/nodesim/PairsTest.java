@@ -41,7 +41,7 @@ class PairsTest {
   private static final int PLACES_PER_PAIR = 10 * ATTEMPTS;
 
   /** The cost that a run saves with each further missing pair that it contains. */
-  private static final int SAVING = 4;
+  private static final long SAVING = 4;
 
   private record Pair(Action action, Trigger trigger) {
     @Override
@@ -164,7 +164,9 @@ class PairsTest {
     reached.addAll(outcome.counters().keySet());
     List<String> found = missing.stream().filter(reached::contains).sorted().toList();
     found.forEach(missing::remove);
-    note("seed %d for %s adds %s; %d missing".formatted(place.seed, goal.get(0), found, missing.size()));
+    note(
+        "seed %d for %s adds %s; %d missing"
+            .formatted(place.seed, goal.get(0), found, missing.size()));
     if (outcome.violation() != null && !outcome.violation().judge().equals(Run.STOPPED)) {
       violations.add("seed " + place.seed + ": " + outcome.violation().getMessage());
       note(violations.get(violations.size() - 1));

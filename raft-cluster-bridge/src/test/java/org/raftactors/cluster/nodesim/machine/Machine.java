@@ -39,7 +39,8 @@ public final class Machine {
    * @param started whether the node had finished its start
    * @param downed the number of other nodes that its Pekko cluster has lost to resolvers
    */
-  public record Exit(Machine machine, int code, String reason, boolean requested, boolean started, long downed) {}
+  public record Exit(
+      Machine machine, int code, String reason, boolean requested, boolean started, long downed) {}
 
   private final World world;
   private final Network network;

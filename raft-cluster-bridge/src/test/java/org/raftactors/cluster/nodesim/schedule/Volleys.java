@@ -11,9 +11,9 @@ import org.raftactors.testkit.actors.Randoms;
 
 /**
  * Aims further faults at the triggers that need a call of the operator or a recovery. Other steps
- * aim only the few kinds of faults that their schedule also has elsewhere. That leaves many pairs of
- * a fault and a trigger untried in thousands of schedules, above all if the fault can happen only
- * once in a run, since the other step has mostly used it up.
+ * aim only the few kinds of faults that their schedule also has elsewhere. That leaves many pairs
+ * of a fault and a trigger untried in thousands of schedules, above all if the fault can happen
+ * only once in a run, since the other step has mostly used it up.
  */
 public final class Volleys {
 

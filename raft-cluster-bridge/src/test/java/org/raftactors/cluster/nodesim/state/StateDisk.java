@@ -92,7 +92,7 @@ public final class StateDisk {
     Fault fault = Fault.of(failure);
     crashes.failed(fault);
     return disk.failures(fault) > failuresOfEarlierProcesses.getOrDefault(fault, 0L)
- && (hasBeenStruck || fault == Fault.FULL);
+        && (hasBeenStruck || fault == Fault.FULL);
   }
 
   MemoryDisk disk() {
