@@ -121,6 +121,23 @@ class ReleasedNodeMessagesTest {
     }
   }
 
+  /** Release 0.2.0 has written these bytes. It ignores the fields that were added since. */
+  @Test
+  void joinRequestWithoutExpectations_hasTheReleasedBytes() {
+    String name = "org.raftactors.cluster.node.NodeCommand$JoinRequest";
+    String released =
+        "bf6776657273696f6e01646e6f6465626e346573746f726562733464686f737462683464706f727404"
+            + "656c6576656c03687265706c61636573626e3267636c7573746572f6647a6f6e65617aff";
+    Object request =
+        new NodeCommand.JoinRequest(
+            1, "n4", "s4", "h4", 4, 3, "n2", Optional.empty(), Optional.of("z"));
+    int serializer = SERIALIZATION.findSerializerFor(request).identifier();
+
+    assertThat(line(request)).isEqualTo(serializer + " " + name + " " + released);
+    assertThat(SERIALIZATION.deserialize(HexFormat.of().parseHex(released), serializer, name).get())
+        .isEqualTo(request);
+  }
+
   private static String name(String line) {
     return line.substring(0, line.lastIndexOf(' '));
   }
