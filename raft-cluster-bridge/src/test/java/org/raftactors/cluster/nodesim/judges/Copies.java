@@ -82,9 +82,7 @@ public final class Copies {
     Integer has =
         site.logs().of(cluster, survivor.id()).votersByGeneration().get(survivor.generation());
     // The survivor has the lower id. A node that has yet to learn of a split shows no seal.
-    if (has != null
-        && survivor.id().compareTo(source.id()) < 0
-        && source.configurations().stream().anyMatch(each -> each.fence().sealed())) {
+    if (has != null && survivor.id().compareTo(source.id()) < 0 && isSealedOrEnded(source)) {
       site.world().count("merge judged");
       int had = source.votersByGeneration().lastEntry().getValue();
       if (has < had) {
@@ -92,5 +90,12 @@ public final class Copies {
             .fail("copies", source.id() + " had " + had + " voters, but merged into " + survivor);
       }
     }
+  }
+
+  /** A source may delete its logs before any of them has recorded that the seal is committed. */
+  private static boolean isSealedOrEnded(DiskLogs.Partition source) {
+    return source.configurations().stream().anyMatch(each -> each.fence().sealed())
+        || (!source.logs().isEmpty()
+            && source.logs().values().stream().allMatch(DiskLogs.Log::isDeleted));
   }
 }
