@@ -88,9 +88,8 @@ final class Causes {
         .forEach(found::ofNode);
     found.view.partitions().forEach(found::ofPartition);
     // explain.md, "stale-map": a node with an older map may know plans that have ended.
-    if (View.newest(site).equals(Optional.of(found.view))) {
-      found.view.plans().forEach(found::ofPlan);
-    }
+    List<PartitionPlan> open = View.newest(site).map(View::plans).orElse(List.of());
+    found.view.plans().stream().filter(open::contains).forEach(found::ofPlan);
     return found.causes;
   }
 
@@ -163,8 +162,7 @@ final class Causes {
       return;
     } else if (2 * running.size() <= voters.size()) {
       down.forEach(each -> add(Kind.MAJORITY_DOWN, List.of(each), id));
-    } else if (areAllHeard(running)
-        && running.stream().noneMatch(each -> hindrances.doesNotKnowItsReplica(each, id))) {
+    } else if (areAllHeard(running)) {
       ofRunningVoters(id, running, voters.size());
     }
   }
@@ -180,6 +178,7 @@ final class Causes {
       }
       running.stream()
           .filter(each -> hindrances.hasLostItsState(each, id))
+          .filter(each -> !hindrances.doesNotKnowItsReplica(each, id))
           .forEach(each -> add(Kind.STATE_LOST, List.of(each), id));
     } else if (doubting.isEmpty()
         && running.stream().allMatch(each -> each.room().isBelowTheReserve())) {
@@ -190,6 +189,7 @@ final class Causes {
   /** A partition that cannot serve for a second reason may have the finding of that reason. */
   private boolean couldServeButForADoubt(Machine voter, List<Machine> running, PartitionId id) {
     return majorities.canStart(voter)
+        && !hindrances.doesNotKnowItsReplica(voter, id)
         && !hindrances.cannotCatchUp(voter, running, id)
         && !hindrances.hasLostItsState(voter, id);
   }

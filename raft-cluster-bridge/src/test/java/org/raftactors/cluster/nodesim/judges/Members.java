@@ -101,7 +101,8 @@ final class Members {
           && map.nodes().stream().anyMatch(node -> isUnknown(node, joiner, serving))) {
         excuse = "the release of a founder is unknown";
       } else if (map.system().move().isPresent()
-          && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))) {
+          && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))
+          && reportsAWaitingMove(at)) {
         excuse = "a move of the system partition waits";
       }
     }
@@ -117,6 +118,16 @@ final class Members {
         && !founder.id().value().equals(joiner.settings().get(REPLACES))
         && serving.stream()
             .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()));
+  }
+
+  /** nodes.md, "Adding a node": the operator must learn which node the joiner waits for. */
+  private static boolean reportsAWaitingMove(Machine at) {
+    return Explanations.ask(at, RaftCluster::explain).stream()
+        .flatMap(explanation -> explanation.findings().stream())
+        .anyMatch(
+            finding ->
+                finding.code().equals("move-waits")
+                    && finding.partitions().contains(Majorities.SYSTEM));
   }
 
   /** nodes.md, "Adding a node": only a new voter that is down or has no room is not awaited. */
