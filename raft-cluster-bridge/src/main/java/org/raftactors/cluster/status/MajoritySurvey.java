@@ -47,7 +47,7 @@ final class MajoritySurvey {
 
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  /** Further looks at a partition with a replica that is behind: it gets a second in all. */
+  /** Further looks at a partition with a lagging replica. On a fast network they take a second. */
   private static final int LOOKS = 5;
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -174,19 +174,25 @@ final class MajoritySurvey {
       return CompletableFuture.completedStage(resting.get());
     }
     return ask(partition, replica -> state.presence().isPresent(replica.node()))
-        .thenCompose(answers -> lookAgain(Majority.of(partition, answers), LOOKS));
+        .thenCompose(answers -> lookAgain(Majority.of(partition, answers), LOOKS, now()));
   }
 
-  private CompletionStage<Majority> lookAgain(Majority seen, int looks) {
+  private long now() {
+    return ProcessEnvironment.of(system).nanoTime();
+  }
+
+  /** On a slow network a single look can take seconds, so the looks also have a time limit. */
+  private CompletionStage<Majority> lookAgain(Majority seen, int looks, long since) {
     CompletionStage<Majority> known = CompletableFuture.completedStage(seen);
-    if (looks == 0 || !seen.isCatchingUp() || seen.problem(without).isEmpty()) {
+    boolean isLate = now() - since > PATIENCE.toNanos();
+    if (looks == 0 || isLate || !seen.isCatchingUp() || seen.problem(without).isEmpty()) {
       return known;
     }
     return known
         .thenComposeAsync(
             last -> ask(last.partition(), replica -> last.statuses().containsKey(replica.id())),
             later)
-        .thenCompose(answers -> lookAgain(seen.with(answers), looks - 1));
+        .thenCompose(answers -> lookAgain(seen.with(answers), looks - 1, since));
   }
 
   private CompletionStage<List<PartitionStatus>> ask(
