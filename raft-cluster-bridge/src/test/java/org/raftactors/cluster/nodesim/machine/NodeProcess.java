@@ -35,6 +35,7 @@ import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.cluster.nodesim.state.DiskLedgers;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.state.StateStore;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
@@ -78,6 +79,9 @@ public final class NodeProcess implements Caller {
   private @Nullable RaftClient<String, String, String> client;
   private @Nullable RaftClient<String, String, String> secondClient;
   private @Nullable Started started;
+  private @Nullable NodeState state;
+  private @Nullable ClusterMap listedMap;
+  private List<ClusterPartition> listed = List.of();
   private boolean stopRequested;
 
   NodeProcess(Machine machine, Network network, String name, FileSystem files, Address address) {
@@ -184,10 +188,17 @@ public final class NodeProcess implements Caller {
 
   /** Returns the node's own state. The public API hides the system partition and replica ids. */
   public NodeState state() {
+    if (state == null) {
+      state = stateOf(node());
+    }
+    return state;
+  }
+
+  private static NodeState stateOf(RaftNode node) {
     try {
       Field state = RaftNode.class.getDeclaredField("state");
       state.setAccessible(true);
-      return (NodeState) state.get(node());
+      return (NodeState) state.get(node);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("RaftNode has no field for its NodeState", e);
     }
@@ -223,7 +234,13 @@ public final class NodeProcess implements Caller {
 
   @Override
   public List<ClusterPartition> partitions() {
-    return node().cluster().partitions().list();
+    // Triggers ask every few milliseconds, and the list changes only with the map.
+    ClusterMap map = state().isMapped() ? state().map() : null;
+    if (!Objects.equals(map, listedMap)) {
+      listed = node().cluster().partitions().list();
+    }
+    listedMap = map;
+    return listed;
   }
 
   void shutDown() {

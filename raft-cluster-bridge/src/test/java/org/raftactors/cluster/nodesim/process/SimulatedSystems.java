@@ -12,6 +12,7 @@ import java.util.Enumeration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
@@ -57,6 +58,16 @@ public final class SimulatedSystems {
    */
   static final ClassLoader WITHOUT_MANIFESTS =
       new ClassLoader(SimulatedSystems.class.getClassLoader()) {
+        private final Map<String, Optional<URL>> found = new ConcurrentHashMap<>();
+
+        /** The serializers of each start look for the files of their classes. */
+        @Override
+        public @Nullable URL getResource(String name) {
+          return found
+              .computeIfAbsent(name, any -> Optional.ofNullable(super.getResource(name)))
+              .orElse(null);
+        }
+
         @Override
         public Enumeration<URL> getResources(String name) throws IOException {
           return name.endsWith("MANIFEST.MF")

@@ -20,7 +20,7 @@ final class Moments {
       return false;
     }
     RaftCluster cluster = machine.process().node().cluster();
-    return cluster.partitions().list().stream()
+    return machine.process().partitions().stream()
         .filter(each -> each.generation() > 1 && each.plan().isEmpty())
         .filter(
             each ->

@@ -51,7 +51,7 @@ public enum Trigger {
     return (site, machine) ->
         machine.isUp()
             && machine.process().isStarted()
-            && machine.process().node().cluster().partitions().list().stream()
+            && machine.process().partitions().stream()
                 .anyMatch(each -> each.plan().filter(plan -> plan.stage() == stage).isPresent());
   }
 
