@@ -61,8 +61,13 @@ final class Inquiry {
   /** Asks again: what was answered before does not count any more. */
   void repeat(long now) {
     answered.clear();
-    question += 2;
+    renew();
     quietSince = now;
+  }
+
+  /** Changes the number of the question, and keeps the answers that have been counted. */
+  void renew() {
+    question += 2;
   }
 
   /** The number that an answer has to name. */

@@ -45,11 +45,11 @@ public final class StoreMemory {
 
   private final NodeIdentity own;
   private final OtherRun self;
-  private final long presence;
   private final Supplier<OptionalLong> synced;
   private final RecentRuns recentRuns;
   private final Map<String, KnownMark> known = new TreeMap<>();
   private final Inquiry inquiry;
+  private final TwinReports twinReports;
   private final Map<String, StoreMark> held = new HashMap<>();
   private final Set<String> objectedTo = new HashSet<>();
   private final List<MemoryOutput> outputs = new ArrayList<>();
@@ -64,8 +64,6 @@ public final class StoreMemory {
   private boolean changed;
   private boolean urgent;
   private long writtenAt;
-  private String twinSeenBy = "";
-  private long twinSince;
 
   /**
    * For one run of a node.
@@ -85,7 +83,7 @@ public final class StoreMemory {
     this.own = own;
     this.self = self;
     this.inquiry = new Inquiry(own, self.run(), patience);
-    this.presence = presence;
+    this.twinReports = new TwinReports(presence, inquiry);
     this.synced = synced;
     this.recentRuns = new RecentRuns(presence);
   }
@@ -347,19 +345,13 @@ public final class StoreMemory {
   private boolean isAlone(String from, StoreNews news, long now) {
     Optional<OtherRun> other = news.other().filter(each -> each.run() != self.run());
     if (!asks() || other.isEmpty()) {
-      if (twinSeenBy.equals(from)) {
-        twinSeenBy = "";
-      }
+      twinReports.withdraw(from);
       return true;
     }
     if (state != State.ASKING) {
       return false; // it has promised things, so one of the two has forgotten some
     }
-    if (twinSeenBy.isEmpty()) {
-      twinSeenBy = from;
-      twinSince = now;
-    }
-    if (now - twinSince > 2 * presence) {
+    if (twinReports.prove(from, news, now)) {
       state = State.REFUSED;
       outputs.add(new MemoryOutput.Refuse(RollbackErrors.twin(own, self, from, other.get())));
     }

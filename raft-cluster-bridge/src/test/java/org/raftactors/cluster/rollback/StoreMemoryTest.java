@@ -263,6 +263,69 @@ class StoreMemoryTest {
   }
 
   @Test
+  void movedNode_starts_whenTwoNodesHearItsOldRunAtDifferentTimes() {
+    startAll();
+    Incarnation old = at("a2");
+    StoreNews lastHello = old.memory.news("n3", "a3", 0, machines.now);
+    Incarnation moved = moveTheSecondNode();
+    machines.talk(moved, at("a1")); // and then n1 is silent
+    machines.now += 3 * Machines.PRESENCE;
+    at("a3").memory.heard("n2", "s2", old.run.run(), Optional.of(lastHello), machines.now);
+
+    machines.talk(moved, at("a3"));
+
+    assertStarts(moved);
+  }
+
+  @Test
+  void movedNode_starts_whenASuspendedNodeStillRemembersItsOldRun() {
+    startAll();
+    Incarnation moved = moveTheSecondNode();
+    long stopped = machines.now;
+    for (int answers = 0; answers < 3; answers++) {
+      long question = moved.memory.news("n1", "a1", 0, machines.now).question();
+      hear(moved, at("a1").memory.news("n2", "b2", question, stopped));
+      machines.now += 3 * Machines.PRESENCE;
+    }
+
+    assertStarts(moved);
+  }
+
+  @Test
+  void movedNode_starts_whenReportsOfItsOldRunArriveLate() {
+    startAll();
+    Incarnation moved = moveTheSecondNode();
+    long question = moved.memory.news("n1", "a1", 0, machines.now).question();
+    StoreNews report = at("a1").memory.news("n2", "b2", question, machines.now);
+    for (int late = 0; late < 10; late++) {
+      hear(moved, report);
+      machines.now += Machines.PRESENCE / 2;
+    }
+
+    assertStarts(moved);
+  }
+
+  /** Returns the new run at b2, while the other nodes still remember the old run at a2. */
+  private Incarnation moveTheSecondNode() {
+    machines.round();
+    machines.up.remove("a2");
+    return machines.start("n2", second, "b2");
+  }
+
+  private void hear(Incarnation moved, StoreNews report) {
+    assertThat(report.other()).isPresent();
+    moved.execute(moved.memory.heard("n1", "s1", 1, Optional.of(report), machines.now));
+  }
+
+  private void assertStarts(Incarnation moved) {
+    for (int i = 0; i < 20; i++) {
+      machines.round();
+    }
+    assertThat(moved.refused).isNull();
+    assertThat(moved.running).isTrue();
+  }
+
+  @Test
   void begunPartition_isLost_withoutItsJournal() {
     Incarnation process = machines.start("n1", first, "a1");
     assertThat(process.memory.holdings().journals(Set.of())).isEmpty();
