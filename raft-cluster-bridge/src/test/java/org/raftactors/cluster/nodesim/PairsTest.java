@@ -35,10 +35,11 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 class PairsTest {
 
   private static final String PATTERN = System.getProperty("nodes.pairs");
+  private static final long FIRST_SEED = PATTERN == null ? 1 : Long.getLong("nodes.seed", 1);
   private static final int MOST_SEEDS = 500_000;
   private static final int SEEDS = PATTERN == null ? 20_000 : 150_000;
   private static final int ATTEMPTS = 40;
-  private static final int PLACES_PER_PAIR = 10 * ATTEMPTS;
+  private static final int PLACES_PER_PAIR = (PATTERN == null ? 10 : 100) * ATTEMPTS;
 
   /** The cost that a run saves with each further missing pair that it contains. */
   private static final long SAVING = 4;
@@ -73,10 +74,10 @@ class PairsTest {
   private static Map<Pair, List<Place>> draw() {
     Map<Pair, List<Place>> places = new HashMap<>();
     // The rarest pairs come only a few times in these seeds, so one of them may need further seeds.
-    for (long seed = 1;
-        seed <= SEEDS || (seed <= MOST_SEEDS && !places.keySet().containsAll(POSSIBLE));
-        seed++) {
-      Schedule schedule = Run.draw(seed);
+    for (long drawn = 0;
+        drawn < SEEDS || (drawn < MOST_SEEDS && !places.keySet().containsAll(POSSIBLE));
+        drawn++) {
+      Schedule schedule = Run.draw(FIRST_SEED + drawn);
       for (Step step : schedule.steps()) {
         Pair pair = new Pair(step.action(), step.trigger());
         if (places.getOrDefault(pair, List.of()).size() < PLACES_PER_PAIR

@@ -8,7 +8,7 @@ import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 
 /** A step with which some rushes begin. */
-enum Opening implements Action {
+public enum Opening implements Action {
   /** Each partition gets one voter, so that no other copy can hide the mistake of a move. */
   REPLICATE_ONCE,
   /**

@@ -71,9 +71,15 @@ public final class Storm {
       world.after(LOOK_EVERY, () -> attempt(step, random));
       return;
     }
-    Machine target = targets.get(random.nextInt(targets.size()));
-    if (step.action().perform(new Occasion(site, target, random, end -> plan(step, end)))) {
-      world.count(counterOf(step.action(), step.trigger()));
+    // A rare moment is not wasted on a machine that does not allow the action, if another does.
+    int first = random.nextInt(targets.size());
+    int tries = step.trigger().needsTheOperator() ? targets.size() : 1;
+    for (int i = 0; i < tries; i++) {
+      Machine target = targets.get((first + i) % targets.size());
+      if (step.action().perform(new Occasion(site, target, random, end -> plan(step, end)))) {
+        world.count(counterOf(step.action(), step.trigger()));
+        return;
+      }
     }
   }
 

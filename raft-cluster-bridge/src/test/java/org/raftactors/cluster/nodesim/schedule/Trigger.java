@@ -44,7 +44,11 @@ public enum Trigger {
 
   /** Returns the triggers that can come without a call of the operator, which precede the rest. */
   static Trigger[] withoutOperator() {
-    return Arrays.stream(values()).takeWhile(each -> each != JOINT).toArray(Trigger[]::new);
+    return Arrays.stream(values()).filter(each -> !each.needsTheOperator()).toArray(Trigger[]::new);
+  }
+
+  boolean needsTheOperator() {
+    return compareTo(JOINT) >= 0;
   }
 
   private static BiPredicate<Site, Machine> knows(PartitionPlan.Stage stage) {

@@ -44,7 +44,7 @@ public final class Volleys {
   private boolean getsAVolley(Step step) {
     Trigger trigger = step.trigger();
     boolean isRare = trigger == Trigger.LACKS_A_LOG || trigger.followsARecovery();
-    return trigger.compareTo(Trigger.JOINT) >= 0
+    return trigger.needsTheOperator()
         && !(step.action() instanceof LossFault)
         && random.nextInt(isRare ? 2 : 16) == 0;
   }
