@@ -72,7 +72,7 @@
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
-      <!-- The simulation of whole nodes and two helpers, for the tests of the module persistence. The jar has its own folder, so that no script or image takes it. -->
+      <!-- The simulation of whole nodes and its helpers, for the tests of the module persistence. The jar has its own folder, so that no script or image takes it. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -86,9 +86,7 @@
               <skip>false</skip>
               <outputDirectory>${project.build.directory}/test-helpers</outputDirectory>
               <includes>
-                <include>org/raftactors/cluster/nodesim/**</include>
-                <include>org/raftactors/cluster/Certificates*.class</include>
-                <include>org/raftactors/cluster/ExitCodes.class</include>
+                <include>org/raftactors/**</include>
               </includes>
             </configuration>
           </execution>
