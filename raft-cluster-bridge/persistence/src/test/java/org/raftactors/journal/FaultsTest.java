@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -96,7 +96,8 @@ class FaultsTest {
         .hasCauseInstanceOf(JournalException.class)
         .hasMessageContainingAll(
             "could not write 'impatient' in partition " + partition, "most nodes run");
-    assertThat(awaitFinding(three.node(1), "no-majority").partitions()).contains(partition);
+    // Each partition is listed once its own leader or follower has noticed the loss.
+    awaitFinding(three.node(1), "no-majority", found -> found.partitions().contains(partition));
 
     // The entities ask for their permits before the replicas do, which start only with a majority.
     three.start(1);
@@ -116,7 +117,7 @@ class FaultsTest {
       await(new Entity(one.system(1), "a").persist("kept"));
       long floor = Math.min(1L << 40, one.directory(1).toFile().getUsableSpace() / 2 * 3);
       one.start(1, IMPATIENT + "raft-actors.persistence.rocksdb.store.min-free-disk = " + floor);
-      awaitFinding(one.node(1), "disk-full");
+      awaitFinding(one.node(1), "disk-full", found -> true);
       Entity entity = recovered(one.system(1), "a");
 
       assertThat(await(entity.state())).containsExactly("kept");
@@ -176,15 +177,11 @@ class FaultsTest {
             entity -> await(entity.state().handle((state, failure) -> failure == null)));
   }
 
-  private static Finding awaitFinding(RaftNode node, String code) {
-    return Awaitility.await("the finding " + code)
+  private static void awaitFinding(RaftNode node, String code, Predicate<Finding> wanted) {
+    Awaitility.await("the finding " + code)
         .atMost(PATIENCE)
         .until(
-            () ->
-                await(node.cluster().explain()).findings().stream()
-                    .filter(finding -> finding.code().equals(code))
-                    .findFirst(),
-            Optional::isPresent)
-        .orElseThrow();
+            () -> await(node.cluster().explain()).findings(),
+            all -> all.stream().anyMatch(each -> each.code().equals(code) && wanted.test(each)));
   }
 }
