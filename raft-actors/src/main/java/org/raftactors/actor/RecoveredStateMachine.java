@@ -87,6 +87,11 @@ record RecoveredStateMachine<C, Q, R>(
           && !start.origin.configuration().fence().equals(start.hosted.fence());
     }
 
+    /** Returns this start at position zero, where it waits for a snapshot of the leader. */
+    Outcome<C, Q, R> withoutState() {
+      return new Outcome<>(start.withoutState(), null, 0, null, damaged, 0);
+    }
+
     Outcome<C, Q, R> ahead(LogPosition position, HostedReplay.Ahead ahead) {
       return new Outcome<>(
           new RecoveredStateMachine<>(

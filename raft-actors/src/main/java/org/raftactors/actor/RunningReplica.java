@@ -307,7 +307,8 @@ final class RunningReplica<C, Q, R> {
    * @throws RuntimeException if there is none, and this incarnation has to end
    */
   private void machineStarts(StateMachineRecovery.Done<?, ?, ?> done, long now) {
-    RecoveredStateMachine.Outcome<?, ?, ?> outcome = recovery.finish(done);
+    RecoveredStateMachine.Outcome<?, ?, ?> outcome =
+        recovery.finish(done, core.base().position().index());
     awaitsDiscard = false;
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     hosted.machineStarted(machine);

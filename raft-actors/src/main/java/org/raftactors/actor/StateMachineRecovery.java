@@ -44,8 +44,9 @@ final class StateMachineRecovery<C, Q, R> {
   /**
    * Told to the replica when it is done.
    *
-   * @param outcome the state machine, null after a failure
-   * @param failure reason why there is none, null if there is one
+   * @param outcome the state machine, or null if none could be made
+   * @param failure null after a success. With an outcome, it is a failure of the {@link
+   *     HostedReplay}
    */
   record Done<C, Q, R>(
       RecoveredStateMachine.@Nullable Outcome<C, Q, R> outcome, @Nullable Throwable failure)
@@ -65,6 +66,7 @@ final class StateMachineRecovery<C, Q, R> {
   private final Cancellable reminder;
   private final ActorSystem<?> system;
   private final ReplicaMonitor monitor;
+  private final long baseAtStart;
   private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> made =
       new CompletableFuture<>();
   private volatile boolean restoring;
@@ -94,8 +96,9 @@ final class StateMachineRecovery<C, Q, R> {
                     REMIND_AFTER, REMIND_AFTER, this::remind, context.getExecutionContext());
     this.system = context.getSystem();
     this.monitor = incarnation.monitor();
+    this.baseAtStart = durable.base().position().index();
     Executor blocking = blueprint.limits(system).blocking();
-    CompletionStage<RecoveredStateMachine.Outcome<C, Q, R>> prepared =
+    CompletionStage<Done<C, Q, R>> prepared =
         tenancy
             .opened()
             .thenApplyAsync(none -> open(context), blocking)
@@ -104,8 +107,14 @@ final class StateMachineRecovery<C, Q, R> {
                   firstAttempt(() -> restore(durable, snapshots), incarnation.pause());
                   return made;
                 })
-            .thenCompose(outcome -> HostedReplay.run(incarnation, durable, outcome, blocking));
-    context.pipeToSelf(prepared, Done<C, Q, R>::new);
+            .thenCompose(
+                outcome ->
+                    HostedReplay.run(incarnation, durable, outcome, blocking)
+                        .handle(
+                            (replayed, failure) ->
+                                new Done<>(failure == null ? replayed : outcome, failure)));
+    context.pipeToSelf(
+        prepared, (done, failure) -> done != null ? done : new Done<C, Q, R>(null, failure));
   }
 
   static <C, Q, R> StateMachineRecovery<C, Q, R> begin(
@@ -252,12 +261,18 @@ final class StateMachineRecovery<C, Q, R> {
   /**
    * Ends the recovery: the state machine is the caller's.
    *
+   * @param base the index at which the log begins by now
    * @throws RuntimeException if there is none, which the replica dies of
    */
-  RecoveredStateMachine.Outcome<?, ?, ?> finish(Done<?, ?, ?> done) {
+  RecoveredStateMachine.Outcome<?, ?, ?> finish(Done<?, ?, ?> done, long base) {
     RecoveredStateMachine.Outcome<?, ?, ?> outcome = done.outcome();
-    if (outcome == null) {
-      throw RecoveredStateMachine.failureOf(blueprint.label(), done.failure());
+    Throwable failure = Stages.cause(done.failure());
+    // A snapshot of the leader has replaced the entries of the replay, and will replace the state.
+    boolean isOvertaken = base > baseAtStart && !(failure instanceof StorageFailure);
+    if (outcome == null || (failure != null && !isOvertaken)) {
+      throw RecoveredStateMachine.failureOf(blueprint.label(), failure);
+    } else if (failure != null) {
+      outcome = outcome.withoutState();
     }
     tenancy.restartBy(cause -> self.tell(new ShellMessage.MachineGone(cause)));
     outcome.damaged().forEach(one -> logger.error("{}: {}", blueprint.label(), one.getMessage()));

@@ -2,6 +2,8 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +43,37 @@ class StorageFailureInReplayTest {
 
       assertThat(node.state(1, 1)).isEqualTo(Map.of(key, 1).toString());
       assertThat(node.machines.open).hasValue(1);
+    }
+  }
+
+  @Test
+  void start_needsNoReplay_whenASnapshotHasReplacedTheLogMeanwhile() throws IOException {
+    try (ReshapingCluster cluster = new ReshapingCluster(kit, 3, true)) {
+      ReshapingNode late = cluster.node(3);
+      String key = ReshapingCluster.keyIn(ReshapingCluster.KEPT);
+      cluster.start(1);
+      cluster.count(1, 1, key, 1);
+      late.state(1, 1);
+      long lastIndex = late.status(1).lastIndex();
+      late.crash();
+      for (ReshapingNode other : List.of(cluster.node(1), cluster.node(2))) {
+        while (other.status(1).snapshots().baseIndex() <= lastIndex + 10) {
+          cluster.count(1, 1, key, 2);
+          other.snapshot(1).close();
+        }
+      }
+      TestStore journal = TestStore.of(late.spec(1).persistenceId());
+      long lastBefore = journal.highest();
+      late.machines.contexts.clear();
+      late.machines.opens = false;
+
+      late.start(1);
+      TestPartition.await(
+          () -> journal.events().stream().allMatch(event -> event.sequenceNr() > lastBefore));
+      late.machines.opens = true;
+
+      assertThat(late.state(1, 1)).isEqualTo(Map.of(key, 2).toString());
+      assertThat(late.machines.contexts.stream().distinct()).as("incarnations").hasSize(1);
     }
   }
 }
