@@ -29,7 +29,7 @@ public interface Membership {
   /** Joins the cluster of the process at an address. The own address forms a new cluster. */
   void join(Address address);
 
-  /** Removes the member at an address for good. */
+  /** Removes the first member at an address for good. */
   void down(Address address);
 
   /** Tells an actor whenever a member becomes unreachable or reachable. */

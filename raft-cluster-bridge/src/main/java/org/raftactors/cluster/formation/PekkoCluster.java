@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -73,9 +74,18 @@ public final class PekkoCluster {
     return reachable;
   }
 
-  /** Removes a member for good. Without that, Pekko waits for it, and lets nobody in or out. */
-  public void remove(Address member) {
-    cluster.down(member);
+  /**
+   * Removes a member for good. Without that, Pekko waits for it, and lets nobody in or out.
+   *
+   * <p>Two processes are members at one address if they joined on different sides of a cut. Pekko
+   * downs the first member at an address, so nothing is done if that would hit the other process.
+   */
+  public void remove(UniqueAddress member) {
+    StreamSupport.stream(cluster.members().spliterator(), false)
+        .filter(each -> each.address().equals(member.address()))
+        .findFirst()
+        .filter(first -> first.uniqueAddress().equals(member))
+        .ifPresent(first -> cluster.down(first.address()));
   }
 
   /** This node's address. */
@@ -90,15 +100,24 @@ public final class PekkoCluster {
    */
   public List<NodeStatus> nodes(List<RosterNode> nodes, Function<RosterNode, Address> addresses) {
     Set<Address> members = new HashSet<>();
-    cluster.members().forEach(each -> members.add(each.address()));
-    Set<Address> unreachable = new HashSet<>();
-    cluster.unreachable().forEach(each -> unreachable.add(each.address()));
+    Set<Address> reachable = new HashSet<>();
+    List<UniqueAddress> unreachable = unreachable();
+    for (Member each : cluster.members()) {
+      members.add(each.address());
+      if (!unreachable.contains(each.uniqueAddress())) {
+        reachable.add(each.address());
+      }
+    }
     return nodes.stream()
         .map(
             node -> {
-              boolean member = members.contains(addresses.apply(node));
-              boolean reachable = member && !unreachable.contains(addresses.apply(node));
-              return new NodeStatus(node.id(), node.host(), node.port(), member, reachable);
+              Address at = addresses.apply(node);
+              return new NodeStatus(
+                  node.id(),
+                  node.host(),
+                  node.port(),
+                  members.contains(at),
+                  reachable.contains(at));
             })
         .toList();
   }

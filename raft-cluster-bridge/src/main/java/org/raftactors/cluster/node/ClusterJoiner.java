@@ -164,7 +164,7 @@ final class ClusterJoiner {
         .filter(
             member ->
                 isGone(member.address()) || incarnations.isSuperseded(PekkoCluster.text(member)))
-        .forEach(member -> cluster.remove(member.address()));
+        .forEach(cluster::remove);
     FormationPolicy.Decision decision = policy.decide(view(), now);
     if (decision instanceof FormationPolicy.Decision.Form) {
       context

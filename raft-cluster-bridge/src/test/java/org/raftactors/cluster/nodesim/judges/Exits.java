@@ -38,9 +38,7 @@ public final class Exits {
     site.world().count("exit with " + exit.code());
     if (exit.code() == Machine.RESTART_CODE && exit.reason().contains("another Pekko cluster")) {
       checkMajorityRemains(exit);
-    } else if (exit.code() == Machine.RESTART_CODE
-        && exit.reason().equals("ClusterDowningReason after the resolver's verdict")) {
-      // existing-application.md: a guest that the application's resolver downs ends with code 75.
+    } else if (isAfterAResolversVerdict(exit)) {
       site.world().count("exit of a guest that the resolver has downed");
     } else if (exit.code() == Machine.RESTART_CODE && isOnTheSmallerSide(exit)) {
       site.world().count("exit of a guest whose resolver has downed most nodes");
@@ -63,6 +61,12 @@ public final class Exits {
     } else {
       site.world().fail("exits", exit + " has no cause in the schedule");
     }
+  }
+
+  /** existing-application.md: a guest that the application's resolver downs ends with code 75. */
+  public static boolean isAfterAResolversVerdict(Machine.Exit exit) {
+    return exit.code() == Machine.RESTART_CODE
+        && exit.reason().equals("ClusterDowningReason after the resolver's verdict");
   }
 
   /**

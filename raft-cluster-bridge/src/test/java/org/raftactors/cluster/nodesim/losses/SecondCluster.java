@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
+import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
@@ -68,6 +69,9 @@ final class SecondCluster {
   private static void judge(Site site, Machine.Exit exit, boolean takesTheId) {
     if (takesTheId && exit.code() == 78) {
       site.world().count("second cluster refused for its node id");
+    } else if (Exits.isAfterAResolversVerdict(exit)) {
+      // Guests of both clusters have the same seed nodes, and so may share a Pekko cluster.
+      site.world().count("exit of a guest that the resolver has downed");
     } else {
       site.world().fail("exits", exit + " in the second cluster has no cause in the schedule");
     }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -192,8 +193,7 @@ public final class SimulatedMembership implements Membership {
         .world()
         .count(losers.contains(self) ? "resolver downs its own side" : "resolver downs others");
     for (UniqueAddress loser : losers) {
-      markDown(loser.address());
-      endpoint.network().downedByResolvers().add(loser);
+      markDown(loser.address()).ifPresent(endpoint.network().downedByResolvers()::add);
     }
     gossipWithAll();
   }
@@ -214,10 +214,14 @@ public final class SimulatedMembership implements Membership {
     return states.isEmpty() && !terminated;
   }
 
-  private void markDown(Address address) {
-    states.replaceAll(
-        (member, state) ->
-            member.address().equals(address) && isMember(member) ? State.DOWN : state);
+  /** Pekko downs only the first member at an address, even if that member is down already. */
+  private Optional<UniqueAddress> markDown(Address address) {
+    Optional<UniqueAddress> first =
+        states.keySet().stream()
+            .filter(member -> member.address().equals(address) && isMember(member))
+            .findFirst();
+    first.ifPresent(member -> states.put(member, State.DOWN));
+    return first;
   }
 
   @Override
