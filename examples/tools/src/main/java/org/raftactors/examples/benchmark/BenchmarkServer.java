@@ -245,7 +245,13 @@ final class BenchmarkServer {
     Function<String, ReadLevel> levels = levelOfKey(load.reads());
     try (RaftSession<Sample, Long> session = client.session()) {
       ClientTarget.Writer writer = load.mode() == Mode.SESSION ? session::propose : client::propose;
-      runner.run(load, (generator, reads) -> new ClientTarget(client, writer, levels, generator));
+      ClientTarget target = new ClientTarget(client, writer, levels);
+      // A follower's client is compared with its actor reference, so both get the same generator.
+      if (load.rate() == 0 && load.mode() != Mode.FOLLOWER) {
+        runner.runClosedLoop(load, target);
+      } else {
+        runner.run(load, (generator, reads) -> target.answering(generator));
+      }
     }
   }
 

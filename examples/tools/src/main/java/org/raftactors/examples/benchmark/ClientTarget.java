@@ -2,6 +2,7 @@ package org.raftactors.examples.benchmark;
 
 import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -10,7 +11,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftClient;
 
 /** A client, with keys in turn, so that all partitions get their share. */
-final class ClientTarget implements Target {
+final class ClientTarget implements ClosedLoop.Requests {
 
   /** Proposes by a client or by its session. */
   interface Writer {
@@ -24,17 +25,14 @@ final class ClientTarget implements Target {
   private final RaftClient<Sample, Long, Long> client;
   private final Writer writer;
   private final ReadLevel[] levels;
-  private final ActorRef<Object> generator;
 
   ClientTarget(
       RaftClient<Sample, Long, Long> client,
       Writer writer,
-      Function<String, ReadLevel> levelOfKey,
-      ActorRef<Object> generator) {
+      Function<String, ReadLevel> levelOfKey) {
     this.client = client;
     this.writer = writer;
     this.levels = Arrays.stream(KEYS).map(levelOfKey).toArray(ReadLevel[]::new);
-    this.generator = generator;
   }
 
   static String key(long number) {
@@ -42,21 +40,29 @@ final class ClientTarget implements Target {
   }
 
   @Override
-  public void write(Sample sample) {
-    var unused =
-        writer
-            .propose(key(sample.number()), sample)
-            .whenComplete((outcome, failure) -> tell(outcome));
+  public CompletionStage<?> write(Sample sample) {
+    return writer.propose(key(sample.number()), sample);
   }
 
   @Override
-  public void read(long number) {
-    ReadLevel level = levels[(int) (number & (KEYS.length - 1))];
-    var unused =
-        client.read(key(number), number, level).whenComplete((outcome, failure) -> tell(outcome));
+  public CompletionStage<?> read(long number) {
+    return client.read(key(number), number, levels[(int) (number & (KEYS.length - 1))]);
   }
 
-  private void tell(Object outcome) {
-    generator.tell(outcome == null ? Failed.INSTANCE : outcome);
+  /** Returns the same as the target of a generator that is an actor. */
+  Target answering(ActorRef<Object> generator) {
+    BiConsumer<Object, Throwable> tell =
+        (outcome, failure) -> generator.tell(failure != null ? Target.Failed.INSTANCE : outcome);
+    return new Target() {
+      @Override
+      public void write(Sample sample) {
+        var unused = ClientTarget.this.write(sample).whenComplete(tell);
+      }
+
+      @Override
+      public void read(long number) {
+        var unused = ClientTarget.this.read(number).whenComplete(tell);
+      }
+    };
   }
 }

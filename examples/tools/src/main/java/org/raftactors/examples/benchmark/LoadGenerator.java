@@ -2,7 +2,6 @@ package org.raftactors.examples.benchmark;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
@@ -30,12 +29,11 @@ final class LoadGenerator extends AbstractBehavior<Object> {
   /**
    * The task of a generator.
    *
-   * @param target makes the destination of the operations
    * @param load the operations to make, and for how long
    * @param start of the load, by the monotonic clock
    * @param completed number of operations that succeeded so far, for the progress line
    */
-  record Plan(Target.Factory target, Load load, long start, AtomicLong completed) {
+  record Plan(Load load, long start, AtomicLong completed) {
 
     long measureFrom() {
       return start + TimeUnit.SECONDS.toNanos(load.warmSeconds());
@@ -92,15 +90,14 @@ final class LoadGenerator extends AbstractBehavior<Object> {
   private LoadGenerator(
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
+      Target.Factory destination,
       Plan plan,
       CompletableFuture<Result> result) {
     super(context);
     this.plan = plan;
     this.result = result;
-    this.target = plan.target().create(context.getSelf(), plan.load().reads());
-    byte[] noise = new byte[plan.load().cell().payload()];
-    ThreadLocalRandom.current().nextBytes(noise);
-    this.sample = Sample.over(noise);
+    this.target = destination.create(context.getSelf(), plan.load().reads());
+    this.sample = Sample.random(plan.load().cell().payload());
     int slots = Math.max(1024, Integer.highestOneBit(plan.load().cell().window()) * 128);
     this.numbers = new long[slots];
     this.starts = new long[slots];
@@ -112,10 +109,12 @@ final class LoadGenerator extends AbstractBehavior<Object> {
     }
   }
 
-  static Behavior<Object> create(Plan plan, CompletableFuture<Result> result) {
+  static Behavior<Object> create(
+      Target.Factory target, Plan plan, CompletableFuture<Result> result) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new LoadGenerator(context, timers, plan, result)));
+            Behaviors.withTimers(
+                timers -> new LoadGenerator(context, timers, target, plan, result)));
   }
 
   @Override

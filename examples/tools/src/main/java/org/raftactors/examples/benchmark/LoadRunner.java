@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
@@ -15,6 +16,9 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 final class LoadRunner {
 
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Answers that are still missing so long after the end are errors. */
+  private static final int GRACE_SECONDS = 20;
 
   private final ActorSystem<?> system;
   private final DispatcherSelector dispatcher;
@@ -29,26 +33,43 @@ final class LoadRunner {
 
   /** Blocks until it is over. */
   void run(Load load, Target.Factory target) throws Exception {
-    AtomicLong completed = new AtomicLong();
-    LoadGenerator.Plan plan = new LoadGenerator.Plan(target, load, System.nanoTime(), completed);
+    LoadGenerator.Plan plan = new LoadGenerator.Plan(load, System.nanoTime(), new AtomicLong());
     CompletableFuture<LoadGenerator.Result> result = new CompletableFuture<>();
     ActorRef<Object> generator =
-        system.systemActorOf(LoadGenerator.create(plan, result), "load-" + ++runs, dispatcher);
-    report(plan, plan.measureFrom());
-    sayings.say("from");
-    report(plan, plan.measureUntil());
-    sayings.say("until");
-    // Answers that are still missing long after the end are errors.
+        system.systemActorOf(
+            LoadGenerator.create(target, plan, result), "load-" + ++runs, dispatcher);
+    watch(plan);
     LoadGenerator.Result done =
         result
             .copy()
-            .completeOnTimeout(null, 20, TimeUnit.SECONDS)
+            .completeOnTimeout(null, GRACE_SECONDS, TimeUnit.SECONDS)
             .thenCompose(
                 ended -> {
                   generator.tell(LoadGenerator.GiveUp.NOW);
                   return result;
                 })
             .get(60, TimeUnit.SECONDS);
+    say(done);
+  }
+
+  /** The same for a load without a rate, which a thread of its own sends. */
+  void runClosedLoop(Load load, ClosedLoop.Requests requests) throws Exception {
+    LoadGenerator.Plan plan = new LoadGenerator.Plan(load, System.nanoTime(), new AtomicLong());
+    FutureTask<LoadGenerator.Result> result =
+        new FutureTask<>(() -> new ClosedLoop(plan, requests).run(GRACE_SECONDS));
+    new Thread(result, "load-" + ++runs).start();
+    watch(plan);
+    say(result.get(60, TimeUnit.SECONDS));
+  }
+
+  private void watch(LoadGenerator.Plan plan) throws InterruptedException {
+    report(plan, plan.measureFrom());
+    sayings.say("from");
+    report(plan, plan.measureUntil());
+    sayings.say("until");
+  }
+
+  private void say(LoadGenerator.Result done) {
     sayings.say(
         "result " + done.errors() + " " + encoded(done.writes()) + " " + encoded(done.reads()));
   }

@@ -34,7 +34,7 @@ final class RemoteLoader {
         new LoadRunner(system, DispatcherSelector.fromConfig(BenchmarkServer.DISPATCHER), sayings);
     Target.Factory target =
         (generator, reads) ->
-            new ClientTarget(client, client::propose, key -> reads.level(), generator);
+            new ClientTarget(client, client::propose, key -> reads.level()).answering(generator);
     sayings.say("ready");
     sayings.obey(
         words -> {

@@ -2,6 +2,7 @@ package org.raftactors.examples.benchmark;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32C;
 import org.raftactors.Codec;
 
@@ -45,6 +46,13 @@ final class Sample {
   /** Uses the array itself; each {@link #number(long)} changes it, each encoding copies it. */
   static Sample over(byte[] bytes) {
     return new Sample(bytes, 0, bytes.length);
+  }
+
+  /** Has random bytes, which cannot be compressed. */
+  static Sample random(int length) {
+    byte[] noise = new byte[length];
+    ThreadLocalRandom.current().nextBytes(noise);
+    return over(noise);
   }
 
   Sample number(long number) {

@@ -92,13 +92,10 @@ class LoadGeneratorTest {
             .toList();
     CompletableFuture<LoadGenerator.Result> result = new CompletableFuture<>();
     Load load = new Load(new Cell(16, 10), Mode.EMBEDDED, readPercent, Reads.STALE, rate, 0, 1);
-    LoadGenerator.Plan plan =
-        new LoadGenerator.Plan(
-            (generator, reads) -> new EmbeddedTarget(refs, reads.level(), generator),
-            load,
-            System.nanoTime(),
-            completed);
-    system.systemActorOf(LoadGenerator.create(plan, result), "load", Props.empty());
+    LoadGenerator.Plan plan = new LoadGenerator.Plan(load, System.nanoTime(), completed);
+    Target.Factory target =
+        (generator, reads) -> new EmbeddedTarget(refs, reads.level(), generator);
+    system.systemActorOf(LoadGenerator.create(target, plan, result), "load", Props.empty());
     return result.get(60, TimeUnit.SECONDS);
   }
 
