@@ -16,7 +16,12 @@ public final class Benchmark {
   private static final String DATA = "raft-actors-benchmark-";
 
   /** One round: its measurement, and the action that ends its nodes. */
-  private record Run(Callable<Boolean> measurement, Runnable end) {}
+  record Run(Callable<Boolean> measurement, Runnable end) {}
+
+  /** Starts the nodes of a round in a new directory. */
+  interface Start {
+    Run in(Path root) throws Exception;
+  }
 
   private Benchmark() {}
 
@@ -47,6 +52,23 @@ public final class Benchmark {
    */
   static boolean run(Options options, PrintStream out) throws Exception {
     Results results = new Results(out);
+    boolean good =
+        options.scenario() == Scenario.TABLE
+            ? new Table(options, results).run()
+            : rounds(options, results);
+    if (!options.chart().toString().isEmpty()) {
+      Files.writeString(
+          options.chart(),
+          switch (options.scenario()) {
+            case OVERLOAD -> OverloadChart.svg(results.lines());
+            case TABLE -> TableChart.svg(results.lines());
+            default -> Chart.svg(results.lines());
+          });
+    }
+    return good;
+  }
+
+  private static boolean rounds(Options options, Results results) throws Exception {
     boolean good = true;
     for (int round = 1; round <= options.rounds(); round++) {
       good &= ours(options, results);
@@ -55,24 +77,22 @@ public final class Benchmark {
       }
     }
     results.compare();
-    if (!options.chart().toString().isEmpty()) {
-      Files.writeString(
-          options.chart(),
-          options.scenario() == Scenario.OVERLOAD
-              ? OverloadChart.svg(results.lines())
-              : Chart.svg(results.lines()));
-    }
     return good;
   }
 
-  private static boolean ours(Options options, Results results) throws Exception {
+  static boolean ours(Options options, Results results) throws Exception {
+    return inNewDirectory(options, root -> prepare(options, root, results));
+  }
+
+  /** Makes one measurement, and ends its nodes before it returns; false if it failed. */
+  static boolean inNewDirectory(Options options, Start start) throws Exception {
     // A new directory in any case: it is deleted afterwards, and whatever else is there stays.
     Path root =
         options.dataDir().toString().isEmpty()
             ? Files.createTempDirectory(DATA)
             : Files.createTempDirectory(Files.createDirectories(options.dataDir()), DATA);
     AtomicBoolean keep = new AtomicBoolean(options.keep());
-    Run run = prepare(options, root, results);
+    Run run = start.in(root);
     // A hook, so that Ctrl-C cleans up as well.
     Thread cleaning = new Thread(() -> cleanUp(run, root, keep.get()));
     Runtime.getRuntime().addShutdownHook(cleaning);
@@ -120,7 +140,8 @@ public final class Benchmark {
       case SPLIT -> new ElasticScenario(options, cluster, results).split();
       case JOIN -> new ElasticScenario(options, cluster, results).join();
       case IDLE -> new IdleScenario(options, cluster, results).run();
-      case STATE -> throw new IllegalArgumentException("the scenario state starts its own nodes");
+      case STATE, TABLE ->
+          throw new IllegalArgumentException(options.scenario() + " starts its own nodes");
     };
   }
 

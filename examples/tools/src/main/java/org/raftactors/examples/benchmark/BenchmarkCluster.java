@@ -58,13 +58,22 @@ final class BenchmarkCluster implements AutoCloseable {
 
   private final Options options;
   private final Path root;
+  private final Class<?> program;
   private final String seeds = seeds();
   private final List<ServerProcess> nodes = new ArrayList<>();
   private @Nullable ServerProcess loader;
   private int httpPort;
 
   BenchmarkCluster(Options options, Path root) throws IOException {
+    this(
+        options,
+        root,
+        options.scenario().isElastic() ? ElasticServer.class : BenchmarkServer.class);
+  }
+
+  BenchmarkCluster(Options options, Path root, Class<?> program) throws IOException {
     this.options = options;
+    this.program = program;
     this.root = root;
     if (options.tls()) {
       issueCertificates();
@@ -116,7 +125,7 @@ final class BenchmarkCluster implements AutoCloseable {
         "n" + i,
         root.resolve("n" + i + ".log"),
         jvm,
-        options.scenario().isElastic() ? ElasticServer.class : BenchmarkServer.class,
+        program,
         List.of(
             "n" + i,
             i > NODES ? seeds + ",n" + i + "@127.0.0.1:" + FreePorts.find(1).get(0) : seeds,

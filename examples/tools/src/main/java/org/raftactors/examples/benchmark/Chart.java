@@ -112,7 +112,7 @@ final class Chart {
             : Math.round(micros / 1_000_000) + " s";
   }
 
-  private static String escaped(String text) {
+  static String escaped(String text) {
     return text.replace("&", "&amp;").replace("<", "&lt;");
   }
 }

@@ -102,6 +102,42 @@ final class LoadScenario {
     return good;
   }
 
+  /**
+   * Loads three {@link PlainServer}s at once. Three replicas store a write three times, so the rate
+   * to compare with is that of one process.
+   */
+  boolean runPlainActors() throws Exception {
+    cluster.awaitReady();
+    List<ServerProcess> all = cluster.nodes();
+    int warm = options.prewarmSeconds() + options.warmSeconds();
+    Load load = options.load(options.cells().get(0), warm, options.measureSeconds());
+    all.forEach(node -> node.load(load));
+    Progress progress = new Progress("plain", load);
+    all.get(0).await("from", warm + 60, progress);
+    Reading before = read();
+    all.get(0).await("until", load.measureSeconds() + 60, progress);
+    Reading after = read();
+    Histogram writes = new Histogram(3);
+    long errors = 0;
+    for (ServerProcess node : all) {
+      List<String> words = node.await("result", 120);
+      errors += Long.parseLong(words.get(1));
+      writes.add(histogram(words.get(2)));
+    }
+    long ofOne = writes.getTotalCount() / all.size();
+    ObjectNode line =
+        Results.line("plain", options)
+            .put("payload", load.cell().payload())
+            .put("window", load.cell().window())
+            .put("ops_s", ofOne / load.measureSeconds())
+            .put("errors", errors);
+    percentiles(line, "", writes);
+    costs(line, load, before, after, ofOne);
+    perReplica(line, load, before, after, ofOne);
+    results.add(line);
+    return ofOne > 0;
+  }
+
   private static double medianRate(List<JsonNode> lines, Mode mode) {
     return Results.median(
         lines.stream().filter(line -> line.path("mode").asText().equals(wordOf(mode))).toList(),

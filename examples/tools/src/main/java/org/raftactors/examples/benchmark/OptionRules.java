@@ -74,6 +74,13 @@ final class OptionRules {
           "--warm",
           "--measure");
 
+  private static final Set<String> OF_TABLE =
+      Set.of("--rows", "--peer", "--mebibytes", "--prewarm", "--warm", "--measure", "--chart");
+
+  /** All other scenarios have these, but they would make the table's comparisons unequal. */
+  private static final Set<String> NOT_OF_TABLE =
+      Set.of("--partitions", "--tls", "--sync", "--peer-command");
+
   private OptionRules() {}
 
   /** Refuses options of other scenarios, naming those that have them. */
@@ -93,8 +100,12 @@ final class OptionRules {
   }
 
   private static boolean has(Scenario scenario, String name) {
-    return (scenario == Scenario.STATE ? OF_STATE : OWN.getOrDefault(scenario, Set.of()))
-        .contains(name);
+    if (scenario == Scenario.TABLE) {
+      return OF_TABLE.contains(name);
+    }
+    return NOT_OF_TABLE.contains(name)
+        || (scenario == Scenario.STATE ? OF_STATE : OWN.getOrDefault(scenario, Set.of()))
+            .contains(name);
   }
 
   /** Refuses combinations without effect, or that cannot work. */
@@ -125,6 +136,14 @@ final class OptionRules {
     refuse(
         options.scenario() == Scenario.STATE && (options.tls() || options.rate() == 0),
         "--scenario state needs a --rate above 0, and has no --tls");
+    refuse(
+        given.contains("--peer") && options.table().of("peers").isEmpty(),
+        "--peer has no effect unless --rows has a row of the group peers");
+    refuse(
+        options.scenario() == Scenario.TABLE
+            && given.contains("--mebibytes")
+            && options.table().of("split").isEmpty(),
+        "--mebibytes has no effect unless --rows has split");
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),

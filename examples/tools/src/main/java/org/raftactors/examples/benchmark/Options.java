@@ -20,6 +20,7 @@ import java.util.List;
  * @param entries length of the log before a restart, in entries
  * @param mebibytes size of the state that is split, or of all that a new node gets its share of
  * @param state the cases and sizes of the scenario {@code state}
+ * @param table the rows and peers of the scenario {@code table}
  * @param classArchive true if restarted nodes load their classes from an archive
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
@@ -48,6 +49,7 @@ record Options(
     long entries,
     int mebibytes,
     StateOptions state,
+    TableOptions table,
     boolean classArchive,
     boolean tls,
     boolean sync,

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.ProgramOptions;
 import org.raftactors.examples.ProgramOptions.Range;
@@ -107,6 +108,12 @@ final class OptionsParser {
   @Option(names = "--peer-command", paramLabel = "COMMAND")
   String peerCommand = "";
 
+  @Option(names = "--peer", paramLabel = "NAME=COMMAND")
+  List<String> peers = new ArrayList<>();
+
+  @Option(names = "--rows", paramLabel = "LIST")
+  String rows = "peers,etcd,partitions,split";
+
   @Option(names = "--chart", paramLabel = "FILE")
   @Nullable Path chart;
 
@@ -140,6 +147,8 @@ final class OptionsParser {
       elasticDefaults();
     } else if (scenario == Scenario.STATE) {
       stateDefaults();
+    } else if (scenario == Scenario.TABLE) {
+      tableDefaults();
     }
     Options options = build();
     OptionRules.check(options, given);
@@ -170,9 +179,27 @@ final class OptionsParser {
     prewarm = given.contains("--prewarm") ? prewarm : 20;
     warm = given.contains("--warm") ? warm : 2;
     measure = given.contains("--measure") ? measure : 6;
-    if (jvm.stream().noneMatch(option -> option.matches("-XX:\\+Use.*GC"))) {
+    if (jvm.stream().noneMatch(OptionsParser::isCollector)) {
       jvm.add("-XX:+UseParallelGC"); // as kv-node does
     }
+  }
+
+  /** The script names the JVM options of bin/node-options.sh. Those of the command line win. */
+  private void tableDefaults() {
+    rounds = given.contains("--rounds") ? rounds : 3;
+    mebibytes = given.contains("--mebibytes") ? mebibytes : 100;
+    warm = given.contains("--warm") ? warm : 3;
+    measure = given.contains("--measure") ? measure : 10;
+    boolean hasCollector = jvm.stream().anyMatch(OptionsParser::isCollector);
+    jvm.addAll(
+        0,
+        Stream.of(System.getProperty("benchmark.node-options", "").split(" ", -1))
+            .filter(option -> !option.isEmpty() && !(hasCollector && isCollector(option)))
+            .toList());
+  }
+
+  private static boolean isCollector(String option) {
+    return option.matches("-XX:\\+Use.*GC");
   }
 
   private Options build() {
@@ -211,6 +238,7 @@ final class OptionsParser {
         entries,
         mebibytes,
         new StateOptions(StateOptions.cases(cases), largeMebibytes, valueBytes),
+        TableOptions.parse(rows, peers),
         classArchive,
         tls,
         sync == Switch.ON,

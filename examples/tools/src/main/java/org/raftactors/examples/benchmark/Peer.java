@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Another program that measures something else the same way. */
@@ -25,21 +26,30 @@ final class Peer {
         .replace("{prewarm-window}", Integer.toString(options.prewarmWindow()))
         .replace("{warm}", Integer.toString(options.warmSeconds()))
         .replace("{measure}", Integer.toString(options.measureSeconds()))
-        .replace("{entries}", Long.toString(options.entries()));
+        .replace("{entries}", Long.toString(options.entries()))
+        .replace(
+            "{jvm}",
+            options.jvm().stream()
+                .filter(option -> option.startsWith("-X"))
+                .collect(Collectors.joining(" ")));
   }
 
   /** Runs it to its end; false if it failed. */
   static boolean run(Options options, Results results) throws IOException, InterruptedException {
-    String command = command(options);
-    System.err.println("benchmark: " + command);
-    Process process =
-        new ProcessBuilder("sh", "-c", command).redirectError(Redirect.INHERIT).start();
+    return run(new ProcessBuilder("sh", "-c", command(options)), results::addText);
+  }
+
+  /** Runs a program to its end, and hands out the lines that it prints; false if it failed. */
+  static boolean run(ProcessBuilder program, Consumer<String> lines)
+      throws IOException, InterruptedException {
+    System.err.println("benchmark: " + String.join(" ", program.command()));
+    Process process = program.redirectError(Redirect.INHERIT).start();
     Thread stopping = new Thread(() -> stop(process));
     Runtime.getRuntime().addShutdownHook(stopping);
     process.getOutputStream().close();
     try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        results.addText(line);
+        lines.accept(line);
       }
     }
     int status = process.waitFor();

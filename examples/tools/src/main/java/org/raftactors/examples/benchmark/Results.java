@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** The lines of JSON that were printed, ours and those of a peer, and what they come to. */
@@ -38,6 +39,7 @@ final class Results {
   private final ObjectMapper json = new ObjectMapper();
   private final PrintStream out;
   private final List<JsonNode> lines = new ArrayList<>();
+  private int round;
 
   Results(PrintStream out) {
     this.out = out;
@@ -59,23 +61,30 @@ final class Results {
     return Math.round(value * 1000) / 1000.0;
   }
 
-  void add(JsonNode line) {
-    lines.add(line);
+  /** Further lines get the number of this round, or none if it is 0. */
+  void beginRound(int number) {
+    round = number;
+  }
+
+  void add(ObjectNode line) {
+    lines.add(round == 0 ? line : line.put("round", round));
     out.println(line);
   }
 
   /** Takes a line that another program printed, if it is one of these. */
   void addText(String text) {
-    if (!text.startsWith("{")) {
-      return;
-    }
+    parse(text).filter(line -> line.has("kind") && line.has("peer")).ifPresent(this::add);
+  }
+
+  /** Reads a line that another program printed, if it is an object of JSON. */
+  Optional<ObjectNode> parse(String text) {
     try {
-      JsonNode line = json.readTree(text);
-      if (line.has("kind") && line.has("peer")) {
-        add(line);
-      }
+      return text.startsWith("{")
+          ? Optional.of((ObjectNode) json.readTree(text))
+          : Optional.empty();
     } catch (JsonProcessingException e) {
       System.err.println("benchmark: not a line of JSON: " + text);
+      return Optional.empty();
     }
   }
 
@@ -136,8 +145,11 @@ final class Results {
   }
 
   static double median(List<JsonNode> lines, String name) {
-    List<Double> values =
-        lines.stream().map(line -> value(line, name)).filter(Double::isFinite).sorted().toList();
+    return median(lines.stream().map(line -> value(line, name)).toList());
+  }
+
+  static double median(List<Double> figures) {
+    List<Double> values = figures.stream().filter(Double::isFinite).sorted().toList();
     int size = values.size();
     return size == 0 ? Double.NaN : (values.get((size - 1) / 2) + values.get(size / 2)) / 2;
   }

@@ -33,7 +33,10 @@ enum Scenario {
   JOIN("256:1"),
 
   /** The key-value service with its state on disk, beside the same service on the heap. */
-  STATE("256:1,256:256");
+  STATE("256:1,256:256"),
+
+  /** Ratios to peers, to etcd and between sizes. Its rows choose their own cells. */
+  TABLE("256:1");
 
   private final String cells;
 

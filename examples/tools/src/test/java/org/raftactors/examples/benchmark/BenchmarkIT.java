@@ -191,6 +191,25 @@ class BenchmarkIT {
 
   @Test
   @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
+  void table_isMeasuredBesideAPeerAndDrawn() throws Exception {
+    Path chart = directory.resolve("chart.svg");
+    List<JsonNode> lines =
+        run(
+            "--scenario table --rows peers-1,partitions,split --rounds 1 --mebibytes 4 --prewarm 0"
+                + " --warm 3 --measure 2 --peer"
+                + " p=echo$IFS'{\"kind\":\"bench\",\"window\":1,\"ops_s\":9,\"p99_us\":9}' --chart "
+                + chart);
+
+    assertThat(lines)
+        .filteredOn(line -> line.path("kind").asText().equals("row"))
+        .allMatch(line -> line.path("ratio").asDouble() > 0)
+        .extracting(line -> line.path("row").asText())
+        .containsExactly("peers-1", "peers-1", "partitions-16", "partitions-1024", "split");
+    DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(chart.toFile());
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
   void restart_isMeasured() throws Exception {
     JsonNode line = run("--scenario restart --cells 16:8 --entries 20 --class-archive").get(0);
     assertThat(line.path("applied").asLong()).isGreaterThanOrEqualTo(20);

@@ -63,7 +63,7 @@ class OptionsTest {
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload, requests, clients, sleep, split, join or state",
+            + " overload, requests, clients, sleep, split, join, state or table",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
@@ -104,6 +104,13 @@ class OptionsTest {
         "--scenario idle --keys 8 | --keys has no effect",
         "--entries 8 --scenario load | --entries has no effect with --scenario load, only with"
             + " restart",
+        "--rows split | --rows has no effect with --scenario load, only with table",
+        "--scenario table --sync off | --sync has no effect with --scenario table, only with load",
+        "--scenario table --rows split --peer a=b | --peer has no effect unless --rows has",
+        "--scenario table --rows etcd --mebibytes 1 | --mebibytes has no effect unless --rows has",
+        "--scenario table --rows peers-2 | --rows has 'peers-2', but there are peers-1, peers-64,",
+        "--scenario table --peer a | --peer is 'a', but must be NAME=COMMAND",
+        "--scenario table --peer a=b --peer a=c | --peer has the name 'a', but each system needs",
         "--read-level stale | --read-level has no effect without --reads",
         "--prewarm 0 --prewarm-window 3 | --prewarm-window has no effect without a --prewarm",
         "--chart /no/such/place/c.svg | is to be drawn in /no/such/place, which is not a directory",
