@@ -227,6 +227,15 @@ final class Majorities {
                             partition));
   }
 
+  /** Tells whether a machine has a majority only with voters that have no room for a snapshot. */
+  boolean needsAVoterWithoutRoomForASnapshot(Machine machine, PartitionId partition) {
+    List<Machine> healthy = voters(partition).stream().filter(this::isHealthy).toList();
+    return healthy.stream()
+            .filter(each -> !each.room().isEnoughForSnapshots())
+            .anyMatch(each -> hindrances.cannotCatchUp(each, healthy, partition))
+        && groupsFor(List.of(partition), any -> true).noneMatch(group -> group.contains(machine));
+  }
+
   private Stream<List<Machine>> groupsFor(List<PartitionId> partitions, Predicate<Machine> usable) {
     List<Machine> starting =
         site.machines().stream().filter(this::canStart).filter(usable).toList();

@@ -198,6 +198,10 @@ public final class Progress {
       excuse = "no node has the new range"; // the same section
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
       excuse = "a voter lacks the map"; // disks.md, "After a power cut"
+    } else if (majorities.needsAVoterWithoutRoomForASnapshot(machine, owner.id())) {
+      // disks.md, "Snapshots that are lost or have no room". The others may have compacted their
+      // logs only after the demand.
+      excuse = "a voter has no room for a snapshot";
     }
     if (excuse != null) {
       world.count("excused: " + excuse);
