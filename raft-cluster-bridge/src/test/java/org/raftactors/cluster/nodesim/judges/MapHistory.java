@@ -202,7 +202,8 @@ final class MapHistory {
         || old.version() != 0
         || !(state.started().isDone() || hasJoined)
         || !state.replicas().containsKey(ClusterMap.SYSTEM)
-        || site.marks(machine).contains(Mark.LOST_WRITE)) {
+        || site.marks(machine).contains(Mark.LOST_WRITE)
+        || site.marks(machine).contains(Mark.LOST_REPLICA)) {
       return;
     }
     for (MappedPartition initial : old.partitions().all()) {
