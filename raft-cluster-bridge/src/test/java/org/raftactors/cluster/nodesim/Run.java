@@ -160,7 +160,8 @@ final class Run {
   private void awaitStarts() {
     for (Machine machine : site.machines()) {
       if (!world.runUntil(() -> !machine.isWanted() || isStarted(machine), Progress.PATIENCE)
-          && !givesUpReplacing(machine)) {
+          && !givesUpReplacing(machine)
+          && !startsWithNewContacts(machine)) {
         world.fail("progress", machine + " does not start, although there is no fault");
       }
     }
@@ -175,6 +176,21 @@ final class Run {
     }
     joiner.retire();
     return true;
+  }
+
+  /** nodes.md: a new node asks only the nodes in its list, and these may all be gone by now. */
+  private boolean startsWithNewContacts(Machine joiner) {
+    String setting = "raft-actors.node.initial-nodes";
+    List<String> serving = site.serving().stream().map(Machine::rosterEntry).toList();
+    if (!site.marks(joiner).contains(Site.Mark.JOINER)
+        || site.logs().hasHadLogs(joiner)
+        || ((List<?>) joiner.settings().get(setting)).stream().anyMatch(serving::contains)) {
+      return false;
+    }
+    joiner.settings().put(setting, serving);
+    joiner.kill();
+    joiner.start();
+    return world.runUntil(() -> isStarted(joiner), Progress.PATIENCE);
   }
 
   private static boolean isStarted(Machine machine) {
