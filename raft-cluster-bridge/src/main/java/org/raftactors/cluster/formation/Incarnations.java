@@ -47,6 +47,17 @@ public final class Incarnations {
           }
         });
     members.keySet().retainAll(all);
+    latest.forEach(
+        (node, incarnation) -> {
+          if (quarantinedAt.containsKey(node) && hasSuccessor(incarnation, all)) {
+            quarantinedAt.remove(node); // The node has restarted, but a cut may hide its hellos.
+          }
+        });
+  }
+
+  private static boolean hasSuccessor(String incarnation, Collection<String> all) {
+    String address = incarnation.substring(0, incarnation.lastIndexOf('#') + 1);
+    return all.stream().anyMatch(each -> each.startsWith(address) && !each.equals(incarnation));
   }
 
   /** Nodes whose process was a reachable member, and is none now. */

@@ -40,6 +40,15 @@ class IncarnationsTest {
   }
 
   @Test
+  void quarantine_ends_whenTheNextProcessIsAMemberButCutOff() {
+    Incarnations incarnations = afterDowning("n2", "n3", "n4");
+    incarnations.see(Set.of("n1#1", "n2#1", "n22#1"), Set.of("n1#1"));
+    assertThat(incarnations.quarantinedMajority(FOUR, 10)).hasSize(3);
+    incarnations.see(Set.of("n1#1", "n2#2"), Set.of("n1#1"));
+    assertThat(incarnations.quarantinedMajority(FOUR, 10)).isEmpty();
+  }
+
+  @Test
   void unreachableProcess_isSuspectedAndThenSuperseded() {
     Incarnations incarnations = new Incarnations();
     incarnations.heard(N2, "old");
