@@ -64,6 +64,15 @@ record Hindrances(Site site, String cluster) {
             .noneMatch(replica -> replica.node().value().equals(machine.nodeId()));
   }
 
+  /** operating.md, "Later starts": such a node starts only with a new replica of that partition. */
+  static boolean hasLostTheSystemPartition(Machine machine) {
+    return machine.isUp()
+        && machine.process().hasNode()
+        && !machine.process().isStarted()
+        && machine.process().state().map().version() == 0
+        && !machine.process().state().replicas().containsKey(Majorities.SYSTEM);
+  }
+
   /**
    * Tells whether a plan may wait for a machine. elastic.md, "Disk space": the room is not
    * reserved. elastic.md, "Limits", and reshaping.md, "Failures during a plan": a move or a split

@@ -212,7 +212,7 @@ final class Majorities {
     List<Machine> informed = groupToChange(List.of(SYSTEM), any -> true);
     List<Machine> unaware =
         voters(partition).stream()
-            .filter(each -> hindrances.doesNotKnowItsReplica(each, partition))
+            .filter(each -> hindrances.doesNotKnowItsReplica(each, partition) || awaitsTheMap(each))
             .filter(
                 each ->
                     !informed.contains(each) || hindrances.cannotCatchUp(each, informed, SYSTEM))
@@ -225,6 +225,15 @@ final class Majorities {
                         && isMajority(
                             group.stream().filter(each -> !unaware.contains(each)).toList(),
                             partition));
+  }
+
+  /** Tells whether a node was taken out of the system partition, and cannot be taken in again. */
+  boolean awaitsTheMap(Machine machine) {
+    return Hindrances.hasLostTheSystemPartition(machine)
+        && !logs(SYSTEM).configurations().isEmpty()
+        && logs(SYSTEM).configurations().stream()
+            .noneMatch(each -> logs(SYSTEM).machinesOf(each.members()).contains(machine))
+        && !groupToChange(List.of(SYSTEM), any -> true).contains(machine);
   }
 
   /** Tells whether a machine has a majority only with voters that have no room for a snapshot. */

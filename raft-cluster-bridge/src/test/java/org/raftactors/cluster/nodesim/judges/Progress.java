@@ -190,6 +190,8 @@ public final class Progress {
       excuse = "the node has left"; // nodes.md, "Removing a node"
     } else if (!majorities.canStart(machine)) {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
+    } else if (majorities.awaitsTheMap(machine)) {
+      excuse = "the node awaits the map"; // the same section
     } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
       excuse = "slow network to the leader"; // overload.md, "A slow network"
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
