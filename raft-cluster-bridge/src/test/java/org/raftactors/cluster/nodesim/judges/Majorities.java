@@ -278,7 +278,9 @@ final class Majorities {
     DiskLogs.Partition logs = logs(partition);
     List<Configuration> configurations = logs.configurations();
     if (configurations.isEmpty()) { // No replica has written anything yet.
-      return isMajority(group, listedVoters(partition));
+      Set<String> listed = listedVoters(partition);
+      return isMajority(group.stream().filter(each -> !doubting.contains(each)).toList(), listed)
+          || (!listed.isEmpty() && group.stream().map(Machine::nodeId).toList().containsAll(listed));
     }
     return configurations.stream()
         .flatMap(each -> Stream.of(each.voters(), each.outgoing()))
