@@ -133,8 +133,10 @@ public final class Explanations {
         stopping.stream()
             .map(each -> new NodeId(each.nodeId()))
             .collect(Collectors.toCollection(TreeSet::new));
+    Machine asked = staying.get(random.nextInt(staying.size()));
+    Majorities.View before = Majorities.View.of(asked);
     boolean isReady =
-        ask(staying.get(random.nextInt(staying.size())), cluster -> cluster.readiness(without))
+        ask(asked, cluster -> cluster.readiness(without))
             .filter(ClusterReadiness::ready)
             .isPresent();
     world.count("readiness says " + (isReady ? "yes" : "no"));
@@ -143,9 +145,24 @@ public final class Explanations {
       stopping.removeIf(each -> !each.isWanted());
       stopping.forEach(Machine::stop);
       world.runUntil(() -> stopping.stream().allMatch(each -> each.process() == null), ANSWER);
-      progress.demandThroughAnyNode("readiness has allowed to stop " + stopping);
+      progress.demandThroughAnyNode(
+          "readiness has allowed to stop " + stopping, key -> hasMovedTo(without, key, before));
       stopping.forEach(Machine::start);
     }
+  }
+
+  /** deploying.md, "What the check means": the check cannot know of a move that begins later. */
+  private boolean hasMovedTo(Set<NodeId> nodes, String key, Majorities.View before) {
+    List<NodeId> earlier = holders(before, key);
+    return holders(Majorities.View.newest(site).orElse(before), key).stream()
+        .anyMatch(node -> nodes.contains(node) && !earlier.contains(node));
+  }
+
+  private static List<NodeId> holders(Majorities.View view, String key) {
+    return view.ownerOf(key).stream()
+        .flatMap(partition -> partition.replicas().stream())
+        .map(replica -> replica.node())
+        .toList();
   }
 
   /**

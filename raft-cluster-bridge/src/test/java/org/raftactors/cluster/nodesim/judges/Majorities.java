@@ -280,7 +280,8 @@ final class Majorities {
     if (configurations.isEmpty()) { // No replica has written anything yet.
       Set<String> listed = listedVoters(partition);
       return isMajority(group.stream().filter(each -> !doubting.contains(each)).toList(), listed)
-          || (!listed.isEmpty() && group.stream().map(Machine::nodeId).toList().containsAll(listed));
+          || (!listed.isEmpty()
+              && group.stream().map(Machine::nodeId).toList().containsAll(listed));
     }
     return configurations.stream()
         .flatMap(each -> Stream.of(each.voters(), each.outgoing()))

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
@@ -106,12 +107,15 @@ public final class Progress {
   }
 
   /** Demands that each partition serves, through whichever node. */
-  void demandThroughAnyNode(String because) {
+  void demandThroughAnyNode(String because, Predicate<String> isExcusedKey) {
     view = View.newest(site).orElse(view);
     List<String> open = new ArrayList<>();
     view.partitions().stream().map(this::keyOf).filter(Objects::nonNull).forEach(open::add);
     for (long end = world.now() + PATIENCE.toNanos(); !open.isEmpty(); ) {
-      if (world.now() > end) {
+      if (world.now() > end && open.stream().allMatch(isExcusedKey)) {
+        world.count("excused: a move has begun after the check of readiness");
+        return;
+      } else if (world.now() > end) {
         Standstill.fail(
             site, "explanations", "no write and read of " + open + ", although " + because);
       }
