@@ -42,6 +42,15 @@ public final class Quorums {
     return View.newest(site).filter(view -> view.nodes().contains(machine.nodeId())).isPresent();
   }
 
+  /** Returns the number of serving nodes that the highest replication factor still needs. */
+  public static int missingNodes(Site site) {
+    return View.newest(site).stream()
+        .flatMap(view -> view.partitions().stream())
+        .mapToInt(partition -> partition.replicationFactor() - site.serving().size())
+        .max()
+        .orElse(0);
+  }
+
   /** Runs until a machine has left the cluster, or until its successor has given up. */
   public static void awaitReplacement(Site site, Machine lost, Machine successor) {
     Convergence.comesTrue(
