@@ -3,6 +3,7 @@ package org.raftactors.cluster.moves;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -61,5 +62,8 @@ final class PolledPlanning implements MoveController.Planning {
   @Override
   public void waits(Move move, String reason) {
     placement.planWaits(move.id(), reason);
+    if (reason.equals(MoveStep.Wait.FOR_REPORTS.reason()) && poll.isDone()) {
+      poll = polls.refresh().toCompletableFuture();
+    }
   }
 }

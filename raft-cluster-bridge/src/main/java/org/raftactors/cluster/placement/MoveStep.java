@@ -34,7 +34,11 @@ public sealed interface MoveStep {
    *
    * @param reason in words
    */
-  record Wait(String reason) implements MoveStep {}
+  record Wait(String reason) implements MoveStep {
+
+    /** The voters that stay must first tell whether their disks have room. */
+    public static final Wait FOR_REPORTS = new Wait("the nodes are asked for their disk space");
+  }
 
   /**
    * The partition's leader is to change the members.
@@ -177,7 +181,7 @@ public sealed interface MoveStep {
         Occupancy.voters(partition).stream()
             .filter(voter -> !sight.works(partition.id(), voter))
             .toList();
-    List<MappedReplica> missed = unreached(partition, status, sight).orElse(failing);
+    List<MappedReplica> missed = unreached(map, partition, status, sight).orElse(failing);
     if (voters.size() < status.voters().size() && 2 * missed.size() >= voters.size()) {
       Optional<ReplicaId> lost =
           writtenOff(map, partition, missed, sight).filter(status.voters()::contains);
@@ -190,6 +194,11 @@ public sealed interface MoveStep {
         // The leader would begin the change, and could commit nothing until there is room.
         return new Wait("a voter that stays lags, and is not known to have room on its disk");
       }
+    }
+    if (voters.size() < status.voters().size()
+        && !partition.id().equals(ClusterMap.SYSTEM)
+        && !partition.move().stream().allMatch(sight::wasPolledDuring)) {
+      return Wait.FOR_REPORTS;
     }
     voters.sort(null);
     learners.sort(null);
@@ -204,23 +213,28 @@ public sealed interface MoveStep {
    * not keep up either, because that voter could not take the place of another voter.
    */
   private static Optional<List<MappedReplica>> unreached(
-      MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
+      ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
     Predicate<MappedReplica> keepsUp =
         replica ->
             sight.works(partition.id(), replica)
                 && status.peers().stream()
                     .filter(peer -> peer.replica().equals(replica.id()))
                     .allMatch(peer -> peer.matchIndex() >= status.commitIndex());
-    boolean hasSubstitute =
+    List<MappedReplica> substitutes =
         partition.replicas().stream()
             .filter(each -> each.role() != ReplicaRole.VOTER && status.voters().contains(each.id()))
-            .anyMatch(keepsUp);
-    return hasSubstitute
-        ? Optional.of(
-            Occupancy.voters(partition).stream()
-                .filter(voter -> !keepsUp.test(voter) || sight.isSuspected(voter.node()))
-                .toList())
-        : Optional.empty();
+            .filter(keepsUp)
+            .toList();
+    // A voter with a full disk keeps up for as long as nobody writes.
+    boolean isRoomElsewhere = substitutes.stream().anyMatch(each -> sight.room(each.node()) > 0);
+    Predicate<MappedReplica> isMissed =
+        voter ->
+            !keepsUp.test(voter)
+                || sight.isSuspected(voter.node())
+                || (isRoomElsewhere && goesForLackOfRoom(map, partition, voter, sight));
+    return substitutes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Occupancy.voters(partition).stream().filter(isMissed).toList());
   }
 
   /** Counts the lagging voters that do not work, or have not reported room during the move. */

@@ -10,6 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -25,8 +27,10 @@ class HinderedMembersTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(45);
 
-  @Test
-  void removalOfAVoter_takesAwayTheVoterWithoutRoomInstead() {
+  /** Without writes, the voter with the full disk does not lag. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void removalOfAVoter_takesAwayTheVoterWithoutRoomInstead(boolean isWritten) {
     try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
       PartitionId first = SteeredCluster.PARTITIONS.get(0);
       cluster.ask(cluster.node(1), node -> node.cluster().partitions().replicate(first, 2));
@@ -38,7 +42,7 @@ class HinderedMembersTest {
               .findFirst()
               .orElseThrow();
       full.room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
-      cluster.writing(true);
+      cluster.writing(isWritten);
       cluster.pass(6);
       Machine asked = cluster.node(full.nodeId().equals("n1") ? 2 : 1);
 
