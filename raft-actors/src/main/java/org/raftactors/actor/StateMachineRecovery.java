@@ -3,10 +3,12 @@ package org.raftactors.actor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -268,10 +270,18 @@ final class StateMachineRecovery<C, Q, R> {
     RecoveredStateMachine.Outcome<?, ?, ?> outcome = done.outcome();
     Throwable failure = Stages.cause(done.failure());
     // A snapshot of the leader has replaced the entries of the replay, and will replace the state.
-    boolean isOvertaken = base > baseAtStart && !(failure instanceof StorageFailure);
+    boolean isOvertaken =
+        base > baseAtStart
+            && !(failure instanceof StorageFailure)
+            && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .noneMatch(Error.class::isInstance);
     if (outcome == null || (failure != null && !isOvertaken)) {
       throw RecoveredStateMachine.failureOf(blueprint.label(), failure);
     } else if (failure != null) {
+      logger.info(
+          "{} does without its log, which a snapshot has replaced: {}",
+          blueprint.label(),
+          failure.toString());
       outcome = outcome.withoutState();
     }
     tenancy.restartBy(cause -> self.tell(new ShellMessage.MachineGone(cause)));
