@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.raftactors.cluster.NodeId;
 
@@ -14,20 +15,31 @@ import org.raftactors.cluster.NodeId;
  */
 public final class Incarnations {
 
+  /** A process that is shut out, with the members that were known at that time. */
+  private record Quarantine(String incarnation, long since, Set<String> membersThen) {
+
+    boolean isSucceededBy(String member) {
+      return member.startsWith(incarnation.substring(0, incarnation.lastIndexOf('#') + 1))
+          && !member.equals(incarnation)
+          && !membersThen.contains(member);
+    }
+  }
+
   private final Map<NodeId, String> latest = new HashMap<>();
 
   /** Members of the Pekko cluster, as far as they have said which node they are. */
   private final Map<String, NodeId> members = new HashMap<>();
 
   private final Set<NodeId> wereReachable = new HashSet<>();
-  private final Map<NodeId, Long> quarantinedAt = new HashMap<>();
+  private final Map<NodeId, Quarantine> quarantines = new HashMap<>();
+  private Set<String> known = Set.of();
   private Set<String> reachable = Set.of();
 
   /** A process has said hello for a node. */
   public void heard(NodeId node, String incarnation) {
     if (!incarnation.equals(latest.put(node, incarnation))) {
       wereReachable.remove(node);
-      quarantinedAt.remove(node);
+      quarantines.remove(node);
     }
   }
 
@@ -47,17 +59,9 @@ public final class Incarnations {
           }
         });
     members.keySet().retainAll(all);
-    latest.forEach(
-        (node, incarnation) -> {
-          if (quarantinedAt.containsKey(node) && hasSuccessor(incarnation, all)) {
-            quarantinedAt.remove(node); // The node has restarted, but a cut may hide its hellos.
-          }
-        });
-  }
-
-  private static boolean hasSuccessor(String incarnation, Collection<String> all) {
-    String address = incarnation.substring(0, incarnation.lastIndexOf('#') + 1);
-    return all.stream().anyMatch(each -> each.startsWith(address) && !each.equals(incarnation));
+    known = Set.copyOf(all);
+    // A cut may hide the hellos of a node that has restarted.
+    quarantines.values().removeIf(each -> all.stream().anyMatch(each::isSucceededBy));
   }
 
   /** Nodes whose process was a reachable member, and is none now. */
@@ -79,9 +83,9 @@ public final class Incarnations {
   /** This process takes nothing more from another one, for ever. */
   public void quarantined(String incarnation, long now) {
     latest.forEach(
-        (node, known) -> {
-          if (known.equals(incarnation)) {
-            quarantinedAt.putIfAbsent(node, now);
+        (node, heard) -> {
+          if (heard.equals(incarnation)) {
+            quarantines.putIfAbsent(node, new Quarantine(incarnation, now, known));
           }
         });
   }
@@ -98,7 +102,11 @@ public final class Incarnations {
   public List<NodeId> quarantinedMajority(List<NodeId> nodes, long since) {
     List<NodeId> quarantined =
         nodes.stream()
-            .filter(node -> quarantinedAt.getOrDefault(node, Long.MAX_VALUE) <= since)
+            .filter(
+                node ->
+                    Optional.ofNullable(quarantines.get(node))
+                        .filter(found -> found.since() <= since)
+                        .isPresent())
             .toList();
     int tieBreak = !nodes.isEmpty() && quarantined.contains(nodes.get(0)) ? 1 : 0;
     return 2 * quarantined.size() + tieBreak > nodes.size() ? quarantined : List.of();

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -79,13 +78,19 @@ public final class PekkoCluster {
    *
    * <p>Two processes are members at one address if they joined on different sides of a cut. Pekko
    * downs the first member at an address, so nothing is done if that would hit the other process.
+   *
+   * @return false if the member stays for that reason
    */
-  public void remove(UniqueAddress member) {
-    StreamSupport.stream(cluster.members().spliterator(), false)
-        .filter(each -> each.address().equals(member.address()))
-        .findFirst()
-        .filter(first -> first.uniqueAddress().equals(member))
-        .ifPresent(first -> cluster.down(first.address()));
+  public boolean remove(UniqueAddress member) {
+    for (Member each : cluster.members()) {
+      if (each.uniqueAddress().equals(member)) {
+        cluster.down(member.address());
+        return true;
+      } else if (each.address().equals(member.address())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** This node's address. */

@@ -13,6 +13,7 @@ import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
@@ -52,6 +53,7 @@ final class ClusterJoiner {
   private boolean isFirstSilent;
   private boolean isNeededApart;
   private boolean ending;
+  private @Nullable UniqueAddress unremovable;
 
   ClusterJoiner(ActorContext<NodeCommand> context, NodeSetup setup, long presence) {
     this.context = context;
@@ -164,7 +166,7 @@ final class ClusterJoiner {
         .filter(
             member ->
                 isGone(member.address()) || incarnations.isSuperseded(PekkoCluster.text(member)))
-        .forEach(cluster::remove);
+        .forEach(this::remove);
     FormationPolicy.Decision decision = policy.decide(view(), now);
     if (decision instanceof FormationPolicy.Decision.Form) {
       context
@@ -184,6 +186,20 @@ final class ClusterJoiner {
       return Optional.of(restart.leader()).filter(node -> ending);
     }
     return Optional.empty();
+  }
+
+  private void remove(UniqueAddress member) {
+    if (!cluster.remove(member) && !member.equals(unremovable)) {
+      unremovable = member;
+      context
+          .getLog()
+          .warn(
+              "The ended process {} stays in the Pekko cluster, because Pekko would down the"
+                  + " running process at that address instead. Partitions serve as usual, but Pekko"
+                  + " cannot change its membership until all nodes have been stopped at the same"
+                  + " time",
+              PekkoCluster.text(member));
+    }
   }
 
   /** Partitions do not need the Pekko cluster, so its repair must not take their majority away. */

@@ -49,6 +49,16 @@ class IncarnationsTest {
   }
 
   @Test
+  void quarantine_lasts_whileOnlyAnEarlierProcessIsAMember() {
+    Incarnations incarnations = afterDowning("n3", "n4");
+    incarnations.heard(N2, "n2#2");
+    incarnations.see(Set.of("n2#1", "n2#2"), Set.of("n2#2"));
+    incarnations.quarantined("n2#2", 10);
+    incarnations.see(Set.of("n2#1"), Set.of());
+    assertThat(incarnations.quarantinedMajority(FOUR, 10)).hasSize(3);
+  }
+
+  @Test
   void unreachableProcess_isSuspectedAndThenSuperseded() {
     Incarnations incarnations = new Incarnations();
     incarnations.heard(N2, "old");

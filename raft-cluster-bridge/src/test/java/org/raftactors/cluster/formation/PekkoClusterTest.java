@@ -35,7 +35,7 @@ class PekkoClusterTest {
 
   @Test
   void remove_downsNothing_whenThatWouldHitTheRunningProcess() {
-    withUnreachable(SECOND).remove(SECOND.uniqueAddress());
+    assertThat(withUnreachable(SECOND).remove(SECOND.uniqueAddress())).isFalse();
 
     assertThat(downed).isEmpty();
   }
