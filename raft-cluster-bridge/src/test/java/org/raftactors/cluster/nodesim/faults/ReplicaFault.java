@@ -45,6 +45,7 @@ public enum ReplicaFault implements Action {
     DiskLogs.Log log = on.oneOf(logs);
     on.say("delete the journal " + log);
     site.marks(machine).add(Mark.LOST_REPLICA);
+    site.deletedJournals().add(log.persistenceId());
     machine.kill();
     machine.device().forget(machine.disk().path(NodeConfiguration.DIRECTORY), log.persistenceId());
     machine.start();

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
@@ -153,14 +154,18 @@ public final class Explanations {
 
   /** deploying.md, "What the check means": the check cannot know of a move that begins later. */
   private boolean hasMovedTo(Set<NodeId> nodes, String key, Majorities.View before) {
-    List<NodeId> earlier = holders(before, key);
-    return holders(Majorities.View.newest(site).orElse(before), key).stream()
-        .anyMatch(node -> nodes.contains(node) && !earlier.contains(node));
+    Majorities.View now = Majorities.View.newest(site).orElse(before);
+    List<NodeId> earlier = voters(before, key);
+    return voters(now, key).stream()
+            .anyMatch(node -> nodes.contains(node) && !earlier.contains(node))
+        && now.ownerOf(key).stream()
+            .allMatch(owner -> new Majorities(site, now).ableToServe(owner).isEmpty());
   }
 
-  private static List<NodeId> holders(Majorities.View view, String key) {
+  private static List<NodeId> voters(Majorities.View view, String key) {
     return view.ownerOf(key).stream()
         .flatMap(partition -> partition.replicas().stream())
+        .filter(replica -> replica.role() != ClusterPartition.Role.LEARNER)
         .map(replica -> replica.node())
         .toList();
   }

@@ -65,12 +65,22 @@ record Hindrances(Site site, String cluster) {
   }
 
   /** operating.md, "Later starts": such a node starts only with a new replica of that partition. */
-  static boolean hasLostTheSystemPartition(Machine machine) {
-    return machine.isUp()
+  boolean hasLostTheSystemPartition(Machine machine) {
+    return (site.marks(machine).contains(Mark.JOINER) || isRebuilt(machine))
+        && machine.isUp()
         && machine.process().hasNode()
         && !machine.process().isStarted()
         && machine.process().state().map().version() == 0
         && !machine.process().state().replicas().containsKey(Majorities.SYSTEM);
+  }
+
+  /** Tells whether a node that has only the initial map may leave its replica unstarted. */
+  boolean needsTheMapFor(Machine machine, PartitionId partition) {
+    return isRebuilt(machine) || machine.process().state().map().partition(partition) == null;
+  }
+
+  private boolean isRebuilt(Machine machine) {
+    return cluster.startsWith("recovered-") || site.marks(machine).contains(Mark.RESTORED);
   }
 
   /**

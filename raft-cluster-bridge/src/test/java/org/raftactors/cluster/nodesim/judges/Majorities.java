@@ -212,7 +212,10 @@ final class Majorities {
     List<Machine> informed = groupToChange(List.of(SYSTEM), any -> true);
     List<Machine> unaware =
         voters(partition).stream()
-            .filter(each -> hindrances.doesNotKnowItsReplica(each, partition) || awaitsTheMap(each))
+            .filter(
+                each ->
+                    hindrances.doesNotKnowItsReplica(each, partition)
+                        || (awaitsTheMap(each) && hindrances.needsTheMapFor(each, partition)))
             .filter(
                 each ->
                     !informed.contains(each) || hindrances.cannotCatchUp(each, informed, SYSTEM))
@@ -229,11 +232,13 @@ final class Majorities {
 
   /** Tells whether a node was taken out of the system partition, and cannot be taken in again. */
   boolean awaitsTheMap(Machine machine) {
-    return Hindrances.hasLostTheSystemPartition(machine)
+    return hindrances.hasLostTheSystemPartition(machine)
         && !logs(SYSTEM).configurations().isEmpty()
         && logs(SYSTEM).configurations().stream()
             .noneMatch(each -> logs(SYSTEM).machinesOf(each.members()).contains(machine))
-        && !groupToChange(List.of(SYSTEM), any -> true).contains(machine);
+        && groupsFor(List.of(SYSTEM), any -> true)
+            .noneMatch(
+                group -> group.contains(machine) && reachesLeaders(machine, List.of(SYSTEM)));
   }
 
   /** Tells whether a machine has a majority only with voters that have no room for a snapshot. */

@@ -13,6 +13,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -202,8 +203,7 @@ final class MapHistory {
         || old.version() != 0
         || !(state.started().isDone() || hasJoined)
         || !state.replicas().containsKey(ClusterMap.SYSTEM)
-        || site.marks(machine).contains(Mark.LOST_WRITE)
-        || site.marks(machine).contains(Mark.LOST_REPLICA)) {
+        || site.marks(machine).contains(Mark.LOST_WRITE)) {
       return;
     }
     for (MappedPartition initial : old.partitions().all()) {
@@ -212,7 +212,10 @@ final class MapHistory {
           partition == null ? null : partition.replicaOn(new NodeId(machine.nodeId()));
       if (own != null
           && own.id().value() > initial.lastReplica()
-          && log(initial.id()).hasBegun(own.id().value())) {
+          && log(initial.id()).hasBegun(own.id().value())
+          && !site.deletedJournals()
+              .contains(
+                  StoredReplica.of(initial.id(), own.id()).persistenceId(state.clusterId()))) {
         NodeState.Replica running = state.replicas().get(initial.id());
         check(
             running != null && running.id().value() >= own.id().value(),

@@ -115,6 +115,7 @@ final class Rebuilding {
 
   private void restore(List<byte[]> backups) throws IOException {
     int all = backups.size();
+    site.machines().forEach(each -> site.marks(each).add(Mark.RESTORED));
     if (random.nextBoolean()) {
       site.world().count("restore through a standby");
       Restoring.throughStandby(

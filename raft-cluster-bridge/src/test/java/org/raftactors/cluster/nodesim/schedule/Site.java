@@ -35,6 +35,8 @@ public final class Site {
     RAN_OUT_OF_SPACE,
     /** The node was started in order to join the cluster. */
     JOINER,
+    /** The node was started from a backup. */
+    RESTORED,
     /** The operator has asked that the node leaves or is replaced, whatever came of that. */
     DISMISSED,
     /** The node has ended because it has left, or because its cluster has not taken it in. */
@@ -58,6 +60,7 @@ public final class Site {
   private final List<Machine> machines = new ArrayList<>();
   private final List<Consumer<Machine>> machineListeners = new ArrayList<>();
   private final Map<String, Set<Mark>> marks = new HashMap<>();
+  private final Set<String> deletedJournals = new HashSet<>();
   private final DiskLogs logs = new DiskLogs();
   private int fewestVoters;
   private boolean recovered;
@@ -174,6 +177,11 @@ public final class Site {
   /** Returns the marks of a machine, which the caller may change. */
   public Set<Mark> marks(Machine machine) {
     return marks.computeIfAbsent(machine.name(), name -> new HashSet<>());
+  }
+
+  /** Returns the persistence ids of the journals that faults have deleted, to be added to. */
+  public Set<String> deletedJournals() {
+    return deletedJournals;
   }
 
   /** Tells whether a fault may have destroyed a copy of a write, so that no other copy may go. */
