@@ -37,7 +37,7 @@ public final class Machine {
    * A node has ended by itself or on request, rather than being killed.
    *
    * @param started whether the node had finished its start
-   * @param downed the number of other nodes that its Pekko cluster has lost to resolvers
+   * @param downed the number of other nodes that its Pekko cluster has lost by downing
    */
   public record Exit(
       Machine machine, int code, String reason, boolean requested, boolean started, long downed) {}

@@ -277,7 +277,7 @@ public final class NodeProcess implements Caller {
     int code = ExitCodes.of(reason, system.settings().config());
     SimulatedMembership membership = SimulatedMembership.of(endpoint);
     String verdict = membership.wasDownedByResolver() ? " after the resolver's verdict" : "";
-    long lost = membership.lostToResolvers();
+    long lost = membership.lostToDowning();
     boolean hadStarted = isStarted();
     kill();
     machine.exited(code, reason + verdict, stopRequested, hadStarted, lost);

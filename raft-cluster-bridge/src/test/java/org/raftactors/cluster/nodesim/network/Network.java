@@ -53,6 +53,7 @@ public final class Network {
   private final Map<Address, Endpoint> listening = new HashMap<>();
   private final List<Fault> faults = new ArrayList<>();
   private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
+  private final Set<UniqueAddress> downedByJoins = new HashSet<>();
 
   /** Creates a network without faults, in which a message takes at most the given time. */
   public Network(World world, long usualDelayNanos) {
@@ -147,5 +148,10 @@ public final class Network {
   /** Returns the processes that any resolver has downed, which the caller may change. */
   Set<UniqueAddress> downedByResolvers() {
     return downedByResolvers;
+  }
+
+  /** Returns the processes that were downed because another asked to join from their address. */
+  Set<UniqueAddress> downedByJoins() {
+    return downedByJoins;
   }
 }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -106,9 +107,16 @@ public final class SimulatedMembership implements Membership {
     return endpoint.network().downedByResolvers().contains(self);
   }
 
-  /** Returns the number of addresses at which this process has removed a downed process. */
-  public long lostToResolvers() {
-    return endpoint.network().downedByResolvers().stream()
+  /**
+   * Returns the number of addresses at which this process has removed a process that a resolver has
+   * downed, or that was downed for a successor which is no member.
+   */
+  public long lostToDowning() {
+    Stream<UniqueAddress> withoutSuccessor =
+        endpoint.network().downedByJoins().stream()
+            .filter(
+                old -> members().stream().noneMatch(each -> each.address().equals(old.address())));
+    return Stream.concat(endpoint.network().downedByResolvers().stream(), withoutSuccessor)
         .filter(member -> states.get(member) == State.REMOVED)
         .map(UniqueAddress::address)
         .distinct()
@@ -247,7 +255,8 @@ public final class SimulatedMembership implements Membership {
       contact.states.put(self, State.UP);
       merge(contact);
     } else {
-      contact.markDown(self.address()); // The join succeeds once the earlier process is removed.
+      // The join succeeds once the earlier process is removed.
+      contact.markDown(self.address()).ifPresent(endpoint.network().downedByJoins()::add);
       earlier.forEach(
           old -> contact.heardAt.put(old, contact.process.nanoTime() - UNREACHABLE_AFTER));
     }
