@@ -99,6 +99,9 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   /** The map is the present one. */
   private record Confirmed(ClusterMap map, boolean plans) implements Event {}
 
+  /** A command of a plan has led to this version of the map. The other commands are to follow. */
+  private record Applied(long version, List<SystemCommand> rest) implements Event {}
+
   private record Described(PartitionStatus status) implements Event {}
 
   /** The map had that version after a change was decided on. */
@@ -224,6 +227,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         .onMessageEquals(Signal.STOP, Behaviors::stopped)
         .onMessage(Leads.class, this::onLeads)
         .onMessage(Confirmed.class, this::onConfirmed)
+        .onMessage(Applied.class, this::onApplied)
         .onMessage(Described.class, this::onDescribed)
         .onMessage(Rechecked.class, this::onRechecked)
         .onMessage(Refused.class, this::onRefused)
@@ -281,15 +285,42 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private Behavior<Event> onConfirmed(Confirmed event) {
     confirmed = event.map();
     expected = confirmed.version();
-    if (event.plans()) {
-      plan();
-    }
-    if (expected > confirmed.version() || !moving(confirmed).isEmpty()) {
+    List<SystemCommand> commands = event.plans() ? plan() : List.of();
+    if (!commands.isEmpty() || !moving(confirmed).isEmpty()) {
       if (now >= busyUntil) {
         timers.startSingleTimer(Signal.TICK, PAUSE);
       }
       busyUntil = now + LOOK_EVERY;
     }
+    return proposeInTurn(commands);
+  }
+
+  /**
+   * Proposes each command only after the command before it has been applied. If another change
+   * overtakes that command, the map gets the version that the next command expects, but is not the
+   * map that it was made for.
+   */
+  private Behavior<Event> proposeInTurn(List<SystemCommand> commands) {
+    if (commands.isEmpty()) {
+      return askMoving();
+    }
+    askSystem(
+        confirmed,
+        replyTo -> Propose.of(SystemMachine.CODECS.command(), commands.get(0), replyTo),
+        (ProposalResult<SystemAnswer> result) ->
+            result instanceof ProposalResult.Committed<SystemAnswer> committed
+                    && committed.result() instanceof SystemAnswer.Done done
+                ? new Applied(done.version(), commands.subList(1, commands.size()))
+                : Signal.NOTHING);
+    return this;
+  }
+
+  private Behavior<Event> onApplied(Applied event) {
+    expected = Math.max(expected, event.version());
+    return proposeInTurn(event.rest());
+  }
+
+  private Behavior<Event> askMoving() {
     moving(confirmed).stream()
         .filter(partition -> attempt(partition.id()).isDue(now))
         .limit(MOST)
@@ -303,28 +334,24 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     return this;
   }
 
-  /** Proposes what is next for the map, and for the one that this leads to. */
-  private void plan() {
+  /** Returns the next command for the map, followed by those for the maps that it leads to. */
+  private List<SystemCommand> plan() {
     List<SystemCommand> before = proposed;
     proposed = new ArrayList<>();
     ClusterMap map = confirmed;
     for (int i = 0; i < MOST_COMMANDS; i++) {
       Optional<Intent.Step> next = planning.step(map);
       if (next.isEmpty()) {
-        return;
+        break;
       }
       SystemCommand command = next.get().command();
       proposed.add(command);
       if (!before.contains(command)) {
         report(Level.INFO, MapWords.of(next.get(), map));
       }
-      askSystem(
-          confirmed,
-          replyTo -> Propose.of(SystemMachine.CODECS.command(), command, replyTo),
-          (ProposalResult<SystemAnswer> result) -> Signal.NOTHING);
       map = Planner.after(map, command);
-      expected = map.version();
     }
+    return proposed;
   }
 
   private void report(Level level, String text) {
@@ -360,6 +387,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     if (step instanceof MoveStep.Change change && leader != null) {
       recheck(partition, leader, change);
     } else if (step instanceof MoveStep.Settle settle) {
+      // The command only reports what the partition's log has committed, so it suits any map.
       SystemCommand.Settled command = settle.command(expected++, partition.id());
       askSystem(
           confirmed,

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -68,16 +69,18 @@ class MoveControllerTest {
       }
       """;
 
-  private static final MoveController.Planning NO_PLANS =
+  private volatile Function<ClusterMap, Optional<SystemCommand>> planner = map -> Optional.empty();
+
+  private final MoveController.Planning planning =
       new MoveController.Planning() {
         @Override
         public boolean hasWork(ClusterMap map) {
-          return false;
+          return true;
         }
 
         @Override
         public Optional<Intent.Step> step(ClusterMap map) {
-          return Optional.empty();
+          return planner.apply(map).map(command -> new Intent.Step(command, "the test wants it"));
         }
 
         @Override
@@ -112,7 +115,7 @@ class MoveControllerTest {
       NodeId self = new NodeId("n" + node);
       kit.spawn(
           MoveController.create(
-              self, this::newestMap, this::find, NO_PLANS, new CompletableFuture<>()));
+              self, this::newestMap, this::find, planning, new CompletableFuture<>()));
     }
     host();
     await()
@@ -250,6 +253,35 @@ class MoveControllerTest {
     assertThat(describe(leader(partition)).voters())
         .containsExactlyElementsOf(
             partition(newestMap(), partition).replicas().stream().map(MappedReplica::id).toList());
+  }
+
+  /** The other change gives the map the very version that the second step was made for. */
+  @Test
+  void secondStep_isDropped_ifAnotherChangeOvertakesTheFirst() {
+    planner =
+        map -> {
+          if (isOver(map)) {
+            return Optional.empty();
+          } else if (map.settings().containsKey("app.other")) {
+            return Optional.of(set(map, "app.end"));
+          } else if (map.settings().containsKey("app.first")) {
+            return Optional.of(set(map, "app.second"));
+          }
+          propose(set(map, "app.other"));
+          return Optional.of(set(map, "app.first"));
+        };
+
+    await().atMost(CEILING).until(() -> isOver(newestMap()));
+
+    assertThat(newestMap().settings()).doesNotContainKeys("app.first", "app.second");
+  }
+
+  private static boolean isOver(ClusterMap map) {
+    return map.settings().containsKey("app.end") || map.settings().containsKey("app.second");
+  }
+
+  private static SystemCommand set(ClusterMap map, String key) {
+    return new SystemCommand.PutSetting(map.version(), key, "set");
   }
 
   /** The leader of the system partition is replaced itself: another node's controller goes on. */
