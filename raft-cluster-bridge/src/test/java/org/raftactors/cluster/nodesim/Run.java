@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.DataLoss;
@@ -40,6 +41,8 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.schedule.Volleys;
 import org.raftactors.cluster.nodesim.state.LeftRows;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
 
 /** One run of real nodes through a schedule: founding, storms and calms, and a final healing. */
 final class Run {
@@ -161,7 +164,8 @@ final class Run {
     for (Machine machine : site.machines()) {
       if (!world.runUntil(() -> !machine.isWanted() || isStarted(machine), Progress.PATIENCE)
           && !givesUpReplacing(machine)
-          && !startsWithNewContacts(machine)) {
+          && !startsWithNewContacts(machine)
+          && !learnsThatItHasLeft(machine)) {
         world.fail("progress", machine + " does not start, although there is no fault");
       }
     }
@@ -191,6 +195,33 @@ final class Run {
     joiner.kill();
     joiner.start();
     return world.runUntil(() -> isStarted(joiner), Progress.PATIENCE);
+  }
+
+  /**
+   * nodes.md, "Removing a node": nobody contacts a node that has left, so it waits if it knows the
+   * address of no other node. With these addresses it must end.
+   */
+  private boolean learnsThatItHasLeft(Machine machine) {
+    List<Machine> serving = site.serving();
+    if (!site.marks(machine).contains(Site.Mark.DISMISSED)
+        || !machine.isUp()
+        || !machine.process().hasNode()
+        || serving.stream().anyMatch(each -> isMemberAt(each, machine))
+        || serving.stream().anyMatch(each -> isMemberAt(machine, each) && !each.hasMoved())) {
+      return false;
+    }
+    String setting = "raft-actors.node.initial-nodes";
+    Stream<?> listed = ((List<?>) machine.settings().get(setting)).stream();
+    Stream<String> current = serving.stream().map(Machine::rosterEntry);
+    machine.settings().put(setting, Stream.concat(listed, current).distinct().toList());
+    machine.kill();
+    machine.start();
+    return world.runUntil(() -> site.marks(machine).contains(Site.Mark.GONE), Progress.PATIENCE);
+  }
+
+  private static boolean isMemberAt(Machine asked, Machine other) {
+    MappedNode node = asked.process().state().map().node(new NodeId(other.nodeId()));
+    return node != null && node.standing() != NodeStanding.GONE;
   }
 
   private static boolean isStarted(Machine machine) {
