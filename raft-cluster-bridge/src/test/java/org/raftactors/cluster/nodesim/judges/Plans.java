@@ -3,12 +3,14 @@ package org.raftactors.cluster.nodesim.judges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -21,7 +23,7 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 /**
  * Judges that plans end in a calm. A plan whose partitions and system partition have a working
  * majority must end by itself, or after one of the ways out that an operator has. A named partition
- * must be removable even without its majority.
+ * that has neither a majority nor a leader must be removable.
  */
 public final class Plans {
 
@@ -30,6 +32,7 @@ public final class Plans {
 
   private final Site site;
   private final World world;
+  private final Leaders leaders;
   private final List<Machine> stopped = new ArrayList<>();
   private final List<WayOut> waysOut =
       List.of(
@@ -43,6 +46,7 @@ public final class Plans {
   public Plans(Site site) {
     this.site = site;
     this.world = site.world();
+    this.leaders = new Leaders(site);
   }
 
   /** Demands that each open plan, join and leave ends, unless it lacks a majority that it needs. */
@@ -74,13 +78,22 @@ public final class Plans {
         world.count("plan ended by " + way.name);
         return;
       }
-      asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
+      if (leaders.transferAcrossCuts(plan) && comesTrue(() -> asked(plan).isEmpty())) {
+        world.count("plan ended by a transfer");
+        return;
+      }
+      if (leaders.beyondACut(plan).isEmpty()) {
+        asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
+      }
     }
     Standstill.fail(
         site, "plans end", asked(plan) + " still knows " + plan + " after all ways out");
   }
 
-  /** elastic.md: "You can remove a named partition even if it has no leader." */
+  /**
+   * elastic.md: "You can remove a named partition even if it has no leader." While it has a leader,
+   * even one that can commit nothing, a move or a cancelled removal has to end first.
+   */
   private void demandTheRemoval(PartitionPlan plan) {
     Supplier<Optional<Machine>> listing =
         () ->
@@ -93,8 +106,17 @@ public final class Plans {
         Standstill.fail(site, "plans end", "the partition of " + plan + " cannot be removed");
       }
       world.count("removal without a majority");
-      remove(listing.get().orElseThrow(), plan);
-      comesTrue(() -> listing.get().isEmpty());
+      Machine at = listing.get().orElseThrow();
+      var answer = remove(at, nameOf(at, plan).orElseThrow());
+      if (!comesTrue(() -> listing.get().isEmpty())
+          && answer.getNow(null) instanceof PartitionChange.Refused refused
+          && refused.reason() == PartitionChange.Reason.BUSY
+          && (plan.kind() == PartitionPlan.Kind.MOVE
+              || plan.stage() == PartitionPlan.Stage.GIVING_UP)
+          && leaders.isReachedFrom(at, plan.partition())) {
+        world.count("excused: a partition with a leader is busy");
+        return;
+      }
     }
   }
 
@@ -121,11 +143,13 @@ public final class Plans {
   private static boolean remove(Machine at, PartitionPlan plan) {
     Optional<String> name = nameOf(at, plan);
     if (name.isPresent()) {
-      var unused =
-          Calls.send(
-              at, "remove " + name.get(), cluster -> cluster.partitions().remove(name.get()));
+      var unused = remove(at, name.get());
     }
     return name.isPresent();
+  }
+
+  private static CompletableFuture<PartitionChange> remove(Machine at, String name) {
+    return Calls.send(at, "remove " + name, cluster -> cluster.partitions().remove(name));
   }
 
   /** The partitions of a named application can be removed only together, so they have no name. */
@@ -138,7 +162,7 @@ public final class Plans {
 
   private boolean dismissADeadNode(Machine at, PartitionPlan plan) {
     List<Machine> dead = deadNodesOf(at, plan);
-    return !dead.isEmpty() && NodeCall.leaveAnyway(site, at, dead.get(0));
+    return !dead.isEmpty() && at.isUp() && NodeCall.leaveAnyway(site, at, dead.get(0));
   }
 
   /**
@@ -166,11 +190,13 @@ public final class Plans {
             .flatMap(each -> each.replicas().stream())
             .map(replica -> replica.node().value())
             .toList();
+    List<Machine> unreached = leaders.beyondACut(plan);
     return site.machines().stream()
         .filter(each -> nodes.contains(each.nodeId()))
         .filter(
             each ->
                 !site.serving().contains(each)
+                    || unreached.contains(each)
                     || (plan.kind() == PartitionPlan.Kind.MOVE && isHindered(each, plan)))
         .toList();
   }

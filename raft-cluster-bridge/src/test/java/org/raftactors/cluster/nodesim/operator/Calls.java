@@ -63,7 +63,8 @@ public final class Calls {
     return sendToNode(at, what, node -> request.apply(node.cluster()));
   }
 
-  private static <T> CompletableFuture<T> sendToNode(
+  /** The same for a request to any part of the node's API. */
+  public static <T> CompletableFuture<T> sendToNode(
       Machine at, String what, Function<RaftNode, CompletionStage<T>> request) {
     NodeProcess node = at.process();
     World world = node.process().world();

@@ -1,0 +1,101 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.time.Duration;
+import java.util.List;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.LeaderTransfer;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.operator.Calls;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.core.Role;
+
+/**
+ * The leaders that a plan depends on, as their own replicas report them. requests.md, "When the
+ * network is cut": the leader of the system partition must reach the leaders of a plan's
+ * partitions.
+ */
+record Leaders(Site site) {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** Tells whether a machine reaches a leader of a partition. */
+  boolean isReachedFrom(Machine machine, PartitionId partition) {
+    return of(partition).stream().anyMatch(leader -> !isCut(leader, machine));
+  }
+
+  /** Returns the leaders of a plan's partitions that are cut from the system partition's leader. */
+  List<Machine> beyondACut(PartitionPlan plan) {
+    return partitionsOf(plan).stream().flatMap(each -> beyondACut(each).stream()).toList();
+  }
+
+  private List<Machine> beyondACut(PartitionId partition) {
+    List<Machine> all = site.serving();
+    if (all.stream().noneMatch(one -> all.stream().anyMatch(other -> isCut(one, other)))) {
+      return List.of();
+    }
+    List<Machine> controllers = of(Majorities.SYSTEM);
+    return of(partition).stream()
+        .filter(leader -> controllers.stream().anyMatch(each -> isCut(each, leader)))
+        .toList();
+  }
+
+  /** Transfers each leadership that is beyond a cut, and tells whether any has moved. */
+  boolean transferAcrossCuts(PartitionPlan plan) {
+    boolean hasMoved = false;
+    for (PartitionId partition : partitionsOf(plan)) {
+      if (!beyondACut(partition).isEmpty()) {
+        Majorities majorities = new Majorities(site, View.newest(site).orElse(View.NONE));
+        hasMoved |=
+            majorities.groupFor(plan).stream()
+                .filter(majorities.voters(partition)::contains)
+                .anyMatch(voter -> site.serving().contains(voter) && transfer(partition, voter));
+      }
+    }
+    return hasMoved;
+  }
+
+  private boolean transfer(PartitionId partition, Machine to) {
+    var outcome =
+        Calls.sendToNode(
+            to,
+            "transfer " + partition + " to " + to,
+            node -> node.leaders().transfer(partition, new NodeId(to.nodeId())));
+    return site.world().runUntil(outcome::isDone, Duration.ofSeconds(30))
+        && outcome.join() instanceof LeaderTransfer.Done;
+  }
+
+  private List<PartitionId> partitionsOf(PartitionPlan plan) {
+    return View.newest(site).orElse(View.NONE).partitions().stream()
+        .filter(each -> each.plan().filter(open -> open.id() == plan.id()).isPresent())
+        .map(ClusterPartition::id)
+        .toList();
+  }
+
+  private List<Machine> of(PartitionId partition) {
+    return site.serving().stream().filter(each -> leads(each, partition)).toList();
+  }
+
+  private boolean leads(Machine machine, PartitionId partition) {
+    if (!site.serving().contains(machine)) {
+      return false;
+    }
+    NodeProcess process = machine.process();
+    NodeState.Replica replica = process.state().replicas().get(partition);
+    return replica != null
+        && Explanations.askNode(
+                machine, node -> StatusQuestion.ask(replica.actor(), PATIENCE, process.system()))
+            .filter(status -> status.role() == Role.LEADER)
+            .isPresent();
+  }
+
+  private boolean isCut(Machine one, Machine other) {
+    return new Majorities(site, View.NONE).isCut(one, other);
+  }
+}
