@@ -26,6 +26,9 @@ final class PendingProposal extends Addressed {
   /** Its place in the order of the pipeline. */
   long number;
 
+  /** The time at which half of the time from its arrival to its deadline has passed. */
+  long halfTime;
+
   /** The round that it left in, if its client has {@link Rounds}; guarded by their lock. */
   long round;
 

@@ -31,6 +31,11 @@ import org.raftactors.core.membership.ReplicaId;
  * outcome of one is unknown and not that of all. {@link PartitionLoad} holds it back while the
  * leader is overloaded.
  *
+ * <p>The proposal that goes alone is the oldest. After an outage under steady load, the oldest
+ * proposal always has too little time left for an answer, so the pipeline would never flow again.
+ * If such a trial misses its deadline, the proposals that have used half of their time are
+ * therefore rejected before the next trial.
+ *
  * <p>Only a rejection is ever followed by another attempt, since only then is it certain that the
  * command has not been appended. Whatever was sent and not answered is reported as unknown: at its
  * deadline, or once another leader, or a later term of the same one, has been serving for a while.
@@ -74,6 +79,7 @@ final class ProposalPipeline {
   private long termOfTarget;
   private boolean probing;
   private long tickedAt;
+  private boolean trialWasTooOld;
 
   /**
    * Makes one that has sent nothing.
@@ -110,6 +116,7 @@ final class ProposalPipeline {
   /** A new proposal that leaves with the next {@link #flush}. Returns true if it is alone. */
   boolean add(PendingProposal proposal, long now) {
     proposal.number = ++lastNumber;
+    proposal.halfTime = now + (proposal.deadline - now) / 2;
     int queued = inFlight.size() + waiting.size();
     boolean alone = queued == 0;
     if (alone) {
@@ -381,6 +388,10 @@ final class ProposalPipeline {
 
   private void sendWaiting(long now) {
     expire(now);
+    if (trialWasTooOld && maySend(now)) {
+      trialWasTooOld = false;
+      waiting.takeIf(proposal -> proposal.halfTime <= now).forEach(old -> rejectUnsent(old, now));
+    }
     while (!waiting.isEmpty() && maySend(now)) {
       int most = leader.isSure() ? Math.max(1, load.room(inFlight.size())) : 1;
       send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), leader.target()), now);
@@ -407,19 +418,22 @@ final class ProposalPipeline {
       return;
     }
     earliestDeadline = NEVER;
-    for (PendingProposal due : waiting.takeIf(proposal -> isDue(proposal, now))) {
-      Rejected<byte[]> own = due.lastRejection;
-      if (own != null) {
-        complete(due, Retries.toReport(own, obstacle));
-      } else {
-        complete(due, load.holdsBack(inFlight.size()) ? overloaded(now) : obstacle);
-      }
-    }
+    waiting.takeIf(proposal -> isDue(proposal, now)).forEach(due -> rejectUnsent(due, now));
     List<PendingProposal> sent =
         inFlight.stream().filter(proposal -> isDue(proposal, now)).toList();
     if (!sent.isEmpty()) {
+      trialWasTooOld = !leader.isSure() && sent.get(0).halfTime <= leader.silentSince();
       lose(sent, UnknownReason.TIMED_OUT);
       goOn(now);
+    }
+  }
+
+  private void rejectUnsent(PendingProposal proposal, long now) {
+    Rejected<byte[]> own = proposal.lastRejection;
+    if (own != null) {
+      complete(proposal, Retries.toReport(own, obstacle));
+    } else {
+      complete(proposal, load.holdsBack(inFlight.size()) ? overloaded(now) : obstacle);
     }
   }
 

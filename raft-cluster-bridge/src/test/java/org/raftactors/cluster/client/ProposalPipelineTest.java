@@ -2,7 +2,9 @@ package org.raftactors.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
@@ -31,6 +33,30 @@ class ProposalPipelineTest extends PipelineFixture {
     assertThat(log()).containsExactly("d>r3");
     commit(behind);
     assertThat(pipeline.leader()).contains(THIRD);
+  }
+
+  /** The leader loses the first proposal, and answers each later message after 700 ms. */
+  @Test
+  void backlogAfterAnOutage_doesNotMakeEveryTrialMissItsDeadline() {
+    PendingProposal lost = submit();
+    Map<ProposalBatch, Integer> answerAt = new HashMap<>();
+    for (int millis = 0; millis < 15_000; millis += 100) {
+      pass(100);
+      if (millis % 500 == 0) {
+        submit();
+      }
+      log();
+      for (ProposalBatch batch : List.copyOf(open)) {
+        answerAt.putIfAbsent(batch, millis + 700);
+        if (answerAt.get(batch) == millis && !batch.proposals.contains(lost)) {
+          batch.proposals.forEach(this::commit);
+        }
+      }
+    }
+
+    assertThat(proposals.subList(10, 20))
+        .map(PipelineFixture::answer)
+        .hasOnlyElementsOfType(Committed.class);
   }
 
   @Test
