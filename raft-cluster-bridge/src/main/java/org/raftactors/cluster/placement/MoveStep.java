@@ -225,13 +225,15 @@ public sealed interface MoveStep {
             .filter(each -> each.role() != ReplicaRole.VOTER && status.voters().contains(each.id()))
             .filter(keepsUp)
             .toList();
-    // A voter with a full disk keeps up for as long as nobody writes.
-    boolean isRoomElsewhere = substitutes.stream().anyMatch(each -> sight.room(each.node()) > 0);
+    // A voter with a full disk keeps up for as long as nobody writes. A substitute without room is
+    // no better, but a leaving node can wait, and may lack room only for its snapshots.
+    boolean isRoomDecisive =
+        substitutes.stream().anyMatch(each -> sight.room(each.node()) > 0 || isLeaving(map, each));
     Predicate<MappedReplica> isMissed =
         voter ->
             !keepsUp.test(voter)
                 || sight.isSuspected(voter.node())
-                || (isRoomElsewhere && goesForLackOfRoom(map, partition, voter, sight));
+                || (isRoomDecisive && hasRunOutOfRoom(partition, voter, sight));
     return substitutes.isEmpty()
         ? Optional.empty()
         : Optional.of(Occupancy.voters(partition).stream().filter(isMissed).toList());
@@ -264,7 +266,7 @@ public sealed interface MoveStep {
             .anyMatch(each -> each.role() == ReplicaRole.LEAVING && sight.works(id, each));
     return sight.isLost(id, newcomer)
         || sight.lacks(id, newcomer.node())
-        || partition.move().filter(move -> sight.hasRunOutOfRoom(move, newcomer.node())).isPresent()
+        || hasRunOutOfRoom(partition, newcomer, sight)
         || (replacesWorkingReplica
             && Occupancy.voters(partition).stream().anyMatch(voter -> sight.isLost(id, voter)));
   }
@@ -309,9 +311,14 @@ public sealed interface MoveStep {
   /** A node that leaves could not move its voter to a node without room, so it has precedence. */
   private static boolean goesForLackOfRoom(
       ClusterMap map, MappedPartition partition, MappedReplica voter, Planner.Sight sight) {
-    return partition.move().filter(move -> sight.hasRunOutOfRoom(move, voter.node())).isPresent()
+    return hasRunOutOfRoom(partition, voter, sight)
         && partition.replicas().stream()
             .noneMatch(each -> each.role() != ReplicaRole.VOTER && isLeaving(map, each));
+  }
+
+  private static boolean hasRunOutOfRoom(
+      MappedPartition partition, MappedReplica replica, Planner.Sight sight) {
+    return partition.move().filter(move -> sight.hasRunOutOfRoom(move, replica.node())).isPresent();
   }
 
   private static boolean isReplaced(ClusterMap map, MappedReplica replica) {

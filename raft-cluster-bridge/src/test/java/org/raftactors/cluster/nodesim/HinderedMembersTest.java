@@ -56,6 +56,25 @@ class HinderedMembersTest {
     }
   }
 
+  @Test
+  void leavingNode_keepsItsVoter_whileAnIdleVoterThatStaysHasNoRoom() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
+      cluster.pass(6);
+
+      cluster.ask(cluster.node(2), node -> node.cluster().leaveAnyway(new NodeId("n1")));
+
+      cluster.pass(20);
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        assertThat(nodesOf(cluster, partition)).hasSize(3);
+      }
+      cluster.node(3).room().ofTheStore().setFreeSpace(4 * Room.RESERVE);
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        await(cluster, () -> !nodesOf(cluster, partition).contains("n1"));
+      }
+    }
+  }
+
   private static List<String> nodesOf(SteeredCluster cluster, PartitionId partition) {
     return map(cluster).partition(partition).replicas().stream()
         .map(replica -> replica.node().value())
