@@ -5,7 +5,7 @@ import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
- * The view that {@link Copies} has seen last. A judge needs it if a storm ends while no node
+ * The newest view that {@link Copies} has seen. A judge needs it if a storm ends while no node
  * serves, because the nodes that wait for their start may be a majority.
  */
 final class LastView {
@@ -19,8 +19,12 @@ final class LastView {
     return site.part(LastView.class);
   }
 
+  /** The last node that serves may lag, while the nodes that start know a newer map. */
   void note(View seen) {
-    view = Optional.of(seen);
+    if (view.filter(old -> old.cluster().equals(seen.cluster()) && old.version() > seen.version())
+        .isEmpty()) {
+      view = Optional.of(seen);
+    }
   }
 
   /** Forgets the view, because its cluster has been replaced. */

@@ -35,13 +35,14 @@ final class Majorities {
   /** What one node knows about its cluster. The nodes are those that have not left. */
   record View(
       String cluster,
+      long version,
       List<ClusterPartition> partitions,
       Set<String> nodes,
       Set<String> joined,
       Holders holders) {
 
     static final View NONE =
-        new View("", List.of(), Set.of(), Set.of(), new Holders(Set.of(), Set.of()));
+        new View("", -1, List.of(), Set.of(), Set.of(), new Holders(Set.of(), Set.of()));
 
     static View of(Machine machine) {
       RaftCluster cluster = machine.process().node().cluster();
@@ -53,7 +54,12 @@ final class Majorities {
           .filter(node -> node.standing() == NodeStanding.JOINING)
           .forEach(node -> joined.remove(node.id().value()));
       return new View(
-          cluster.id().orElse(""), cluster.partitions().list(), nodes, joined, Holders.in(map));
+          cluster.id().orElse(""),
+          map.version(),
+          cluster.partitions().list(),
+          nodes,
+          joined,
+          Holders.in(map));
     }
 
     /** Returns the view of the serving node that knows most, if any node serves. */
@@ -91,11 +97,17 @@ final class Majorities {
   private final View view;
   private final Hindrances hindrances;
   private final List<Machine> doubting;
+  private final boolean toleratesSlowNetworks;
 
   /** All groups of healthy machines without faults between them, beginning with the largest. */
   private final List<List<Machine>> groups = new ArrayList<>(List.of(List.of()));
 
   Majorities(Site site, View view) {
+    this(site, view, false);
+  }
+
+  private Majorities(Site site, View view, boolean toleratesSlowNetworks) {
+    this.toleratesSlowNetworks = toleratesSlowNetworks;
     this.site = site;
     this.view = view;
     this.doubting =
@@ -161,7 +173,9 @@ final class Majorities {
   }
 
   private boolean isSound(Machine one, Machine other) {
-    return site.network().isSound(one.name(), other.name());
+    return toleratesSlowNetworks
+        ? site.network().isUncut(one.name(), other.name())
+        : site.network().isSound(one.name(), other.name());
   }
 
   DiskLogs.Partition logs(PartitionId partition) {
@@ -207,11 +221,25 @@ final class Majorities {
         .toList();
   }
 
+  /** Tells whether a machine has a majority only with voters that lose or delay some messages. */
+  boolean needsAVoterOnASlowNetwork(Machine machine, ClusterPartition partition) {
+    return !ableToServe(partition).contains(machine)
+        && new Majorities(site, view, true).ableToServe(partition).contains(machine)
+        && voters(partition.id()).stream()
+            .anyMatch(
+                voter ->
+                    site.network().isSlow(voter.name(), machine.name())
+                        || site.network().isSlow(machine.name(), voter.name()));
+  }
+
   /** Tells whether a machine has a majority only with voters that cannot learn of their replica. */
   boolean needsAVoterWithAnEarlierMap(Machine machine, PartitionId partition) {
     List<Machine> informed = groupToChange(List.of(SYSTEM), any -> true);
+    // A voter that has not learned of its replica may have no log yet.
+    Set<String> listed = listedVoters(partition);
     List<Machine> unaware =
-        voters(partition).stream()
+        site.machines().stream()
+            .filter(each -> voters(partition).contains(each) || listed.contains(each.nodeId()))
             .filter(
                 each ->
                     hindrances.doesNotKnowItsReplica(each, partition)

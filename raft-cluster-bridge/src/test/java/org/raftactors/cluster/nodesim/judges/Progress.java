@@ -198,6 +198,9 @@ public final class Progress {
       excuse = "the node awaits the map"; // the same section
     } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
       excuse = "slow network to the leader"; // overload.md, "A slow network"
+    } else if (majorities.needsAVoterOnASlowNetwork(machine, owner)) {
+      // placement.md, "Order of moves". The voters have changed since the demand.
+      excuse = "a remaining voter has a slow network";
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {

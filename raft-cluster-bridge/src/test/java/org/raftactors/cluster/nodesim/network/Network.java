@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,12 @@ public final class Network {
             fault ->
                 (fault.from.contains(one) && fault.to.contains(other))
                     || (fault.from.contains(other) && fault.to.contains(one)));
+  }
+
+  /** Tells whether some messages arrive in both directions and at both ports. */
+  public boolean isUncut(String one, String other) {
+    return Stream.of(Port.values())
+        .noneMatch(port -> isCut(one, other, port) || isCut(other, one, port));
   }
 
   /** Tells whether traffic from one machine to another is partly lost, or delayed for long. */
