@@ -63,6 +63,7 @@ public final class Monitor implements Extension {
   private final ProcessEnvironment process;
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
       (partition, replica) -> Optional.empty();
+  private volatile @Nullable String cluster;
   private volatile @Nullable Supplier<StateStoreSample> stateStore;
   private volatile @Nullable Supplier<JournalSample> journal;
 
@@ -100,6 +101,20 @@ public final class Monitor implements Extension {
   public void nameNodes(String self, BiFunction<PartitionId, ReplicaId, Optional<String>> nodeOf) {
     node = self;
     nodes = nodeOf;
+  }
+
+  /**
+   * Notes that the node has started, and so owns its directory. The node calls this itself.
+   *
+   * @param id the id of the node's cluster
+   */
+  public void nameCluster(String id) {
+    cluster = id;
+  }
+
+  /** {@return the id of the node's cluster, or empty if no node has started in this system} */
+  public Optional<String> cluster() {
+    return Optional.ofNullable(cluster);
   }
 
   /**

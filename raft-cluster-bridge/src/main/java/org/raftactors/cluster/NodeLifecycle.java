@@ -57,6 +57,7 @@ import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
@@ -115,6 +116,7 @@ final class NodeLifecycle {
     this.partitionSettings = partitionSettings;
     this.addresses = addresses;
     this.state = state;
+    var unused = state.started().thenAccept(Monitor.get(system)::nameCluster);
     this.backups =
         new Backups(system, settings, this::partitionSettings, addresses, state, this::changes);
     this.balancing = new LeaderBalancing(process, BalanceSettings.read(system.settings().config()));

@@ -42,7 +42,8 @@ public final class StateStore implements Extension, AutoCloseable {
 
   /**
    * Returns the state store of an actor system. This touches no file. The first replica that needs
-   * the database opens it, and it is flushed and closed when the actor system has terminated.
+   * the database opens it, or else the started node if the database exists. It is flushed and
+   * closed when the actor system has terminated.
    *
    * @param system a typed or classic actor system
    * @return the same store for each call

@@ -41,23 +41,11 @@ public final class LeftRows {
   private static List<String> find(Site site) {
     List<String> left = new ArrayList<>();
     for (Machine machine : site.serving()) {
-      if (machine.state().isUsed()
-          && !machine.state().disk().isDamaged()
-          && !awaitsAReplicaAfterARecovery(site, machine)) {
+      if (machine.state().isUsed() && !machine.state().disk().isDamaged()) {
         find(site, machine, left);
       }
     }
     return left;
-  }
-
-  /** state-on-disk.md: the rows of the old cluster go when the first new replica starts. */
-  private static boolean awaitsAReplicaAfterARecovery(Site site, Machine machine) {
-    String cluster = machine.process().clusterId();
-    return cluster.startsWith("recovered-")
-        && site.logs().of(cluster).stream()
-            .filter(partition -> partition.id().value() > 0)
-            .flatMap(partition -> partition.logs().values().stream())
-            .noneMatch(log -> log.machine() == machine);
   }
 
   /** Opens a copy of the store, since an opening deletes the rows that no record names. */

@@ -54,7 +54,7 @@ public final class Catalog {
 
   /**
    * Reads the records, and deletes the rows that no record names. The records of another cluster
-   * are deleted when the first state machine is made, because its replica tells the cluster's id.
+   * stay until {@link #keepOnly} or the first state machine tells the cluster's id.
    *
    * @param nanoTime a monotonic clock in nanoseconds
    * @param random must give other numbers on each node and at each opening
@@ -75,6 +75,14 @@ public final class Catalog {
   /** Keeps the records of all cluster ids. Call it before the first state machine is made. */
   public synchronized void keepOtherClusters() {
     knowsCluster = true;
+  }
+
+  /** Deletes the records and rows of all other clusters. Only the first call has an effect. */
+  public synchronized void keepOnly(String clusterId) {
+    if (!knowsCluster) {
+      delete(recorded.stream().filter(other -> !other.startsWith(clusterId + "|")).toList());
+      knowsCluster = true;
+    }
   }
 
   /** Deletes the detached rows that no partition has taken over in time. Call it each minute. */
@@ -146,11 +154,7 @@ public final class Catalog {
   synchronized @Nullable ReplicaRecord claim(ReplicaSpec spec, int keySpace) {
     String replica = spec.persistenceId();
     requireUnused(replica);
-    if (!knowsCluster) {
-      String cluster = spec.clusterId() + "|";
-      delete(recorded.stream().filter(other -> !other.startsWith(cluster)).toList());
-      knowsCluster = true;
-    }
+    keepOnly(spec.clusterId());
     ReplicaRecord record = recorded.contains(replica) ? read(replica) : null;
     if (record != null && record.keySpace() != keySpace) {
       delete(List.of(replica));

@@ -35,6 +35,11 @@ public final class MemoryStorage implements Storage {
   }
 
   @Override
+  public boolean exists() {
+    return disk.keepsDamaged() || !disk.entries().isEmpty();
+  }
+
+  @Override
   public Database open() {
     return disk().open();
   }

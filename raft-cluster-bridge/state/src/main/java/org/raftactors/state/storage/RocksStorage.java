@@ -70,6 +70,11 @@ public final class RocksStorage implements Storage {
   }
 
   @Override
+  public boolean exists() {
+    return Files.isDirectory(folders.root());
+  }
+
+  @Override
   public Database open() {
     requireClosed();
     requireDataDirectory();

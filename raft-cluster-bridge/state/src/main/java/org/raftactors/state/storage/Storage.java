@@ -26,6 +26,9 @@ public interface Storage extends AutoCloseable {
   /** Names the place for messages. Does not block. */
   String location();
 
+  /** Tells whether an earlier opening may have left rows here. */
+  boolean exists();
+
   /** Opens the database, or creates it. The previous opening has been closed. */
   Database open();
 

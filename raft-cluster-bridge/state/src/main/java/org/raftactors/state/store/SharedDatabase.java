@@ -71,6 +71,9 @@ public final class SharedDatabase implements Leases {
   private final Supplier<Rebuilding> rebuilding;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+  /** The id of the node's cluster, once the node has started. */
+  private volatile @Nullable String cluster;
+
   /** Held while the database is opened or closed. It is taken before the monitor, never after. */
   private final Object transition = new Object();
 
@@ -105,6 +108,14 @@ public final class SharedDatabase implements Leases {
    */
   synchronized void serveSeveralClusters() {
     severalClusters = true;
+  }
+
+  /**
+   * Lets {@link #maintain} open an existing database, and delete the rows of other clusters. A node
+   * may have no replica that would do so, and yet have rows that earlier processes have left.
+   */
+  void belongTo(String clusterId) {
+    cluster = clusterId;
   }
 
   @Override
@@ -246,14 +257,16 @@ public final class SharedDatabase implements Leases {
   }
 
   /**
-   * Flushes once a minute, deletes what is no longer needed, and opens a failed database that no
-   * replica has asked for. One thread calls this at a time.
+   * Flushes once a minute, deletes what is no longer needed, and opens a failed or left database
+   * that no replica has asked for. One thread calls this at a time.
    */
   public void maintain() {
+    boolean unused;
     synchronized (this) {
-      if (current == null && health.failure() == null) {
-        return;
-      }
+      unused = current == null && health.failure() == null;
+    }
+    if (unused && (cluster == null || !storage.exists())) {
+      return;
     }
     Holder holder;
     try {
@@ -275,6 +288,10 @@ public final class SharedDatabase implements Leases {
     }
     if (overcome) {
       LOG.info("The state store in {} works again", storage.location());
+    }
+    String own = cluster;
+    if (own != null) {
+      use.catalog.keepOnly(own);
     }
     if (now - use.flushedAt >= FLUSH_INTERVAL) {
       use.flushedAt = now;

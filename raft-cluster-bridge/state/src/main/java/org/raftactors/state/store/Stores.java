@@ -67,7 +67,12 @@ public final class Stores {
           }
         };
     system.registerOnTermination(stop);
-    repeat(system, SharedDatabase.MAINTENANCE_INTERVAL, database::maintain, blocking);
+    Runnable maintain =
+        () -> {
+          monitor.cluster().ifPresent(database::belongTo);
+          database.maintain();
+        };
+    repeat(system, SharedDatabase.MAINTENANCE_INTERVAL, maintain, blocking);
     repeat(system, RECLAIM_INTERVAL, database::reclaim, blocking);
     monitor.watchStateStore(database::sample);
     return database;

@@ -42,11 +42,32 @@ class SharedDatabaseTest {
 
   @Test
   void database_isNotOpened_beforeAReplicaNeedsIt() {
+    shared.belongTo("cluster");
     pass(100);
     shared.reclaim();
 
     assertThat(shared.stop()).isCompleted();
     assertThat(disk.calls).containsExactly("close");
+  }
+
+  @Test
+  void startedNodeWithoutReplicas_deletesOnlyTheRowsOfOtherClusters() throws Exception {
+    write();
+    assertThat(shared.stop()).isCompleted();
+
+    assertThat(entriesAfterARunIn("cluster")).isEqualTo(1);
+    assertThat(entriesAfterARunIn("recovered")).isZero();
+  }
+
+  private int entriesAfterARunIn(String cluster) {
+    var next = new SharedDatabase(disk, () -> now, new SplittableRandom(2), () -> rebuilding);
+    disk.calls.clear();
+    next.maintain();
+    assertThat(disk.calls).as("the calls before the node has started").isEmpty();
+    next.belongTo(cluster);
+    next.maintain();
+    assertThat(next.stop()).isCompleted();
+    return disk.rows.entries().size();
   }
 
   @Test
@@ -240,6 +261,11 @@ class SharedDatabaseTest {
     @Override
     public String location() {
       return "memory";
+    }
+
+    @Override
+    public boolean exists() {
+      return !rows.entries().isEmpty();
     }
 
     @Override
