@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
@@ -20,8 +19,11 @@ public final class Copies {
 
   private final Site site;
 
-  /** The last partition that each key was seen in, by cluster and key. */
-  private final Map<String, PartitionId> owners = new TreeMap<>();
+  /** The newest partition that each key was seen in, by cluster and key. */
+  private final Map<String, ClusterPartition> owners = new TreeMap<>();
+
+  /** The highest generation that each partition was seen in, by cluster and partition. */
+  private final Map<String, Long> generations = new TreeMap<>();
 
   /** The most voters that each partition was seen with, by cluster and partition. */
   private final Map<String, Integer> mostVoters = new TreeMap<>();
@@ -56,11 +58,23 @@ public final class Copies {
     for (ClusterPartition partition : view.partitions()) {
       for (String key : keys) {
         if (partition.range().filter(range -> range.contains(key)).isPresent()) {
-          PartitionId before = owners.put(view.cluster() + " " + key, partition.id());
-          if (before != null && !before.equals(partition.id())) {
-            checkMerge(site.logs().of(view.cluster(), before), partition, view.cluster());
-          }
+          follow(view.cluster(), key, partition);
         }
+      }
+    }
+    view.partitions()
+        .forEach(
+            each ->
+                generations.merge(view.cluster() + " " + each.id(), each.generation(), Math::max));
+  }
+
+  /** The only serving node may have an old map, so a key goes only to a higher generation. */
+  private void follow(String cluster, String key, ClusterPartition partition) {
+    ClusterPartition before = owners.get(cluster + " " + key);
+    if (before == null || before.generation() < partition.generation()) {
+      owners.put(cluster + " " + key, partition);
+      if (before != null && !before.id().equals(partition.id())) {
+        checkMerge(site.logs().of(cluster, before.id()), partition, cluster);
       }
     }
   }
@@ -83,8 +97,14 @@ public final class Copies {
         site.logs().of(cluster, survivor.id()).votersByGeneration().get(survivor.generation());
     // The survivor has the lower id. A node that has yet to learn of a split shows no seal.
     if (has != null && survivor.id().compareTo(source.id()) < 0 && isSealedOrEnded(source)) {
+      Map.Entry<Long, Integer> sealed = source.votersByGeneration().lastEntry();
+      long seen = generations.getOrDefault(cluster + " " + survivor.id(), 0L);
+      // In a later generation than that of the merge, the survivor may have given up voters.
+      if (survivor.generation() - 1 > Math.max(seen, sealed.getKey())) {
+        return;
+      }
       site.world().count("merge judged");
-      int had = source.votersByGeneration().lastEntry().getValue();
+      int had = sealed.getValue();
       if (has < had) {
         site.world()
             .fail("copies", source.id() + " had " + had + " voters, but merged into " + survivor);
