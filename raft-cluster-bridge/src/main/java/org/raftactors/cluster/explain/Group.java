@@ -115,13 +115,17 @@ final class Group {
         .map(
             status ->
                 Stream.concat(Stream.of(status.voters()), status.outgoing().stream()).toList())
-        .orElseGet(
-            () ->
-                List.of(
-                    mapped.replicas().stream()
-                        .filter(each -> each.role() == ReplicaRole.VOTER)
-                        .map(MappedReplica::id)
-                        .toList()));
+        .orElseGet(() -> List.of(votersByTheMap()));
+  }
+
+  /** A move changes the voters only through a leader, so the first voters elect the first one. */
+  private List<ReplicaId> votersByTheMap() {
+    return mapped.settledIndex() == 0 && mapped.move().isPresent()
+        ? mapped.genesis().voters()
+        : mapped.replicas().stream()
+            .filter(each -> each.role() == ReplicaRole.VOTER)
+            .map(MappedReplica::id)
+            .toList();
   }
 
   PartitionId id() {

@@ -60,6 +60,19 @@ class StuckPlansTest {
   }
 
   @Test
+  void moveBeforeTheFirstElection_doesNotChangeWhoVotes() {
+    apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(new ReplicaId(3))));
+    scene.withoutLeader();
+    scene.nodes.forEach(node -> node.term = 0);
+    scene.node(3).kind = NodeAnswer.Kind.SILENT;
+    scene.node(2).kind = NodeAnswer.Kind.SILENT;
+
+    assertThat(scene.explain(Optional.of(P1)).findings())
+        .filteredOn(each -> each.code().equals("no-majority"))
+        .anyMatch(each -> each.text().contains("p1 has no leader that n1 can reach: 1 of its 3"));
+  }
+
+  @Test
   void decidedMerge_namesWhatItsControllerWaitsFor() {
     apply(new SystemCommand.PlanMerge(0, P1, new PartitionId(2), ""));
     apply(new SystemCommand.DecideMerge(0, 1, new SealedState(1, 0)));

@@ -3,8 +3,10 @@ package org.raftactors.cluster.nodesim.judges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -20,6 +22,7 @@ import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.Configuration;
 
@@ -39,10 +42,11 @@ final class Majorities {
       List<ClusterPartition> partitions,
       Set<String> nodes,
       Set<String> joined,
-      Holders holders) {
+      Holders holders,
+      Map<PartitionId, Set<String>> founders) {
 
     static final View NONE =
-        new View("", -1, List.of(), Set.of(), Set.of(), new Holders(Set.of(), Set.of()));
+        new View("", -1, List.of(), Set.of(), Set.of(), new Holders(Set.of(), Set.of()), Map.of());
 
     static View of(Machine machine) {
       RaftCluster cluster = machine.process().node().cluster();
@@ -59,7 +63,24 @@ final class Majorities {
           cluster.partitions().list(),
           nodes,
           joined,
-          Holders.in(map));
+          Holders.in(map),
+          foundersIn(map));
+    }
+
+    /**
+     * Returns the nodes of each partition's first voters. Only they can hold its first election.
+     */
+    private static Map<PartitionId, Set<String>> foundersIn(ClusterMap map) {
+      Map<PartitionId, Set<String>> founders = new TreeMap<>();
+      for (MappedPartition partition : map.partitions().all()) {
+        founders.put(
+            partition.id(),
+            partition.replicas().stream()
+                .filter(replica -> partition.genesis().voters().contains(replica.id()))
+                .map(replica -> replica.node().value())
+                .collect(Collectors.toSet()));
+      }
+      return founders;
     }
 
     /** Returns the view of the serving node that knows most, if any node serves. */
@@ -311,7 +332,7 @@ final class Majorities {
     DiskLogs.Partition logs = logs(partition);
     List<Configuration> configurations = logs.configurations();
     if (configurations.isEmpty()) { // No replica has written anything yet.
-      Set<String> listed = listedVoters(partition);
+      Set<String> listed = view.founders().getOrDefault(partition, Set.of());
       return isMajority(group.stream().filter(each -> !doubting.contains(each)).toList(), listed)
           || (!listed.isEmpty()
               && group.stream().map(Machine::nodeId).toList().containsAll(listed));
