@@ -68,8 +68,13 @@ record KvMachines(Function<ReplicaContext, StateStore> stores)
     return chosenFor(survivor).createTemporary(survivor, source);
   }
 
+  /** Tells whether a cluster keeps its data on disk. */
+  static boolean isOnDisk(String clusterId) {
+    return clusterId.endsWith("--" + DISK);
+  }
+
   private StateMachineFactory<KvCommand, KvQuery, KvResult> chosenFor(ReplicaContext replica) {
-    return replica.spec().clusterId().endsWith("--" + DISK)
+    return isOnDisk(replica.spec().clusterId())
         ? stores.apply(replica).factory(new KvDiskMachine(replica.spec().partition()))
         : partition -> new KvStateMachine();
   }

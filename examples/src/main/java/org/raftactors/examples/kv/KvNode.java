@@ -20,6 +20,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.security.Security;
+import org.raftactors.state.StateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,7 +141,9 @@ public final class KvNode {
         server.scheme(),
         arguments.host(),
         arguments.httpPort());
-    node.start(application).toCompletableFuture().get();
+    if (KvMachines.isOnDisk(node.start(application).toCompletableFuture().get().clusterId())) {
+      StateStore.get(system); // A node without replicas must also delete the rows that are left.
+    }
     system.getWhenTerminated().toCompletableFuture().get();
   }
 
