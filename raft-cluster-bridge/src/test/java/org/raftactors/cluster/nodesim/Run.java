@@ -207,7 +207,7 @@ final class Run {
         || !machine.isUp()
         || !machine.process().hasNode()
         || serving.stream().anyMatch(each -> isMemberAt(each, machine))
-        || serving.stream().anyMatch(each -> isMemberAt(machine, each) && !each.hasMoved())) {
+        || serving.stream().anyMatch(each -> isMemberAt(machine, each) && knows(machine, each))) {
       return false;
     }
     String setting = "raft-actors.node.initial-nodes";
@@ -217,6 +217,11 @@ final class Run {
     machine.kill();
     machine.start();
     return world.runUntil(() -> site.marks(machine).contains(Site.Mark.GONE), Progress.PATIENCE);
+  }
+
+  private static boolean knows(Machine asked, Machine other) {
+    MappedNode node = asked.process().state().map().node(new NodeId(other.nodeId()));
+    return node != null && node.host().equals(other.host());
   }
 
   private static boolean isMemberAt(Machine asked, Machine other) {

@@ -177,7 +177,8 @@ final class Causes {
         add(Kind.LOG_END_IN_DOUBT, doubting, id);
       }
       running.stream()
-          .filter(each -> hindrances.hasLostItsState(each, id))
+          .filter(
+              each -> hindrances.hasLostItsState(each, id) && !hindrances.keepsItsRows(each, id))
           .filter(each -> !hindrances.doesNotKnowItsReplica(each, id))
           .forEach(each -> add(Kind.STATE_LOST, List.of(each), id));
     } else if (doubting.isEmpty()

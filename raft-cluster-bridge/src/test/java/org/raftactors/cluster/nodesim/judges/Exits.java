@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.judges;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -86,8 +87,19 @@ public final class Exits {
    */
   private boolean isOnTheSmallerSide(Machine.Exit exit) {
     int leaving = site.anyHas(Mark.DISMISSED) ? 1 : 0;
+    Stream<String> unheard =
+        exit.downed().byJoins().stream().filter(host -> !hasHeardTheSuccessor(exit, host));
+    long lost = Stream.concat(exit.downed().byResolvers().stream(), unheard).distinct().count();
     return exit.reason().equals("ClusterDowningReason")
-        && 2 * exit.downed() >= Math.max(1, site.fewestVoters() - leaving);
+        && 2 * lost >= Math.max(1, site.fewestVoters() - leaving);
+  }
+
+  /** Tells whether a node has run at a host, and could be heard, for longer than split-grace. */
+  private boolean hasHeardTheSuccessor(Machine.Exit exit, String host) {
+    long since = site.world().now() - Duration.ofSeconds(20).toNanos();
+    return site.serving().stream()
+        .filter(each -> each.host().equals(host) && each.process().wasStartedAt(since))
+        .anyMatch(each -> site.network().wasSoundSince(since, each.name(), exit.machine().name()));
   }
 
   /** nodes.md: a node that has left stops with code 78, and so does a node that may not join. */

@@ -8,6 +8,8 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.state.StateDisk;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * The states of a disk in which a running voter may fail to help its partition. Each state is read
@@ -42,6 +44,13 @@ record Hindrances(Site site, String cluster) {
             .files(
                 directory.formatted(machine.room().snapshotDirectory(), cluster, partition.value()))
             .isEmpty();
+  }
+
+  /** disks.md, "Snapshots that are lost or have no room": rows can do without a snapshot. */
+  boolean keepsItsRows(Machine machine, PartitionId partition) {
+    return site.shape().settings().containsKey(StateDisk.SETTING)
+        && Monitor.get(machine.process().system()).replica(partition).stream()
+            .anyMatch(each -> each.status().appliedIndex() >= logs(partition).baseIndexOn(machine));
   }
 
   /**

@@ -180,7 +180,7 @@ final class Majorities {
     return machine.process() == null ? machine.isWanted() : machine.isUp();
   }
 
-  private boolean reachesAMajority(Machine voter, PartitionId partition) {
+  boolean reachesAMajority(Machine voter, PartitionId partition) {
     DiskLogs.Partition logs = logs(partition);
     return logs.configurations().stream()
         .map(Configuration::voters)
@@ -242,6 +242,13 @@ final class Majorities {
         .toList();
   }
 
+  /** Tells whether a configuration that may be in force takes one of these voters away. */
+  boolean losesAVoter(PartitionId partition, List<Machine> former) {
+    DiskLogs.Partition logs = logs(partition);
+    return logs.configurations().stream()
+        .anyMatch(each -> !logs.machinesOf(each.voters()).containsAll(former));
+  }
+
   /** Tells whether a machine has a majority only with voters that lose or delay some messages. */
   boolean needsAVoterOnASlowNetwork(Machine machine, ClusterPartition partition) {
     return !ableToServe(partition).contains(machine)
@@ -256,11 +263,11 @@ final class Majorities {
   /** Tells whether a machine has a majority only with voters that cannot learn of their replica. */
   boolean needsAVoterWithAnEarlierMap(Machine machine, PartitionId partition) {
     List<Machine> informed = groupToChange(List.of(SYSTEM), any -> true);
-    // A voter that has not learned of its replica may have no log yet.
-    Set<String> listed = listedVoters(partition);
+    // A first voter that has not learned of its replica has no log yet.
+    Set<String> founders = view.founders().getOrDefault(partition, Set.of());
     List<Machine> unaware =
         site.machines().stream()
-            .filter(each -> voters(partition).contains(each) || listed.contains(each.nodeId()))
+            .filter(each -> voters(partition).contains(each) || founders.contains(each.nodeId()))
             .filter(
                 each ->
                     hindrances.doesNotKnowItsReplica(each, partition)

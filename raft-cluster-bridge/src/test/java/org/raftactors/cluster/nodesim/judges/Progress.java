@@ -32,7 +32,8 @@ public final class Progress {
   private static final Duration RETRY = Duration.ofMillis(500);
   private static final Duration LOOK_FOR_LEADERS = Duration.ofSeconds(5);
 
-  private record Demand(String key, Machine machine, ClusterPartition partition) {
+  private record Demand(
+      String key, Machine machine, ClusterPartition partition, List<Machine> voters) {
     @Override
     public String toString() {
       return key + " through " + machine;
@@ -147,8 +148,9 @@ public final class Progress {
     for (ClusterPartition partition : view.partitions()) {
       String key = keyOf(partition);
       if (key != null) {
+        List<Machine> voters = majorities.voters(partition.id());
         mustServe(majorities, partition)
-            .forEach(each -> demands.add(new Demand(key, each, partition)));
+            .forEach(each -> demands.add(new Demand(key, each, partition, voters)));
       }
     }
     return demands;
@@ -198,9 +200,9 @@ public final class Progress {
       excuse = "the node awaits the map"; // the same section
     } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
       excuse = "slow network to the leader"; // overload.md, "A slow network"
-    } else if (majorities.needsAVoterOnASlowNetwork(machine, owner)) {
-      // placement.md, "Order of moves". The voters have changed since the demand.
-      excuse = "a remaining voter has a slow network";
+    } else if (majorities.losesAVoter(owner.id(), demand.voters())
+        && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
+      excuse = "a remaining voter has a slow network"; // placement.md, "Order of moves"
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {

@@ -40,7 +40,15 @@ public final class Machine {
    * @param downed the number of other nodes that its Pekko cluster has lost by downing
    */
   public record Exit(
-      Machine machine, int code, String reason, boolean requested, boolean started, long downed) {}
+      Machine machine,
+      int code,
+      String reason,
+      boolean requested,
+      boolean started,
+      Downed downed) {}
+
+  /** The hosts whose processes were downed and removed, according to the process that exits. */
+  public record Downed(List<String> byResolvers, List<String> byJoins) {}
 
   private final World world;
   private final Network network;
@@ -294,7 +302,7 @@ public final class Machine {
     crashListeners.forEach(listener -> listener.accept(cause));
   }
 
-  void exited(int code, String reason, boolean requested, boolean started, long downed) {
+  void exited(int code, String reason, boolean requested, boolean started, Downed downed) {
     world.trace().add(name, "exits with " + code);
     world.trace().remark(name, reason);
     Exit exit = new Exit(this, code, reason, requested, started, downed);

@@ -79,6 +79,7 @@ public final class NodeProcess implements Caller {
   private @Nullable RaftClient<String, String, String> client;
   private @Nullable RaftClient<String, String, String> secondClient;
   private @Nullable Started started;
+  private long startedAt;
   private @Nullable NodeState state;
   private @Nullable ClusterMap listedMap;
   private List<ClusterPartition> listed = List.of();
@@ -133,12 +134,12 @@ public final class NodeProcess implements Caller {
     }
     node = RaftNode.get(system);
     if (machine.program() != null) {
-      var unusedProgram = machine.program().start(this).thenAccept(done -> started = done);
+      var unusedProgram = machine.program().start(this).thenAccept(this::hasStarted);
       return;
     }
     var unusedStart =
         node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())
-            .thenAccept(done -> started = done);
+            .thenAccept(this::hasStarted);
     client = node.client(application);
   }
 
@@ -167,6 +168,16 @@ public final class NodeProcess implements Caller {
   /** Tells whether the start of the node has succeeded. */
   public boolean isStarted() {
     return started != null;
+  }
+
+  /** Tells whether the node had finished its start at a time of the world. */
+  public boolean wasStartedAt(long time) {
+    return isStarted() && startedAt <= time;
+  }
+
+  private void hasStarted(Started done) {
+    started = done;
+    startedAt = endpoint.network().world().now();
   }
 
   /** Returns the id of the cluster of a node that has started. */
@@ -277,7 +288,7 @@ public final class NodeProcess implements Caller {
     int code = ExitCodes.of(reason, system.settings().config());
     SimulatedMembership membership = SimulatedMembership.of(endpoint);
     String verdict = membership.wasDownedByResolver() ? " after the resolver's verdict" : "";
-    long lost = membership.lostToDowning();
+    var lost = new Machine.Downed(membership.lostToResolvers(), membership.lostToJoins());
     boolean hadStarted = isStarted();
     kill();
     machine.exited(code, reason + verdict, stopRequested, hadStarted, lost);

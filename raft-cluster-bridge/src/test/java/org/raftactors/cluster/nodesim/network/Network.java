@@ -55,6 +55,7 @@ public final class Network {
   private final List<Fault> faults = new ArrayList<>();
   private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
   private final Set<UniqueAddress> downedByJoins = new HashSet<>();
+  private long lastRepair;
 
   /** Creates a network without faults, in which a message takes at most the given time. */
   public Network(World world, long usualDelayNanos) {
@@ -79,11 +80,13 @@ public final class Network {
 
   public void remove(Fault fault) {
     faults.remove(fault);
+    lastRepair = world.now();
   }
 
   /** Removes all faults. */
   public void heal() {
     faults.clear();
+    lastRepair = world.now();
   }
 
   /** Tells whether no fault touches the traffic between two machines, in either direction. */
@@ -93,6 +96,11 @@ public final class Network {
             fault ->
                 (fault.from.contains(one) && fault.to.contains(other))
                     || (fault.from.contains(other) && fault.to.contains(one)));
+  }
+
+  /** Tells whether the traffic between two machines is sound, and no fault has ended since then. */
+  public boolean wasSoundSince(long time, String one, String other) {
+    return lastRepair <= time && isSound(one, other);
   }
 
   /** Tells whether some messages arrive in both directions and at both ports. */

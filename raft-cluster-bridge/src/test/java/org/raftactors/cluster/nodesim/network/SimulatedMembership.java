@@ -107,20 +107,26 @@ public final class SimulatedMembership implements Membership {
     return endpoint.network().downedByResolvers().contains(self);
   }
 
-  /**
-   * Returns the number of addresses at which this process has removed a process that a resolver has
-   * downed, or that was downed for a successor which is no member.
-   */
-  public long lostToDowning() {
-    Stream<UniqueAddress> withoutSuccessor =
+  /** Returns the hosts at which this process has removed a process that a resolver has downed. */
+  public List<String> lostToResolvers() {
+    return hostsOfTheRemoved(endpoint.network().downedByResolvers().stream());
+  }
+
+  /** Returns the hosts at which it has removed a process for a successor that is no member. */
+  public List<String> lostToJoins() {
+    return hostsOfTheRemoved(
         endpoint.network().downedByJoins().stream()
             .filter(
-                old -> members().stream().noneMatch(each -> each.address().equals(old.address())));
-    return Stream.concat(endpoint.network().downedByResolvers().stream(), withoutSuccessor)
+                old -> members().stream().noneMatch(each -> each.address().equals(old.address()))));
+  }
+
+  private List<String> hostsOfTheRemoved(Stream<UniqueAddress> downed) {
+    return downed
         .filter(member -> states.get(member) == State.REMOVED)
-        .map(UniqueAddress::address)
+        .map(member -> member.address().getHost().orElseThrow())
         .distinct()
-        .count();
+        .sorted()
+        .toList();
   }
 
   /** Waits until the leader lets this member exit. The time-out of the phase limits the wait. */
