@@ -277,7 +277,8 @@ public final class BootstrapProtocol implements ClusterEntry {
 
   @Override
   public List<BootstrapOutput> left() {
-    if (state == State.ACTIVE && record != null && writing == null) {
+    // The others may have become active, and removed this node, while it was only prepared.
+    if (state != State.REFUSED && record != null && writing == null) {
       persist(new RecordEvent.Left(RecordEvent.WITH_JOINED, record.clusterId()));
     }
     return taken();

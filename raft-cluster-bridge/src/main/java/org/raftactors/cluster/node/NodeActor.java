@@ -335,7 +335,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       if (answer.left()) {
         setup.state().markRemoved();
       }
-      return entry().isSeeking()
+      return entry().isSeeking() || (answer.left() && entry().greeting().record().isEmpty())
           ? refuse(entering.refused(answer))
           : answer.left() ? execute(entry().left()) : this;
     } else if (answer.cluster().isEmpty() || answer.whereabouts().isEmpty()) {

@@ -174,6 +174,9 @@ public final class PartitionRequest {
     if (failure.getCause() instanceof NotChangedException certain && certain.lacksRoom()) {
       return new PartitionChange.Refused(Reason.OTHER, Restoration.reason(failure));
     }
+    if (failure.getCause() instanceof NotChangedException certain && !certain.lacksLeader()) {
+      return new PartitionChange.Refused(Reason.UNAVAILABLE, Restoration.reason(failure));
+    }
     String cause =
         failure.getCause() instanceof TimeoutException
             ? "the system partition has not answered this node in time"

@@ -13,6 +13,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.state.NotChangedException.Obstacle;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
@@ -116,6 +117,9 @@ public final class MapChanges {
     /** True if the last attempt met a full disk. Retries make its leader hand over. */
     private boolean lacksRoom;
 
+    /** The newest version of the map that the leader has named in a refusal. */
+    private long neededVersion;
+
     Request(
         Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
       this.change = change;
@@ -130,7 +134,7 @@ public final class MapChanges {
           || (lacksRoom && process.nanoTime() - began > HAND_OVERS.toNanos())
           || (mayBeDone && !repeatable)) {
         return CompletableFuture.failedStage(
-            mayBeDone ? inDoubt() : new NotChangedException(lacksRoom));
+            mayBeDone ? inDoubt() : new NotChangedException(obstacle()));
       } else if (map.version() < 1) {
         return again();
       }
@@ -138,6 +142,13 @@ public final class MapChanges {
           .apply(map)
           .map(command -> propose(command, left))
           .orElseGet(() -> confirm(map, left));
+    }
+
+    private Obstacle obstacle() {
+      if (state.map().version() < neededVersion) {
+        return Obstacle.OLD_MAP;
+      }
+      return lacksRoom ? Obstacle.NO_ROOM : Obstacle.NO_LEADER;
     }
 
     private CompletionStage<SystemAnswer> propose(SystemCommand command, Duration left) {
@@ -179,6 +190,7 @@ public final class MapChanges {
       if (answer instanceof SystemAnswer.Done done) {
         return known(done.version(), end).thenApply(known -> answer);
       } else if (answer instanceof SystemAnswer.Stale stale) {
+        neededVersion = stale.version();
         return known(stale.version(), end).thenCompose(known -> attempt());
       }
       return CompletableFuture.completedStage(answer);

@@ -96,6 +96,20 @@ class BootstrapProtocolTest {
   }
 
   @Test
+  void founderThatWasRemovedBeforeItBecameActive_endsForGood() {
+    bootstrap();
+    world.ids.forEach(id -> world.crash(id, false));
+    world.disk("n3").events.removeIf(RecordEvent.Activated.class::isInstance);
+    World.Node founder = world.up("n3");
+
+    world.execute(founder, founder.protocol.left());
+    world.written("n3");
+
+    assertThat(founder.refused).contains("n3 has left cluster");
+    assertThat(world.up("n3").refused).contains("n3 has left cluster");
+  }
+
+  @Test
   void nodeWithARecord_startsAtOnce_withoutPeers() {
     bootstrap();
     world.crash("n1", false);

@@ -190,7 +190,7 @@ final class World {
     return nodes.values();
   }
 
-  private void execute(Node node, List<BootstrapOutput> outputs) {
+  void execute(Node node, List<BootstrapOutput> outputs) {
     for (BootstrapOutput output : outputs) {
       if (output instanceof BootstrapOutput.Persist persist) {
         if (node.writing != null) {

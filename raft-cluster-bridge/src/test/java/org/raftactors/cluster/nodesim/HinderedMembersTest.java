@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
@@ -72,6 +73,44 @@ class HinderedMembersTest {
       for (PartitionId partition : SteeredCluster.PARTITIONS) {
         await(cluster, () -> !nodesOf(cluster, partition).contains("n1"));
       }
+    }
+  }
+
+  @Test
+  void changeAtANodeWhoseMapCannotCatchUp_isRefusedWithThatCause() {
+    Map<String, Object> settings =
+        Map.of(
+            Room.SNAPSHOT_SETTING,
+            "/second/snapshots",
+            "raft-actors.partition.snapshot-after-entries",
+            2,
+            "raft-actors.partition.snapshot-growth",
+            0,
+            "raft-actors.partition.log-kept-entries",
+            1,
+            "raft-actors.partition.log-kept-bytes",
+            "1 KiB",
+            "raft-actors.partition.log-kept-for-followers-bytes",
+            "1 KiB");
+    try (SteeredCluster cluster = new SteeredCluster(3, settings).start()) {
+      NodeId second = new NodeId("n2");
+      Machine lagging = cluster.node(3);
+      lagging.kill();
+      cluster.pass(5);
+      for (int i = 0; i < 20; i++) {
+        cluster.ask(cluster.node(1), node -> node.cluster().drain(second));
+        cluster.ask(cluster.node(1), node -> node.cluster().undrain(second));
+      }
+      lagging.room().ofTheSnapshots().setFreeSpace(0);
+      lagging.start();
+      cluster.pass(10);
+
+      ClusterChange answer = cluster.ask(lagging, node -> node.cluster().undrain(second));
+
+      assertThat(answer)
+          .isInstanceOfSatisfying(
+              ClusterChange.Refused.class,
+              refused -> assertThat(refused.text()).contains("map lags", "ask another node"));
     }
   }
 

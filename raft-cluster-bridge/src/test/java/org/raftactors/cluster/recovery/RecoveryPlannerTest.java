@@ -104,6 +104,14 @@ class RecoveryPlannerTest {
   }
 
   @Test
+  void survivorsThatHaveNeverSeenAMap_getAWarningAboutWhatItMayHaveHeld() throws IOException {
+    assertThat(plan(survivor("n1", log(1, 5, 1))).warnings())
+        .singleElement()
+        .asString()
+        .startsWith("no survivor has seen a cluster map");
+  }
+
+  @Test
   void loss_isRuledOut_ifEachMajorityHasASoundSurvivor() throws IOException {
     Survivor one = survivor("n1", log(1, 5, 1));
     assertThat(first(one).loss()).isEqualTo(Loss.POSSIBLE);

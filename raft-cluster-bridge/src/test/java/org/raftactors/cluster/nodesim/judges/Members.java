@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -197,6 +198,7 @@ final class Members {
   private Optional<Machine> withSystemMajority() {
     return Plans.groupFor(site, List.of(Majorities.SYSTEM)).stream()
         .filter(site.serving()::contains)
-        .findFirst();
+        // nodes.md, "If the cluster refuses a change": a node whose map lags refuses changes.
+        .max(Comparator.comparingLong(each -> each.process().state().map().version()));
   }
 }

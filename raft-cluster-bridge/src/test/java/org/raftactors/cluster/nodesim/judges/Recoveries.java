@@ -77,9 +77,8 @@ public final class Recoveries {
         judge(key, owners.get(0), after);
       } else if (!owners.isEmpty() || !isOfAnUnknownApplication(key)) {
         fail(key + " belongs to the partitions " + owners);
-      } else if (!before.chronicle().value(key).isEmpty()
-          && planned.get(Majorities.SYSTEM).loss() == Loss.NONE) {
-        fail("the application of " + key + " is lost, but " + planned.get(Majorities.SYSTEM));
+      } else if (!before.chronicle().value(key).isEmpty() && !admitsLossesOfTheMap(plan)) {
+        fail("the application of " + key + " is lost, but the plan reports no loss of the map");
       } else {
         site.world().count("recovery without the named application");
       }
@@ -87,6 +86,13 @@ public final class Recoveries {
     site.world().runFor(Duration.ZERO);
     after.recoveredRanges().putAll(ranges);
     after.beginWith(recovered);
+  }
+
+  private boolean admitsLossesOfTheMap(RecoveryPlan plan) {
+    PlannedPartition system = planned.get(Majorities.SYSTEM);
+    return system == null
+        ? plan.describe().stream().anyMatch(line -> line.contains("has seen a cluster map"))
+        : system.loss() != Loss.NONE;
   }
 
   private Void readRecovered(FileSystem disk, RecoveryPlan plan, ClusterHistory after)
