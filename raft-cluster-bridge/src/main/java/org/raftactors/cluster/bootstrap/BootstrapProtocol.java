@@ -180,7 +180,8 @@ public final class BootstrapProtocol implements ClusterEntry {
 
   @Override
   public List<BootstrapOutput> tookOver(Map<Long, RestoredAt> positions) {
-    if (state == State.ACTIVE && record != null) {
+    // The only event that can be under way here says that the node has left, and ends it.
+    if (state == State.ACTIVE && record != null && writing == null) {
       int version = positions.containsKey(0L) ? RecordEvent.WITH_MAP : RecordEvent.WITH_ORIGIN;
       persist(new RecordEvent.Restored(version, record.clusterId(), positions));
     }

@@ -44,6 +44,9 @@ import org.slf4j.LoggerFactory;
  */
 final class Entering {
 
+  /** Requests to join after which each further request also has remoting connect anew. */
+  private static final int RECONNECT_AFTER = 8;
+
   private final ActorContext<NodeCommand> context;
   private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(Entering.class));
   private final NodeSetup setup;
@@ -291,7 +294,11 @@ final class Entering {
       return Optional.of(
           "raft-actors.node.initial-nodes names no other node of its cluster to ask");
     }
-    ask(setup.addresses().actor(contacts.get(asked++ % contacts.size())));
+    ActorRef<NodeCommand> contact = setup.addresses().actor(contacts.get(asked % contacts.size()));
+    if (asked++ >= RECONNECT_AFTER) {
+      setup.addresses().reconnect(contact); // the contact never speaks first to a stranger
+    }
+    ask(contact);
     return Optional.empty();
   }
 

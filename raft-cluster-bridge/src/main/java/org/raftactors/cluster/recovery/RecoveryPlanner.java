@@ -193,7 +193,8 @@ final class RecoveryPlanner {
               + " recovery: they are a majority in every partition. Then start them, and replace"
               + " the other nodes. For copies, the losses named here leave out all that was written"
               + " after them");
-    } else if (survivors.stream().noneMatch(Survivor::hadMap)) {
+    }
+    if (survivors.stream().noneMatch(Survivor::hadMap)) {
       warnings.add(
           "no survivor has seen a cluster map. If the lost nodes had a map, then the partitions,"
               + " named applications and settings that were added to it are lost");

@@ -117,8 +117,8 @@ public final class MapChanges {
     /** True if the last attempt met a full disk. Retries make its leader hand over. */
     private boolean lacksRoom;
 
-    /** The newest version of the map that the leader has named in a refusal. */
-    private long neededVersion;
+    /** The newest version of the map that the leader has named in a refusal, if any. */
+    private long neededVersion = Long.MIN_VALUE;
 
     Request(
         Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {

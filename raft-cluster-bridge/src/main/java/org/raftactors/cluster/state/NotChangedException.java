@@ -18,7 +18,7 @@ public final class NotChangedException extends TimeoutException {
             + " min-free-disk is free"),
     OLD_MAP(
         "this node's cluster map lags and has not caught up in time, so nothing was changed: ask"
-            + " another node, and see 'explain' for the cause");
+            + " another node, and check that this node has room for snapshots");
 
     private final String text;
 

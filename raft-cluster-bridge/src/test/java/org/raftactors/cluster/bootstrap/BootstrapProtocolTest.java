@@ -397,6 +397,26 @@ class BootstrapProtocolTest {
   }
 
   @Test
+  void nodeThatIsRemovedWhileItTakesItsBackupOver_doesNotStart() {
+    restored("b", "b", "b");
+    world.ids.forEach(world::up);
+    while (world.node("n2").takingOver == null) {
+      world.ids.stream().filter(id -> world.node(id).takingOver == null).forEach(world::written);
+      world.ids.forEach(world::hello);
+      while (!world.network.isEmpty()) {
+        world.deliver(0);
+      }
+    }
+    World.Node removed = world.node("n2");
+
+    world.execute(removed, removed.protocol.left());
+    world.written("n2");
+
+    assertThat(removed.refused).contains("n2 has left cluster");
+    assertThat(removed.started).isNull();
+  }
+
+  @Test
   void unreadableBackup_isIgnored_onceItWasTakenOver() {
     restored("b", "b", "b");
     bootstrap();

@@ -130,6 +130,19 @@ class HinderedMembersTest {
     joinsAlthoughTheNewSystemVoter(voter -> voter.room().ofTheStore().setFreeSpace(0));
   }
 
+  @Test
+  void joiner_reachesContactsWhoseEarlierProcessesItsRemotingHasQuarantined() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      List<Machine> contacts = cluster.site.serving();
+      Machine joiner = NodeCall.join(cluster.site, null);
+      for (Machine contact : contacts) {
+        joiner.process().endpoint().quarantine(contact.process().endpoint().address(), 1, true);
+      }
+
+      await(cluster, () -> cluster.site.serving().contains(joiner));
+    }
+  }
+
   private static void joinsAlthoughTheNewSystemVoter(Consumer<Machine> fault) {
     try (SteeredCluster cluster = new SteeredCluster(4, Map.of()).start()) {
       Machine fifth = NodeCall.join(cluster.site, null);

@@ -133,9 +133,7 @@ class RecoveryPlannerTest {
   @Test
   void survivingMajority_isToldThatItNeedsNoRecovery() throws IOException {
     assertThat(plan(survivor("n1", log(1, 5, 1)), survivor("n2", log(2, 4, 1))).warnings())
-        .singleElement()
-        .asString()
-        .contains("need no recovery");
+        .anyMatch(text -> text.contains("need no recovery"));
   }
 
   @Test

@@ -192,7 +192,7 @@ final class Causes {
     return majorities.canStart(voter)
         && !hindrances.doesNotKnowItsReplica(voter, id)
         && !hindrances.cannotCatchUp(voter, running, id)
-        && !hindrances.hasLostItsState(voter, id);
+        && !hindrances.hasNoSnapshotToSend(voter, id);
   }
 
   private void ofPlan(PartitionPlan plan) {

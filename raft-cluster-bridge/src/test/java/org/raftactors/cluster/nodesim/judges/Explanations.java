@@ -156,8 +156,13 @@ public final class Explanations {
   private boolean hasMovedTo(Set<NodeId> nodes, String key, Majorities.View before) {
     Majorities.View now = Majorities.View.newest(site).orElse(before);
     List<NodeId> earlier = voters(before, key);
-    return voters(now, key).stream()
-            .anyMatch(node -> nodes.contains(node) && !earlier.contains(node))
+    List<NodeId> present = voters(now, key);
+    boolean hasGained =
+        present.stream().anyMatch(node -> nodes.contains(node) && !earlier.contains(node));
+    boolean hasLostAnother =
+        earlier.stream().anyMatch(node -> !nodes.contains(node) && !present.contains(node))
+            && before.ownerOf(key).stream().allMatch(owner -> owner.plan().isEmpty());
+    return (hasGained || hasLostAnother)
         && now.ownerOf(key).stream()
             .allMatch(owner -> new Majorities(site, now).ableToServe(owner).isEmpty());
   }

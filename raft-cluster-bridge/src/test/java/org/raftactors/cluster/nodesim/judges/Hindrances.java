@@ -9,11 +9,12 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.state.StateDisk;
+import org.raftactors.core.MachineCondition;
 import org.raftactors.monitoring.Monitor;
 
 /**
- * The states of a disk in which a running voter may fail to help its partition. Each state is read
- * from the disk itself, and each is a limit that the manual names.
+ * The states of a disk in which a running voter may fail to help its partition. Each state is a
+ * limit that the manual names.
  */
 record Hindrances(Site site, String cluster) {
 
@@ -50,7 +51,16 @@ record Hindrances(Site site, String cluster) {
   boolean keepsItsRows(Machine machine, PartitionId partition) {
     return site.shape().settings().containsKey(StateDisk.SETTING)
         && Monitor.get(machine.process().system()).replica(partition).stream()
+            .filter(each -> each.vitals().machine() != MachineCondition.MISSING)
             .anyMatch(each -> each.status().appliedIndex() >= logs(partition).baseIndexOn(machine));
+  }
+
+  /** Tells whether a replica has no snapshot, and cannot take a snapshot of its rows either. */
+  boolean hasNoSnapshotToSend(Machine machine, PartitionId partition) {
+    return hasLostItsState(machine, partition)
+        && !(site.serving().contains(machine)
+            && keepsItsRows(machine, partition)
+            && machine.room().isEnoughForSnapshots());
   }
 
   /**
@@ -62,7 +72,8 @@ record Hindrances(Site site, String cluster) {
     return present.stream()
         .filter(other -> other != machine && logs.baseIndexOn(other) > logs.commitIndexOn(machine))
         .anyMatch(
-            other -> !machine.room().isEnoughForSnapshots() || hasLostItsState(other, partition));
+            other ->
+                !machine.room().isEnoughForSnapshots() || hasNoSnapshotToSend(other, partition));
   }
 
   /** disks.md, "After a power cut": a node that starts with an earlier map lacks new replicas. */
@@ -102,7 +113,7 @@ record Hindrances(Site site, String cluster) {
         plan.stage() == PartitionPlan.Stage.ABSORBING
             || plan.stage() == PartitionPlan.Stage.FINISHING;
     return (needsSnapshots && machine.room().hasRunOutDuring(plan.id()))
-        || hasLostItsState(machine, plan.partition());
+        || hasNoSnapshotToSend(machine, plan.partition());
   }
 
   private DiskLogs.Partition logs(PartitionId partition) {

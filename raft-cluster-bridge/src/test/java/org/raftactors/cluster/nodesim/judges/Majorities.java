@@ -297,6 +297,25 @@ final class Majorities {
                 group -> group.contains(machine) && reachesLeaders(machine, List.of(SYSTEM)));
   }
 
+  /** Tells whether a founder reaches neither all founders nor a node that has run a replica. */
+  boolean awaitsAFounder(Machine machine) {
+    Predicate<Machine> isReached = each -> runs(each) && !isCut(machine, each);
+    return site.machines().stream().filter(isReached).noneMatch(site.logs()::hasHadLogs)
+        && !site.marks(machine).contains(Mark.JOINER)
+        && site.machines().stream()
+            .anyMatch(each -> !site.marks(each).contains(Mark.JOINER) && !isReached.test(each));
+  }
+
+  /** Tells whether a node needs the map for a partition, has lost it, and cannot receive it. */
+  boolean lacksRoomForTheMap(Machine machine, PartitionId partition) {
+    return machine.isUp()
+        && machine.process().hasNode()
+        && machine.process().state().map().version() < 1
+        && site.marks(machine).contains(Mark.LOST_SNAPSHOTS)
+        && !machine.room().isEnoughForSnapshots()
+        && hindrances.needsTheMapFor(machine, partition);
+  }
+
   /** Tells whether a machine has a majority only with voters that have no room for a snapshot. */
   boolean needsAVoterWithoutRoomForASnapshot(Machine machine, PartitionId partition) {
     List<Machine> healthy = voters(partition).stream().filter(this::isHealthy).toList();

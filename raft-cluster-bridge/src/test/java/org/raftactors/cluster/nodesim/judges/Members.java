@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -198,7 +197,7 @@ final class Members {
   private Optional<Machine> withSystemMajority() {
     return Plans.groupFor(site, List.of(Majorities.SYSTEM)).stream()
         .filter(site.serving()::contains)
-        // nodes.md, "If the cluster refuses a change": a node whose map lags refuses changes.
-        .max(Comparator.comparingLong(each -> each.process().state().map().version()));
+        .filter(each -> !Plans.lagsForWantOfRoom(site, each))
+        .findFirst();
   }
 }

@@ -99,7 +99,7 @@ public final class Plans {
         () ->
             groupFor(site, List.of(Majorities.SYSTEM)).stream()
                 .filter(site.serving()::contains)
-                .filter(at -> nameOf(at, plan).isPresent())
+                .filter(at -> !lagsForWantOfRoom(site, at) && nameOf(at, plan).isPresent())
                 .findFirst();
     for (int attempts = 0; listing.get().isPresent(); attempts++) {
       if (attempts == 2) {
@@ -233,7 +233,15 @@ public final class Plans {
                     .filter(open -> open.id() == plan.id())
                     .flatMap(open -> new Majorities(site, view).groupFor(open).stream())
                     .filter(site.serving()::contains)
+                    .filter(each -> !lagsForWantOfRoom(site, each))
                     .findFirst());
+  }
+
+  /** nodes.md, "If the cluster refuses a change": a node whose map lags refuses changes. */
+  static boolean lagsForWantOfRoom(Site site, Machine machine) {
+    long own = machine.process().state().map().version();
+    return !machine.room().isEnoughForSnapshots()
+        && site.serving().stream().anyMatch(each -> each.process().state().map().version() > own);
   }
 
   /** Returns machines that can change these partitions together, or no machines. */

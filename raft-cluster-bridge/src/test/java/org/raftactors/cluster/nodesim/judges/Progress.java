@@ -198,6 +198,10 @@ public final class Progress {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
     } else if (majorities.awaitsTheMap(machine)) {
       excuse = "the node awaits the map"; // the same section
+    } else if (majorities.awaitsAFounder(machine)) {
+      excuse = "the first start lacks a founder"; // operating.md, "The first start"
+    } else if (majorities.lacksRoomForTheMap(machine, owner.id())) {
+      excuse = "no room for the map"; // disks.md, "Snapshots that are lost or have no room"
     } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
       excuse = "slow network to the leader"; // overload.md, "A slow network"
     } else if (majorities.losesAVoter(owner.id(), demand.voters())

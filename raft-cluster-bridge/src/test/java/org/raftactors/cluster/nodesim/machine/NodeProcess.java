@@ -155,6 +155,10 @@ public final class NodeProcess implements Caller {
         standard.lookup());
   }
 
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
   @Override
   public SimulatedProcess process() {
     return process;
