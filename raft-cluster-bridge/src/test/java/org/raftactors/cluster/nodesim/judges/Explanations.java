@@ -147,20 +147,26 @@ public final class Explanations {
       stopping.forEach(Machine::stop);
       world.runUntil(() -> stopping.stream().allMatch(each -> each.process() == null), ANSWER);
       progress.demandThroughAnyNode(
-          "readiness has allowed to stop " + stopping, key -> hasMovedTo(without, key, before));
+          "readiness has allowed to stop " + stopping,
+          key -> hasMovedTo(without, staying, key, before));
       stopping.forEach(Machine::start);
     }
   }
 
   /** deploying.md, "What the check means": the check cannot know of a move that begins later. */
-  private boolean hasMovedTo(Set<NodeId> nodes, String key, Majorities.View before) {
+  private boolean hasMovedTo(
+      Set<NodeId> nodes, List<Machine> staying, String key, Majorities.View before) {
     Majorities.View now = Majorities.View.newest(site).orElse(before);
     List<NodeId> earlier = voters(before, key);
     List<NodeId> present = voters(now, key);
     boolean hasGained =
         present.stream().anyMatch(node -> nodes.contains(node) && !earlier.contains(node));
+    List<NodeId> counted =
+        staying.stream().map(each -> new NodeId(each.nodeId())).filter(earlier::contains).toList();
     boolean hasLostAnother =
-        earlier.stream().anyMatch(node -> !nodes.contains(node) && !present.contains(node))
+        2 * counted.size() > earlier.size()
+            && !present.isEmpty()
+            && !present.containsAll(counted)
             && before.ownerOf(key).stream().allMatch(owner -> owner.plan().isEmpty());
     return (hasGained || hasLostAnother)
         && now.ownerOf(key).stream()

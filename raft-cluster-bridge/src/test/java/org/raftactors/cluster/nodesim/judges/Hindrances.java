@@ -44,7 +44,20 @@ record Hindrances(Site site, String cluster) {
             .disk()
             .files(
                 directory.formatted(machine.room().snapshotDirectory(), cluster, partition.value()))
-            .isEmpty();
+            .stream()
+            .allMatch(file -> file.endsWith(".draft"));
+  }
+
+  /**
+   * disks.md, "Snapshots that are lost or have no room": a node that has lost the snapshot of the
+   * map has only the initial map until there is room.
+   */
+  boolean lacksRoomForTheMap(Machine machine) {
+    return machine.isUp()
+        && machine.process().hasNode()
+        && machine.process().state().map().version() == 0
+        && hasLostItsState(machine, Majorities.SYSTEM)
+        && !machine.room().isEnoughForSnapshots();
   }
 
   /** disks.md, "Snapshots that are lost or have no room": rows can do without a snapshot. */

@@ -271,10 +271,13 @@ final class Majorities {
             .filter(
                 each ->
                     hindrances.doesNotKnowItsReplica(each, partition)
+                        || lacksRoomForTheMap(each, partition)
                         || (awaitsTheMap(each) && hindrances.needsTheMapFor(each, partition)))
             .filter(
                 each ->
-                    !informed.contains(each) || hindrances.cannotCatchUp(each, informed, SYSTEM))
+                    !informed.contains(each)
+                        || hindrances.lacksRoomForTheMap(each)
+                        || hindrances.cannotCatchUp(each, informed, SYSTEM))
             .toList();
     return !unaware.isEmpty()
         && groupsFor(List.of(partition), any -> true)
@@ -297,10 +300,16 @@ final class Majorities {
                 group -> group.contains(machine) && reachesLeaders(machine, List.of(SYSTEM)));
   }
 
-  /** Tells whether a founder reaches neither all founders nor a node that has run a replica. */
+  /** Tells whether a founder reaches neither all founders nor a node of the new cluster. */
   boolean awaitsAFounder(Machine machine) {
     Predicate<Machine> isReached = each -> runs(each) && !isCut(machine, each);
-    return site.machines().stream().filter(isReached).noneMatch(site.logs()::hasHadLogs)
+    Predicate<Machine> hasEntered =
+        each ->
+            site.logs().hasHadLogs(each)
+                || (each.isUp()
+                    && each.process().hasNode()
+                    && !each.process().state().clusterId().isEmpty());
+    return site.machines().stream().filter(isReached).noneMatch(hasEntered)
         && !site.marks(machine).contains(Mark.JOINER)
         && site.machines().stream()
             .anyMatch(each -> !site.marks(each).contains(Mark.JOINER) && !isReached.test(each));
@@ -308,12 +317,7 @@ final class Majorities {
 
   /** Tells whether a node needs the map for a partition, has lost it, and cannot receive it. */
   boolean lacksRoomForTheMap(Machine machine, PartitionId partition) {
-    return machine.isUp()
-        && machine.process().hasNode()
-        && machine.process().state().map().version() < 1
-        && site.marks(machine).contains(Mark.LOST_SNAPSHOTS)
-        && !machine.room().isEnoughForSnapshots()
-        && hindrances.needsTheMapFor(machine, partition);
+    return hindrances.lacksRoomForTheMap(machine) && hindrances.needsTheMapFor(machine, partition);
   }
 
   /** Tells whether a machine has a majority only with voters that have no room for a snapshot. */

@@ -195,9 +195,6 @@ final class Members {
   }
 
   private Optional<Machine> withSystemMajority() {
-    return Plans.groupFor(site, List.of(Majorities.SYSTEM)).stream()
-        .filter(site.serving()::contains)
-        .filter(each -> !Plans.lagsForWantOfRoom(site, each))
-        .findFirst();
+    return Plans.ableToAnswer(site, Plans.groupFor(site, List.of(Majorities.SYSTEM))).findFirst();
   }
 }

@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
@@ -97,9 +99,8 @@ public final class Plans {
   private void demandTheRemoval(PartitionPlan plan) {
     Supplier<Optional<Machine>> listing =
         () ->
-            groupFor(site, List.of(Majorities.SYSTEM)).stream()
-                .filter(site.serving()::contains)
-                .filter(at -> !lagsForWantOfRoom(site, at) && nameOf(at, plan).isPresent())
+            ableToAnswer(site, groupFor(site, List.of(Majorities.SYSTEM)))
+                .filter(at -> nameOf(at, plan).isPresent())
                 .findFirst();
     for (int attempts = 0; listing.get().isPresent(); attempts++) {
       if (attempts == 2) {
@@ -231,17 +232,17 @@ public final class Plans {
             view ->
                 view.plans().stream()
                     .filter(open -> open.id() == plan.id())
-                    .flatMap(open -> new Majorities(site, view).groupFor(open).stream())
-                    .filter(site.serving()::contains)
-                    .filter(each -> !lagsForWantOfRoom(site, each))
+                    .flatMap(open -> ableToAnswer(site, new Majorities(site, view).groupFor(open)))
                     .findFirst());
   }
 
   /** nodes.md, "If the cluster refuses a change": a node whose map lags refuses changes. */
-  static boolean lagsForWantOfRoom(Site site, Machine machine) {
-    long own = machine.process().state().map().version();
-    return !machine.room().isEnoughForSnapshots()
-        && site.serving().stream().anyMatch(each -> each.process().state().map().version() > own);
+  static Stream<Machine> ableToAnswer(Site site, List<Machine> group) {
+    List<Machine> serving = group.stream().filter(site.serving()::contains).toList();
+    ToLongFunction<Machine> version = each -> each.process().state().map().version();
+    long newest = serving.stream().mapToLong(version).max().orElse(0);
+    return serving.stream()
+        .filter(each -> each.room().isEnoughForSnapshots() || version.applyAsLong(each) == newest);
   }
 
   /** Returns machines that can change these partitions together, or no machines. */
