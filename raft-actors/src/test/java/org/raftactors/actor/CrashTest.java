@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -209,7 +210,7 @@ class CrashTest {
     TestStore store = partition.store(ONE);
     store.hold();
     Clients clients = new Clients(kit);
-    for (String command : List.of("b", "poison", "c", "d")) {
+    for (String command : List.of("b", "poison", "third", "fourth")) {
       clients.propose(partition.ref(ONE), command);
     }
     partition.describe(ONE);
@@ -217,10 +218,18 @@ class CrashTest {
 
     partition.awaitState(ONE, State.FAILED);
     TestPartition.await(() -> clients.total() == 4);
-    for (String command : List.of("poison", "c", "d")) {
-      assertThat(clients.to(command))
-          .singleElement()
-          .isEqualTo(new ProposalResult.Unknown<String>(UnknownReason.STOPPED));
+    var unknown = new ProposalResult.Unknown<String>(UnknownReason.STOPPED);
+    assertThat(clients.to("poison")).containsExactly(unknown);
+    for (String command : List.of("third", "fourth")) {
+      // A later command may still wait for its batch when the state machine fails.
+      assertThat(clients.to(command)).hasSize(1);
+      if (clients.to(command).get(0) instanceof ProposalResult.Rejected<String> rejected) {
+        assertThat(rejected.reason()).isEqualTo(RejectReason.UNAVAILABLE);
+        assertThat(store.events())
+            .noneMatch(event -> new String(event.bytes(), ISO_8859_1).contains(command));
+      } else {
+        assertThat(clients.to(command)).containsExactly(unknown);
+      }
     }
     assertThat(clients.to("b")).hasSize(1);
     PartitionStatus status = partition.describe(ONE);
