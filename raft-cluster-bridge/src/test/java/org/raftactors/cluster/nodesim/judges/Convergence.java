@@ -48,8 +48,25 @@ public final class Convergence {
 
   /** Runs until the cluster is at rest. */
   public void demand() {
+    startJoinersThatWereAdmittedLate();
     if (!comesTrue(site.world(), () -> problems().isEmpty(), PATIENCE)) {
       Standstill.fail(site, "convergence", problems() + ", although everything has healed");
+    }
+  }
+
+  /**
+   * nodes.md, "If the cluster refuses a change": a delayed request can admit a joiner after another
+   * node has refused it. The operator then starts the joiner again, and it must serve.
+   */
+  private void startJoinersThatWereAdmittedLate() {
+    for (Machine machine : site.machines()) {
+      boolean isListed =
+          View.newest(site).filter(view -> view.nodes().contains(machine.nodeId())).isPresent();
+      if (isListed && site.marks(machine).remove(Mark.REFUSED_JOINER)) {
+        site.marks(machine).remove(Mark.GONE);
+        site.world().count("start of a joiner that was admitted after its refusal");
+        machine.start();
+      }
     }
   }
 

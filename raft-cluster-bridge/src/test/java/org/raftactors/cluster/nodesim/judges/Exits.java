@@ -53,8 +53,10 @@ public final class Exits {
     } else if (site.marks(exit.machine()).contains(Mark.JOINER)
         && exit.reason().contains("within raft-actors.node.join-timeout")) {
       exit.machine().restartAfterExit(); // Members judges whether the join had to succeed.
-    } else if (isGone(exit)) {
+    } else if (hasLeft(exit)) {
       site.marks(exit.machine()).add(Mark.GONE);
+    } else if (isRefusedReplacement(exit)) {
+      site.marks(exit.machine()).addAll(List.of(Mark.GONE, Mark.REFUSED_JOINER));
     } else if (site.marks(exit.machine()).contains(Mark.STALLED) && isAboutTheStore(exit)) {
       exit.machine().restartAfterExit(); // as an operator does who has looked after the disk
     } else if (isForARecordWithoutRoom(exit)) {
@@ -102,12 +104,16 @@ public final class Exits {
         .anyMatch(each -> site.network().wasSoundSince(since, each.name(), exit.machine().name()));
   }
 
-  /** nodes.md: a node that has left stops with code 78, and so does a node that may not join. */
-  private boolean isGone(Machine.Exit exit) {
-    return (site.marks(exit.machine()).contains(Mark.DISMISSED)
-            && exit.reason().matches("(?s).* has left (the )?cluster .*for good.*"))
-        || (exit.machine().settings().containsKey("raft-actors.node.replaces")
-            && REFUSED_REPLACEMENTS.stream().anyMatch(exit.reason()::contains));
+  /** nodes.md: a node that has left stops with code 78. */
+  private boolean hasLeft(Machine.Exit exit) {
+    return site.marks(exit.machine()).contains(Mark.DISMISSED)
+        && exit.reason().matches("(?s).* has left (the )?cluster .*for good.*");
+  }
+
+  /** nodes.md: a node that may not join stops with code 78. */
+  private static boolean isRefusedReplacement(Machine.Exit exit) {
+    return exit.machine().settings().containsKey("raft-actors.node.replaces")
+        && REFUSED_REPLACEMENTS.stream().anyMatch(exit.reason()::contains);
   }
 
   private static boolean isAboutTheStore(Machine.Exit exit) {

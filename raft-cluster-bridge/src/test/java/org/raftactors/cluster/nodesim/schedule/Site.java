@@ -41,6 +41,8 @@ public final class Site {
     DISMISSED,
     /** The node has ended because it has left, or because its cluster has not taken it in. */
     GONE,
+    /** The node was to replace another node, and has ended because it was refused. */
+    REFUSED_JOINER,
     /** A second cluster uses the address of the machine at present. */
     LENDS_ITS_ADDRESS,
     /** The disk is failing, hanging or slow at present. */
