@@ -28,7 +28,8 @@ import org.raftactors.cluster.system.Whereabouts;
 /**
  * Answers nodes that want to join, on any node of the cluster: by the cluster's map, which each
  * request has changed as far as it is still needed. So a request may be lost, come twice or reach
- * several nodes, and gets the same answer in the end.
+ * several nodes, and admits the node at most once. A refusal is not recorded, so a delayed request
+ * can admit a node that another node has refused before.
  */
 final class Admissions {
 

@@ -14,10 +14,6 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 /** Judges that a node ends, and a replica crashes, only for a cause in the schedule. */
 public final class Exits {
 
-  /** The operator's mistakes with {@code replaces}, in the words of the refusals. */
-  private static final List<String> REFUSED_REPLACEMENTS =
-      List.of("was heard a moment ago", "there is no such node", "is leaving: wait until");
-
   private static final int REFUSED_CODE = 78;
 
   private final Site site;
@@ -110,10 +106,13 @@ public final class Exits {
         && exit.reason().matches("(?s).* has left (the )?cluster .*for good.*");
   }
 
-  /** nodes.md: a node that may not join stops with code 78. */
-  private static boolean isRefusedReplacement(Machine.Exit exit) {
-    return exit.machine().settings().containsKey("raft-actors.node.replaces")
-        && REFUSED_REPLACEMENTS.stream().anyMatch(exit.reason()::contains);
+  /** nodes.md: a node stops with code 78 if it is to replace a node that has yet to join. */
+  private boolean isRefusedReplacement(Machine.Exit exit) {
+    Object replaced = exit.machine().settings().get("raft-actors.node.replaces");
+    return exit.reason().contains("there is no such node")
+        && site.machines().stream()
+            .anyMatch(
+                each -> each.nodeId().equals(replaced) && site.marks(each).contains(Mark.JOINER));
   }
 
   private static boolean isAboutTheStore(Machine.Exit exit) {
