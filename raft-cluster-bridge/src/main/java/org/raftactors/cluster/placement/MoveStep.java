@@ -195,10 +195,12 @@ public sealed interface MoveStep {
         return new Wait("a voter that stays lags, and is not known to have room on its disk");
       }
     }
-    if (voters.size() < status.voters().size()
-        && !partition.id().equals(ClusterMap.SYSTEM)
-        && !partition.move().stream().allMatch(sight::wasPolledDuring)) {
-      return Wait.FOR_REPORTS;
+    if (voters.size() < status.voters().size() && !partition.id().equals(ClusterMap.SYSTEM)) {
+      if (!partition.move().stream().allMatch(sight::wasPolledDuring)) {
+        return Wait.FOR_REPORTS;
+      } else if (isNeededForItsRoom(partition, voters.size(), sight)) {
+        return new Wait("too few of the voters that stay have room on their disks");
+      }
     }
     voters.sort(null);
     learners.sort(null);
@@ -237,6 +239,23 @@ public sealed interface MoveStep {
     return substitutes.isEmpty()
         ? Optional.empty()
         : Optional.of(Occupancy.voters(partition).stream().filter(isMissed).toList());
+  }
+
+  /**
+   * Tells whether the voter that the move takes away has room, while the voters that stay have no
+   * majority with room. That voter may lag at present, but can take the place of a voter with a
+   * full disk when it has caught up.
+   */
+  private static boolean isNeededForItsRoom(
+      MappedPartition partition, int staying, Planner.Sight sight) {
+    long full =
+        Occupancy.voters(partition).stream()
+            .filter(each -> sight.room(each.node()) == 0 && hasRunOutOfRoom(partition, each, sight))
+            .count();
+    return 2 * full >= staying
+        && partition.replicas().stream()
+            .filter(each -> each.role() == ReplicaRole.LEAVING)
+            .anyMatch(each -> sight.works(partition.id(), each) && sight.room(each.node()) > 0);
   }
 
   /** Counts the lagging voters that do not work, or have not reported room during the move. */

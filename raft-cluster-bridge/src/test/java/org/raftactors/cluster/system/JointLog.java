@@ -22,6 +22,9 @@ public final class JointLog {
   /** A configuration and its place in the log. */
   record Stated(long index, Configuration members) {}
 
+  /** The followers that the leader reports as lagging. */
+  final Set<ReplicaId> lagging = new HashSet<>();
+
   private final PartitionId partition;
   private final List<Stated> committed = new ArrayList<>();
   private final Set<ReplicaId> caughtUp = new HashSet<>();
@@ -66,7 +69,7 @@ public final class JointLog {
         members.voters(),
         members.learners(),
         true,
-        List.of(),
+        lagging.stream().map(each -> new PartitionStatus.Peer(each, "", -1, 0)).toList(),
         known.index(),
         Optional.of(members.outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,

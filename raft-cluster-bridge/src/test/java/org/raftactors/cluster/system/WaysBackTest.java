@@ -191,6 +191,23 @@ class WaysBackTest {
   }
 
   @Test
+  void laggingVoterWithRoom_isNotTakenAway_ifTheOthersAreNoMajorityWithRoom() {
+    fleet.apply(new SystemCommand.Tune(fleet.map.version(), p(1), 2, false));
+    fleet.apply(
+        new SystemCommand.Assign(
+            fleet.map.version(), p(1), Optional.empty(), Optional.of(new ReplicaId(3))));
+    log(1).lagging.add(new ReplicaId(3));
+    fleet.room.put(node(2), 0L);
+    advance(1);
+    assertThat(fleet.partition(1).move()).isPresent();
+
+    log(1).lagging.clear();
+    advance(1);
+
+    assertThat(voters(1)).containsExactly(node(1), node(3));
+  }
+
+  @Test
   void surplusVoter_isTheVoterThatIsHeardButNotReached() {
     for (int number = 1; number <= 3; number++) {
       fleet = new Fleet(1, "", "", "");

@@ -78,6 +78,7 @@ public enum SpaceFault implements Action {
         volume + " has room again",
         () -> {
           lasts[0] = false;
+          room.isBack();
           volume.setFreeSpace(Volume.DEFAULT_CAPACITY);
         });
     return true;

@@ -249,6 +249,28 @@ final class Majorities {
         .anyMatch(each -> !logs.machinesOf(each.voters()).containsAll(former));
   }
 
+  /**
+   * Tells whether a machine has no majority because a voter that seemed to have no room is being
+   * taken away, while half of the remaining voters have no room.
+   */
+  boolean losesAVoterThatSeemedFull(
+      Machine machine, ClusterPartition partition, List<Machine> former) {
+    DiskLogs.Partition logs = logs(partition.id());
+    for (Configuration each : logs.configurations()) {
+      List<Machine> staying = logs.machinesOf(each.voters());
+      long full = staying.stream().filter(voter -> !voter.room().isEnoughForTheStore()).count();
+      if (staying.size() == each.voters().size()
+          && former.containsAll(staying)
+          && 2 * full >= staying.size()
+          && former.stream()
+              .filter(voter -> !staying.contains(voter))
+              .anyMatch(voter -> voter.room().mayHaveSeemedShortAt(logs.firstWrittenAt(each)))) {
+        return !ableToServe(partition).contains(machine);
+      }
+    }
+    return false;
+  }
+
   /** Tells whether a machine has a majority only with voters that lose or delay some messages. */
   boolean needsAVoterOnASlowNetwork(Machine machine, ClusterPartition partition) {
     return !ableToServe(partition).contains(machine)

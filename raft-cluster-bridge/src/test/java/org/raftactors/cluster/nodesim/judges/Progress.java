@@ -207,6 +207,8 @@ public final class Progress {
     } else if (majorities.losesAVoter(owner.id(), demand.voters())
         && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
       excuse = "a remaining voter has a slow network"; // placement.md, "Order of moves"
+    } else if (majorities.losesAVoterThatSeemedFull(machine, owner, demand.voters())) {
+      excuse = "a voter without room was taken away"; // the same section
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {

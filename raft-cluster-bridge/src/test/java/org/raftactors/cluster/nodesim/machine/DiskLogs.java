@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.machine;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -70,6 +71,7 @@ public final class DiskLogs {
     private final PartitionId id;
     private final NavigableMap<Long, Log> logs = new TreeMap<>();
     private final NavigableMap<Long, Integer> votersByGeneration = new TreeMap<>();
+    private final Map<Configuration, Long> firstWritten = new HashMap<>();
     private @Nullable Configuration committed;
     private long commitIndex = -1;
     private int firstVoters;
@@ -120,6 +122,11 @@ public final class DiskLogs {
                               .filter(log -> log != null && (log.lost || gone.test(log.machine)))
                               .count()
                       >= voters.size());
+    }
+
+    /** Returns the time at which a configuration was first written to any disk. */
+    public long firstWrittenAt(Configuration configuration) {
+      return firstWritten.getOrDefault(configuration, Long.MAX_VALUE);
     }
 
     /** Returns the number of voters with which the partition began. */
@@ -255,6 +262,7 @@ public final class DiskLogs {
       if (partition.firstVoters == 0) {
         partition.firstVoters = each.voters().size();
       }
+      partition.firstWritten.putIfAbsent(each, log.machine.world().now());
       partition.votersByGeneration.merge(
           each.fence().generation(), each.voters().size(), Math::max);
     }

@@ -17,10 +17,17 @@ public final class Room {
   /** The time in which a store measures its disk, and a leader writes or drops what it holds. */
   private static final Duration UNTIL_ALL_IS_WRITTEN = Duration.ofSeconds(10);
 
+  /** The time in which a store measures its disk, and the planner hears of it. */
+  private static final Duration UNTIL_REPORTED = Duration.ofSeconds(1);
+
+  /** The default of {@code reopen-backoff-max}. A store that is closed reports no room. */
+  private static final Duration UNTIL_REOPENED = Duration.ofSeconds(10);
+
   private final Machine machine;
   private long lastCheckedPlan;
   private long lastCommandsUntil = -1;
   private long shrinksUntil = -1;
+  private long seemsShortUntil = -1;
 
   Room(Machine machine) {
     this.machine = machine;
@@ -55,6 +62,17 @@ public final class Room {
   /** Notes that a fault will go on taking space for some time. */
   public void shrinksFor(Duration time) {
     shrinksUntil = machine.world().now() + time.toNanos();
+  }
+
+  /** Notes that a lack of room is about to end. */
+  public void isBack() {
+    Duration closed = ofTheStore().getUsableSpace() == 0 ? UNTIL_REOPENED : Duration.ZERO;
+    seemsShortUntil = machine.world().now() + UNTIL_REPORTED.plus(closed).toNanos();
+  }
+
+  /** Tells whether the node may have reported a lack of room that had ended, at some moment. */
+  public boolean mayHaveSeemedShortAt(long time) {
+    return time <= seemsShortUntil;
   }
 
   /** Tells whether the store stays at its present stage of filling until a fault begins or ends. */
