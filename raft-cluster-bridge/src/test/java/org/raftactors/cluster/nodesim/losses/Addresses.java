@@ -105,11 +105,20 @@ final class Addresses {
   }
 
   /** Adds a machine to the list of a node that has joined while the machine's address was lent. */
-  private static void list(Machine lender, Machine later) {
+  private void list(Machine lender, Machine later) {
     List<Object> entries = new ArrayList<>((List<?>) later.settings().get(INITIAL_NODES));
     if (!entries.contains(lender.rosterEntry())) {
       entries.add(lender.rosterEntry());
-      later.settings().put(INITIAL_NODES, entries);
+      tell(later, entries);
+    }
+  }
+
+  /** A node that is still joining knows only the addresses with which its process has started. */
+  private void tell(Machine machine, List<Object> entries) {
+    machine.settings().put(INITIAL_NODES, entries);
+    if (!site.logs().hasHadLogs(machine) && machine.isWanted()) {
+      machine.kill();
+      machine.start();
     }
   }
 
@@ -156,11 +165,7 @@ final class Addresses {
           entries.add(other.rosterEntry());
         }
       }
-      machine.settings().put(INITIAL_NODES, entries);
-      if (!site.logs().hasHadLogs(machine) && machine.isWanted()) {
-        machine.kill(); // A node that is still joining knows only the addresses in its settings.
-        machine.start();
-      }
+      tell(machine, entries);
     }
   }
 }
