@@ -16,6 +16,8 @@ final class PendingProposal extends Addressed {
     DONE
   }
 
+  static final long NO_ROUND = 0;
+
   final Payload command;
 
   /** Monotonic nanoseconds. */
@@ -30,7 +32,7 @@ final class PendingProposal extends Addressed {
   long halfTime;
 
   /** The round that it left in, if its client has {@link Rounds}; guarded by their lock. */
-  long round;
+  long round = NO_ROUND;
 
   State state = State.WAITING;
 

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import org.raftactors.cluster.settings.ClientSettings;
 
 /**
  * Runs a client's {@link Rounds}, guarded by this object's lock. Proposals are passed on under the
@@ -14,19 +15,29 @@ final class RoundSender {
   private long timerAt = Rounds.NEVER;
   private boolean closed;
 
+  /** Published only after all proposals that waited were passed on, so that none is overtaken. */
+  private volatile long restUntil;
+
   RoundSender(ClientEnvironment environment, Routing routing) {
     this.environment = environment;
     this.routing = routing;
-    this.rounds = new Rounds(environment.settings().linger().toNanos());
+    ClientSettings settings = environment.settings();
+    this.rounds = new Rounds(settings.linger().toNanos(), settings.adaptsLinger());
   }
 
   void propose(PendingProposal proposal) {
-    step(() -> rounds.add(proposal, environment.now())).run();
+    if (environment.now() < restUntil) {
+      routing.propose(proposal);
+    } else {
+      step(() -> rounds.add(proposal, environment.now())).run();
+    }
   }
 
   /** To be called before the proposer hears of the outcome. */
   void answered(PendingProposal proposal) {
-    step(() -> rounds.answered(proposal, environment.now())).run();
+    if (proposal.round != PendingProposal.NO_ROUND) {
+      step(() -> rounds.answered(proposal, environment.now())).run();
+    }
   }
 
   /** Holds nothing back any more. */
@@ -43,7 +54,9 @@ final class RoundSender {
     }
     long now = environment.now();
     if (closed || dueAt <= now) {
-      return routing.proposeAll(rounds.take(now));
+      Runnable completions = routing.proposeAll(rounds.take(now));
+      restUntil = rounds.restUntil();
+      return completions;
     }
     if (dueAt < timerAt) {
       timerAt = dueAt;

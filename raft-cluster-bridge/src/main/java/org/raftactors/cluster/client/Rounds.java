@@ -12,6 +12,11 @@ import java.util.List;
  * <p>Nothing waits while few proposals are in flight, or for longer than the linger. Callers that
  * do not come back are awaited for as long as their round took. Proposals leave in the order of
  * their arrival. All times are monotonic nanoseconds.
+ *
+ * <p>Rounds only delay callers that do not wait for their answers, and let a slow partition delay
+ * the other partitions. Adaptive rounds therefore <b>rest</b> after each round that left before all
+ * its callers were back. Nothing waits during a rest. Each such round doubles the next rest, and
+ * each complete round shortens it a little.
  */
 final class Rounds {
 
@@ -23,11 +28,15 @@ final class Rounds {
 
   static final long NEVER = Long.MAX_VALUE;
 
+  /** The longest rest, as a multiple of the linger. */
+  static final int LONGEST_REST = 100;
+
   private final long linger;
+  private final boolean adapts;
   private List<PendingProposal> waiting = new ArrayList<>();
   private long latestDeparture = NEVER;
 
-  private long round;
+  private long round = PendingProposal.NO_ROUND + 1;
   private long beganAt;
   private int unanswered;
   private boolean busy;
@@ -37,8 +46,12 @@ final class Rounds {
 
   private long expectedUntil;
 
-  Rounds(long linger) {
+  private long rest;
+  private long restUntil;
+
+  Rounds(long linger, boolean adapts) {
     this.linger = linger;
+    this.adapts = adapts;
   }
 
   /** A new proposal, which spends at most half of its time here. */
@@ -62,15 +75,30 @@ final class Rounds {
   long dueAt() {
     if (waiting.isEmpty()) {
       return NEVER;
-    } else if (!busy || waiting.size() >= FULL || (unanswered == 0 && expected == 0)) {
+    } else if (!busy || waiting.size() >= FULL || isComplete()) {
       return 0;
     }
     return unanswered == 0 ? Math.min(expectedUntil, latestDeparture) : latestDeparture;
   }
 
+  private boolean isComplete() {
+    return unanswered == 0 && expected == 0;
+  }
+
+  /** Time until which no proposal waits, so that proposals need not be added at all. */
+  long restUntil() {
+    return restUntil;
+  }
+
   /** Takes all proposals that wait: they are in flight from now on. */
   List<PendingProposal> take(long now) {
     if (busy) {
+      if (isComplete()) {
+        rest -= rest / 8;
+      } else if (adapts) {
+        rest = Math.min(Math.max(linger / 4, 2 * rest), LONGEST_REST * linger);
+        restUntil = now + rest;
+      }
       round++;
       unanswered = 0;
     }
@@ -79,7 +107,7 @@ final class Rounds {
     latestDeparture = NEVER;
     leaving.forEach(proposal -> proposal.round = round);
     unanswered += leaving.size();
-    busy = unanswered >= BUSY;
+    busy = unanswered >= BUSY && now >= restUntil;
     expected = 0;
     beganAt = now;
     return leaving;

@@ -17,6 +17,7 @@ import org.raftactors.settings.SettingsReader;
  * @param suspectAfter silence of a leader after which the replicas are asked for another one
  * @param giveUpGrace time for which answers of a replaced leader are still awaited
  * @param linger longest wait of a proposal for others to leave with; zero for none
+ * @param adaptsLinger true if proposals linger only while their callers come back in time
  */
 public record ClientSettings(
     Duration deadline,
@@ -27,9 +28,11 @@ public record ClientSettings(
     Duration backOffMax,
     Duration suspectAfter,
     Duration giveUpGrace,
-    Duration linger) {
+    Duration linger,
+    boolean adaptsLinger) {
 
   private static final String PATH = "raft-actors.node.client";
+  private static final Duration AUTO_LINGER = Duration.ofMillis(10);
 
   /** Reads and checks the settings. */
   public static ClientSettings read(Config config) {
@@ -43,6 +46,7 @@ public record ClientSettings(
         backOffMax.compareTo(backOffMin) >= 0,
         "back-off-max",
         "at least back-off-min = " + backOffMin.toMillis() + " ms");
+    boolean adaptsLinger = reader.is("linger", "auto");
     var settings =
         new ClientSettings(
             reader.duration("deadline", milli, Duration.ofHours(1)),
@@ -56,8 +60,16 @@ public record ClientSettings(
             backOffMax,
             reader.duration("suspect-after", Duration.ofMillis(10), minute),
             reader.duration("give-up-grace", Duration.ZERO, minute),
-            reader.duration("linger", Duration.ZERO, Duration.ofSeconds(1)));
+            adaptsLinger ? AUTO_LINGER : linger(reader),
+            adaptsLinger);
     reader.refuseOtherKeys("exactly-once");
     return settings;
+  }
+
+  private static Duration linger(SettingsReader reader) {
+    return reader.duration(
+        "linger",
+        value -> !value.isNegative() && value.compareTo(Duration.ofSeconds(1)) <= 0,
+        "from 0 ms to 1000 ms, or auto");
   }
 }

@@ -127,7 +127,8 @@ class ClientEngineTest {
             Duration.ofMillis(20),
             Duration.ofSeconds(1),
             Duration.ofMillis(500),
-            Duration.ofMillis(lingerMillis));
+            Duration.ofMillis(lingerMillis),
+            true);
     Routes routes =
         new Routes() {
           @Override

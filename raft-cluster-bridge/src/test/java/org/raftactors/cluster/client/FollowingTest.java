@@ -301,7 +301,8 @@ class FollowingTest implements Routes, HostedGate {
   private ClientEngine client(Duration suspectAfter) {
     return new ClientEngine(
         KIT.system(),
-        new ClientSettings(EVER, 100, 1 << 20, EVER, EVER, EVER, suspectAfter, EVER, Duration.ZERO),
+        new ClientSettings(
+            EVER, 100, 1 << 20, EVER, EVER, EVER, suspectAfter, EVER, Duration.ZERO, false),
         this,
         10_000);
   }

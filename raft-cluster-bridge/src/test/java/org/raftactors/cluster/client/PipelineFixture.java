@@ -102,7 +102,8 @@ abstract class PipelineFixture {
         Duration.ofMillis(200),
         Duration.ofSeconds(1),
         Duration.ofMillis(500),
-        Duration.ZERO);
+        Duration.ZERO,
+        false);
   }
 
   static String name(PendingProposal proposal) {

@@ -88,7 +88,7 @@ class RoundSenderTest {
             new Class<?>[] {Scheduler.class},
             (proxy, method, arguments) -> Cancellable.alreadyCancelled());
     return new ClientEnvironment(
-        new ClientSettings(LONG, 100, 1 << 20, LONG, LONG, LONG, LONG, LONG, LONG),
+        new ClientSettings(LONG, 100, 1 << 20, LONG, LONG, LONG, LONG, LONG, LONG, false),
         new NoReplicas(PlainMaps.of(0, 1, List.of(), PartitionTable.of(PARTITIONS), 2)),
         100,
         null,

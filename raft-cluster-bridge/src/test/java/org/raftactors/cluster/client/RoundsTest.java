@@ -12,7 +12,7 @@ class RoundsTest {
 
   private static final long LINGER = 100;
 
-  private final Rounds rounds = new Rounds(LINGER);
+  private Rounds rounds = new Rounds(LINGER, false);
 
   private PendingProposal add(long now, long deadline) {
     PendingProposal proposal = new PendingProposal(new PartitionId(1), Payload.EMPTY, deadline);
@@ -68,6 +68,43 @@ class RoundsTest {
     stuck.forEach(proposal -> rounds.answered(proposal, 107));
     addSome(Rounds.BUSY, 108);
     assertThat(rounds.dueAt()).as("late answers are none of this round").isEqualTo(108 + LINGER);
+  }
+
+  @Test
+  void adaptiveRounds_restEverLonger_whileTheCallersDoNotComeBack() {
+    rounds = new Rounds(LINGER, true);
+    long now = 0;
+    long rest = 0;
+    for (int i = 0; i < 12; i++) {
+      busyRound(now);
+      addSome(Rounds.BUSY, now);
+      now = rounds.dueAt();
+      rounds.take(now);
+      assertThat(rounds.restUntil() - now).isGreaterThanOrEqualTo(Math.max(1, rest));
+      rest = rounds.restUntil() - now;
+
+      addSome(1, now);
+      assertThat(rounds.dueAt()).as("during a rest").isLessThanOrEqualTo(now);
+      rounds.take(now);
+      now += rest;
+    }
+    assertThat(rest).isEqualTo(Rounds.LONGEST_REST * LINGER);
+  }
+
+  @Test
+  void adaptiveRounds_goOn_whileTheCallersComeBack() {
+    rounds = new Rounds(LINGER, true);
+    List<PendingProposal> round = busyRound(0);
+    for (long now = 10; now < 100; now += 10) {
+      for (PendingProposal proposal : round) {
+        rounds.answered(proposal, now);
+      }
+      addSome(Rounds.BUSY - 1, now);
+      assertThat(rounds.dueAt()).isGreaterThan(now);
+      addSome(1, now);
+      round = rounds.take(now);
+    }
+    assertThat(rounds.restUntil()).isZero();
   }
 
   @Test

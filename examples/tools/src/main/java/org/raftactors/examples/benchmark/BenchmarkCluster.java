@@ -145,7 +145,7 @@ final class BenchmarkCluster implements AutoCloseable {
       jvm.add("-Draft-actors.security.tls.key=" + root.resolve("n" + i + ".key"));
     }
     if (options.mode() != Mode.HTTP) { // the library's default, not that of the service
-      jvm.add("-Draft-actors.node.client.linger=0ms");
+      jvm.add("-Draft-actors.node.client.linger=auto");
     }
     return jvm;
   }
