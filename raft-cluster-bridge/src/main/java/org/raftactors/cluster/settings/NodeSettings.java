@@ -82,6 +82,7 @@ public record NodeSettings(
     "exit-grace",
     "split-grace",
     "dispatcher",
+    "journal-dispatcher",
     "journal",
     "snapshot",
     "client"
