@@ -1,6 +1,7 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import org.raftactors.cluster.settings.ClientSettings;
 
 /**
@@ -29,30 +30,30 @@ final class RoundSender {
     if (environment.now() < restUntil) {
       routing.propose(proposal);
     } else {
-      step(() -> rounds.add(proposal, environment.now())).run();
+      step(now -> rounds.add(proposal, now)).run();
     }
   }
 
   /** To be called before the proposer hears of the outcome. */
   void answered(PendingProposal proposal) {
     if (proposal.round != PendingProposal.NO_ROUND) {
-      step(() -> rounds.answered(proposal, environment.now())).run();
+      step(now -> rounds.answered(proposal, now)).run();
     }
   }
 
   /** Holds nothing back any more. */
   void close() {
-    step(() -> closed = true).run();
+    step(now -> closed = true).run();
   }
 
   /** One input; returns the completions to be run without the lock. */
-  private synchronized Runnable step(Runnable input) {
-    input.run();
+  private synchronized Runnable step(LongConsumer input) {
+    long now = environment.now();
+    input.accept(now);
     long dueAt = rounds.dueAt();
     if (dueAt == Rounds.NEVER) {
       return () -> {};
     }
-    long now = environment.now();
     if (closed || dueAt <= now) {
       Runnable completions = routing.proposeAll(rounds.take(now));
       restUntil = rounds.restUntil();
@@ -70,6 +71,6 @@ final class RoundSender {
   }
 
   private void ring(long armedFor) {
-    step(() -> timerAt = timerAt == armedFor ? Rounds.NEVER : timerAt).run();
+    step(now -> timerAt = timerAt == armedFor ? Rounds.NEVER : timerAt).run();
   }
 }
