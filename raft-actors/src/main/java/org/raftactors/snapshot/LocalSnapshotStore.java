@@ -56,7 +56,7 @@ public final class LocalSnapshotStore implements SnapshotStore {
   private final FileOperations files;
   private final long minFreeDisk;
 
-  /** A new replica needs its directory only for its first snapshot. */
+  /** The disk had no room for the directory. A new replica needs it only for its first snapshot. */
   private volatile boolean mayLackDirectory;
 
   private LocalSnapshotStore(
@@ -75,13 +75,8 @@ public final class LocalSnapshotStore implements SnapshotStore {
       long minFreeDisk)
       throws IOException {
     LocalSnapshotStore store = at(process, root, spec, files, minFreeDisk);
-    if (Files.notExists(store.directory)
-        && Files.isWritable(root.resolve(directoryName(spec.clusterId())))) {
-      // The place is known to be usable, so the start need not wait for two directories and syncs.
-      store.mayLackDirectory = true;
-      return store;
-    }
     try {
+      // Not put off until the first snapshot: after a crash, a node finds its replicas by this.
       files.createDirectories(store.directory);
     } catch (IOException e) {
       if (!store.isDiskFull()) {
