@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -109,16 +110,29 @@ public final class Plans {
       world.count("removal without a majority");
       Machine at = listing.get().orElseThrow();
       var answer = remove(at, nameOf(at, plan).orElseThrow());
+      boolean metALeader = meetsALeader(answer, at, plan.partition());
       if (!comesTrue(() -> listing.get().isEmpty())
           && answer.getNow(null) instanceof PartitionChange.Refused refused
           && refused.reason() == PartitionChange.Reason.BUSY
           && (plan.kind() == PartitionPlan.Kind.MOVE
               || plan.stage() == PartitionPlan.Stage.GIVING_UP)
-          && leaders.isReachedFrom(at, plan.partition())) {
+          && metALeader) {
         world.count("excused: a partition with a leader is busy");
         return;
       }
     }
+  }
+
+  /** With slow disks, leaders come and go, so this looks as often as the node itself does. */
+  private boolean meetsALeader(CompletableFuture<?> answer, Machine at, PartitionId partition) {
+    long end = world.now() + Progress.PATIENCE.toNanos();
+    while (!leaders.isReachedFrom(at, partition)) {
+      if (answer.isDone() || world.now() >= end) {
+        return false;
+      }
+      world.runFor(Duration.ofMillis(100));
+    }
+    return true;
   }
 
   private boolean comesTrue(BooleanSupplier condition) {
