@@ -16,7 +16,8 @@ import java.util.List;
  * <p>Rounds only delay callers that do not wait for their answers, and let a slow partition delay
  * the other partitions. Adaptive rounds therefore <b>rest</b> after each round that left before all
  * its callers were back. Nothing waits during a rest. Each such round doubles the next rest, and
- * each complete round shortens it a little.
+ * each complete round shortens it a little. They also rest after the client was idle, so that an
+ * occasional burst of proposals does not wait.
  */
 final class Rounds {
 
@@ -48,6 +49,7 @@ final class Rounds {
 
   private long rest;
   private long restUntil;
+  private long lastInputAt;
 
   Rounds(long linger, boolean adapts) {
     this.linger = linger;
@@ -56,6 +58,11 @@ final class Rounds {
 
   /** A new proposal, which spends at most half of its time here. */
   void add(PendingProposal proposal, long now) {
+    if (adapts && unanswered == 0 && now - Math.max(lastInputAt, restUntil) > linger) {
+      busy = false;
+      restUntil = now + Math.max(linger, rest);
+    }
+    lastInputAt = now;
     waiting.add(proposal);
     expected = Math.max(0, expected - 1);
     latestDeparture =
@@ -65,6 +72,7 @@ final class Rounds {
   /** A proposal has its outcome. Those of earlier rounds hold nothing up. */
   void answered(PendingProposal proposal, long now) {
     if (proposal.round == round) {
+      lastInputAt = now;
       unanswered--;
       expected++;
       expectedUntil = now + (now - beganAt);

@@ -45,6 +45,12 @@ final class CallerRunsPool extends ThreadPoolExecutor {
     inTask.setPlain(true);
     try {
       task.run();
+    } catch (RuntimeException | Error e) {
+      // The failure is not the caller's. Pekko handles the failures of the pool's own thread.
+      super.execute(
+          () -> {
+            throw e;
+          });
     } finally {
       inTask.setPlain(false);
     }

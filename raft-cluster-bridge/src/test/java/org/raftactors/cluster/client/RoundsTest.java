@@ -108,6 +108,20 @@ class RoundsTest {
   }
 
   @Test
+  void adaptiveRounds_letABurstPass_afterTheClientWasIdle() {
+    rounds = new Rounds(LINGER, true);
+    for (PendingProposal proposal : busyRound(0)) {
+      rounds.answered(proposal, 10);
+    }
+    long later = 10 * LINGER;
+    for (int i = 0; i < 3 * Rounds.BUSY; i++) {
+      addSome(1, later);
+      assertThat(rounds.dueAt()).as("proposal %d", i).isLessThanOrEqualTo(later);
+      rounds.take(later);
+    }
+  }
+
+  @Test
   void fullRound_leavesAtOnce() {
     busyRound(0);
     addSome(Rounds.FULL, 1);
