@@ -37,7 +37,7 @@ class RocksAccidentsTest {
   @BeforeEach
   void open() throws IOException {
     data = Files.createDirectory(directory.resolve("data"));
-    Files.createFile(data.resolve("CURRENT"));
+    Files.createFile(data.resolve("IDENTITY"));
     state = data.resolve("state");
     var settings = new RocksSettings(state, 16L * MIB, MIB, RESERVE, 0);
     storage = new RocksStorage(settings, null, free::get, false);

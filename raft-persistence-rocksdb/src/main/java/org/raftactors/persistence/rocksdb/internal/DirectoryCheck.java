@@ -66,11 +66,13 @@ final class DirectoryCheck {
 
   /**
    * Fails if the files of a store that has been open are gone. Writes to open files succeed after
-   * those files were deleted, but the next start does not find them.
+   * those files were deleted, but the next start does not find them. CURRENT alone proves nothing,
+   * because RocksDB writes it into an empty mount point when it closes.
    */
   static void requireStillThere(StoreSettings settings) {
     Path directory = settings.directory();
-    if (Files.notExists(directory.resolve("CURRENT"))) {
+    if (Files.notExists(directory.resolve("CURRENT"))
+        || Files.notExists(directory.resolve("IDENTITY"))) {
       throw StoreErrors.error(
           Reason.DIRECTORY,
           directory,

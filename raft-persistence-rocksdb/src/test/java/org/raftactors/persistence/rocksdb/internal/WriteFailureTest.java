@@ -140,6 +140,17 @@ class WriteFailureTest {
   }
 
   @Test
+  void emptyMountPoint_isNotTakenForADamagedStore(@TempDir Path elsewhere) throws IOException {
+    store.written("p", "w", 1, "a");
+    Files.move(directory, elsewhere.resolve("moved"));
+    Files.createDirectory(directory);
+
+    await().atMost(TestSystems.CEILING).until(() -> store.engine.whyUnavailable().isPresent());
+    assertThatThrownBy(store.engine::awaitOpen)
+        .hasMessageContainingAll(directory.toString(), "deleted, moved or unmounted");
+  }
+
+  @Test
   void errorInTheWriter_isReportedAsAFailure() {
     AtomicBoolean first = new AtomicBoolean(true);
     store.engine.committer(
