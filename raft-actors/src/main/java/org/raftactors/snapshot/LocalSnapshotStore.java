@@ -76,7 +76,8 @@ public final class LocalSnapshotStore implements SnapshotStore {
       throws IOException {
     LocalSnapshotStore store = at(process, root, spec, files, minFreeDisk);
     try {
-      // Not put off until the first snapshot: after a crash, a node finds its replicas by this.
+      // The directory must exist before the first snapshot. After a crash, a node uses these
+      // directories to find the replicas that had not yet written a journal.
       files.createDirectories(store.directory);
     } catch (IOException e) {
       if (!store.isDiskFull()) {

@@ -108,7 +108,8 @@ public final class RocksStorage implements Storage {
    * not move that directory back, and a mount over the open database would mix two sets of files.
    */
   private void requireDataDirectory() {
-    Path logs = settings.directory().resolveSibling("IDENTITY"); // CURRENT may be written anew
+    // The file CURRENT proves nothing, because a closing RocksDB writes it into a mount point.
+    Path logs = settings.directory().resolveSibling("IDENTITY");
     if (hadLogs && Files.notExists(logs)) {
       throw Fault.OTHER.failure(
           "The data directory that holds the state store in %s was deleted, moved or unmounted. Put it back"

@@ -151,6 +151,18 @@ class WriteFailureTest {
   }
 
   @Test
+  void copyWithoutTheFileIdentity_opensAndIsNotTakenForVanished() throws IOException {
+    store.written("p", "w", 1, "a");
+    store.close();
+    Files.delete(directory.resolve("IDENTITY"));
+
+    store = new TestStore(directory);
+
+    assertThat(store.replay("p")).containsExactly("a");
+    DirectoryCheck.requireStillThere(store.engine.settings());
+  }
+
+  @Test
   void errorInTheWriter_isReportedAsAFailure() {
     AtomicBoolean first = new AtomicBoolean(true);
     store.engine.committer(
