@@ -54,6 +54,7 @@ final class NextChange {
                 reports,
                 Shortages.NONE,
                 node -> true,
+                node -> true, // a step that waits for the notes is still to come
                 process.now()));
     known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
     return next;

@@ -56,6 +56,7 @@ public final class NodePlacement {
   private final Presence presence;
   private final Releases releases;
   private final Supplier<ClusterMap> maps;
+  private final Set<NodeId> notedAsLeaving;
   private final NextChange withoutRepairs;
   private final Map<Long, String> planWaits = new ConcurrentHashMap<>();
   private volatile List<Intent.Wait> reshapeWaits = List.of();
@@ -69,6 +70,7 @@ public final class NodePlacement {
     this.presence = state.presence();
     this.releases = state.releases();
     this.maps = state::map;
+    this.notedAsLeaving = state.notedAsLeaving();
     this.withoutRepairs = new NextChange(presence, NEVER, process);
   }
 
@@ -158,6 +160,7 @@ public final class NodePlacement {
         reports().orElse(Reports.NONE),
         shortages,
         trusted,
+        notedAsLeaving::contains,
         process.now());
   }
 

@@ -18,6 +18,7 @@ import org.raftactors.cluster.system.Move;
  *
  * @param heard the sight of {@code presence}
  * @param trusted true of nodes that count as started whatever they report
+ * @param notedAsLeaving true of nodes that are leaving according to the durable notes of this node
  * @param now the wall clock when this sight was taken
  */
 record ReportedSight(
@@ -26,6 +27,7 @@ record ReportedSight(
     Reports reports,
     Shortages shortages,
     Predicate<NodeId> trusted,
+    Predicate<NodeId> notedAsLeaving,
     Instant now)
     implements Planner.Sight {
 
@@ -69,6 +71,11 @@ record ReportedSight(
   @Override
   public boolean hasStarted(NodeId node) {
     return reports.of(node).filter(NodeReport::started).isPresent() || trusted.test(node);
+  }
+
+  @Override
+  public boolean isNotedAsLeaving(NodeId node) {
+    return notedAsLeaving.test(node);
   }
 
   @Override

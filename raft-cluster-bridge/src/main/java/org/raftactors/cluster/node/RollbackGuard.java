@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -33,7 +34,9 @@ import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.util.BackOff;
@@ -50,7 +53,6 @@ final class RollbackGuard {
   /** Intervals between two looks for journals that were not there yet. */
   private static final int LOOK_EVERY = 20;
 
-  /** Between two attempts while the store fails. */
   /** Remoting's first pause before it connects again. */
   private static final String RECONNECTING =
       "pekko.remote.artery.advanced.outbound-restart-backoff";
@@ -65,6 +67,9 @@ final class RollbackGuard {
   private ActorRef<NotesActor.Save> notes;
   private BackOff backOff = BackOff.of(Duration.ofMillis(200), Duration.ofSeconds(10));
   private long ticks;
+
+  /** The nodes that are leaving according to the notes that were last given to the store. */
+  private List<NodeId> leaving = List.of();
 
   /** The replicas that were here when all were last known to have begun. */
   private Map<PartitionId, NodeState.Replica> allBegun = Map.of();
@@ -145,11 +150,23 @@ final class RollbackGuard {
   }
 
   List<MemoryOutput> loaded(NodeNotes found, long now) {
+    setup.state().notedAsLeaving().addAll(leavingIn(found));
     return memory.start(found, now);
   }
 
   void write(NodeNotes all) {
+    // These notes may replace the older notes at any moment from now on.
+    leaving = leavingIn(all);
+    setup.state().notedAsLeaving().retainAll(leaving);
     notes.tell(new NotesActor.Save(all));
+  }
+
+  private static List<NodeId> leavingIn(NodeNotes notes) {
+    return notes.whereabouts().stream()
+        .flatMap(known -> known.nodes().stream())
+        .filter(node -> node.standing() == NodeStanding.LEAVING)
+        .map(MappedNode::id)
+        .toList();
   }
 
   /** The notes are there again, but nobody knows whether the last ones are among them. */
@@ -159,6 +176,7 @@ final class RollbackGuard {
 
   List<MemoryOutput> written(long now) {
     backOff = backOff.reset();
+    setup.state().notedAsLeaving().addAll(leaving);
     return memory.written(now);
   }
 

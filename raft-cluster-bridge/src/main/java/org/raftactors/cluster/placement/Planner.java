@@ -77,6 +77,14 @@ public final class Planner {
       return true;
     }
 
+    /**
+     * Tells whether the planning node has stored that a node is leaving. Until then, the planning
+     * node would wait for an answer from that node at its next start, so that node must not end.
+     */
+    default boolean isNotedAsLeaving(NodeId node) {
+      return true;
+    }
+
     /** Bytes that a node's disk can still take; the highest value if that is unknown. */
     default long room(NodeId node) {
       return Long.MAX_VALUE;
@@ -195,7 +203,7 @@ public final class Planner {
     Occupancy nodes = new Occupancy(map, sight);
     Repairs repairs = new Repairs(map, sight, limits, nodes);
     return Stream.<Supplier<Stream<Intent>>>of(
-            planner::nodes,
+            () -> planner.nodes(sight),
             new SystemPlacement(map, sight, nodes)::intents,
             repairs::intents,
             () -> new Rebalancing(map, sight, limits, nodes, repairs.whole()).intents())
@@ -221,8 +229,8 @@ public final class Planner {
     return intent;
   }
 
-  private Stream<Intent> nodes() {
-    return map.nodes().stream().flatMap(node -> next(node).stream()).map(this::put);
+  private Stream<Intent> nodes(Sight sight) {
+    return map.nodes().stream().flatMap(node -> next(node, sight).stream()).map(this::put);
   }
 
   private Intent put(MappedNode node) {
@@ -235,7 +243,7 @@ public final class Planner {
     return new Intent.Step(new SystemCommand.PutNode(map.version(), node), reason);
   }
 
-  private Optional<MappedNode> next(MappedNode node) {
+  private Optional<MappedNode> next(MappedNode node, Sight sight) {
     return switch (node.standing()) {
       case JOINING ->
           map.system().replicaOn(node.id()) != null && map.system().move().isEmpty()
@@ -249,7 +257,7 @@ public final class Planner {
       // The map refuses while the node is needed, but goes by wanted roles: until a move has ended,
       // a learner of the system partition may still be a voter in its log.
       case LEAVING ->
-          map.system().move().isEmpty()
+          map.system().move().isEmpty() && sight.isNotedAsLeaving(node.id())
               ? Optional.of(node.as(NodeStanding.GONE))
               : Optional.empty();
       case GONE -> Optional.empty();

@@ -254,7 +254,7 @@ public final class StoreMemory {
    * @return a last write, if there is something to write down
    */
   public List<MemoryOutput> stop() {
-    if (writing == null && state == State.RUNNING && changed) {
+    if (writing == null && state == State.RUNNING && (changed || urgent)) {
       write(history);
     }
     return taken();

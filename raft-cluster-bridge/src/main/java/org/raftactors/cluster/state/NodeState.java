@@ -84,6 +84,7 @@ public final class NodeState {
   private final Arrivals arrivals = new Arrivals();
   private final Steering steering = new Steering();
   private final NavigableSet<StoredReplica> stored = new ConcurrentSkipListSet<>();
+  private final Set<NodeId> notedAsLeaving = ConcurrentHashMap.newKeySet();
   private volatile Map<PartitionId, Replica> replicas = Map.of();
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
   private final Standstill standstill;
@@ -173,6 +174,11 @@ public final class NodeState {
   /** The replicas that have data on this node, or are about to. Changed by one thread. */
   public NavigableSet<StoredReplica> stored() {
     return stored;
+  }
+
+  /** The nodes that are leaving according to this node's durable notes. Changed by one thread. */
+  public Set<NodeId> notedAsLeaving() {
+    return notedAsLeaving;
   }
 
   /** The cluster has become active on this node in this run. */

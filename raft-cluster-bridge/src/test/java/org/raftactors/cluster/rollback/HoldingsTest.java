@@ -38,6 +38,19 @@ class HoldingsTest {
     assertThat(holdings.follow(at("c", 9))).isTrue();
   }
 
+  @Test
+  void newWhereabouts_areWritten_whenTheNodeStopsBeforeItsNextInterval() {
+    Machines.Disk disk = new Machines.Disk("s1");
+    Machines.Incarnation process = new Machines("n1").start("n1", disk, "a1");
+    process.written();
+    process.memory.follow(at("b", 7));
+
+    process.execute(process.memory.stop());
+    process.written();
+
+    assertThat(disk.notes.whereabouts()).contains(at("b", 7));
+  }
+
   /** Three nodes hold replicas. With the dead one, its successor would be missed, too. */
   @Test
   void nodeThatIsReplaced_isNotWaitedFor() {
