@@ -29,9 +29,18 @@ final class NextChange {
   private final ProcessEnvironment process;
   private final Presence presence;
   private final Duration repairAfter;
+  private final boolean letsNodesGo;
   private volatile @Nullable Known known;
 
-  NextChange(Presence presence, Duration repairAfter, ProcessEnvironment process) {
+  /**
+   * Asks the planner in one of two ways.
+   *
+   * @param letsNodesGo false to pass over the last step of a node's removal, which may have to wait
+   *     while other changes go on
+   */
+  NextChange(
+      Presence presence, Duration repairAfter, boolean letsNodesGo, ProcessEnvironment process) {
+    this.letsNodesGo = letsNodesGo;
     this.process = process;
     this.presence = presence;
     this.repairAfter = repairAfter;
@@ -54,7 +63,7 @@ final class NextChange {
                 reports,
                 Shortages.NONE,
                 node -> true,
-                node -> true, // a step that waits for the notes is still to come
+                node -> letsNodesGo,
                 process.now()));
     known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
     return next;

@@ -71,7 +71,7 @@ public final class NodePlacement {
     this.releases = state.releases();
     this.maps = state::map;
     this.notedAsLeaving = state.notedAsLeaving();
-    this.withoutRepairs = new NextChange(presence, NEVER, process);
+    this.withoutRepairs = new NextChange(presence, NEVER, /* letsNodesGo= */ false, process);
   }
 
   /** The coming moves and the present waits. {@link ReportPolls#refresh} comes first. */
@@ -116,7 +116,7 @@ public final class NodePlacement {
 
   /** All reasons for waiting. Without a poll, no node is blamed for a missing report. */
   public PlacementFacts facts() {
-    Planner.Sight sight = reports().isPresent() ? sight() : sight(node -> true);
+    Planner.Sight sight = reports().isPresent() ? sight() : sight(node -> true, node -> true);
     return new PlacementFacts(
         Stream.concat(
                 Planner.waits(maps.get(), sight, settings.placement().limits()).stream(),
@@ -139,28 +139,30 @@ public final class NodePlacement {
     return waits;
   }
 
-  /** The next change of a map, unless it is a repair. */
+  /** The next change of a map, unless it is a repair or the end of a node's removal. */
   public Optional<SystemCommand> nextChange(ClusterMap map) {
     return withoutRepairs.of(map, reports().orElse(Reports.NONE));
   }
 
   /** The step to take now. There is none before a poll: disks may be full. */
   Optional<Intent.Step> step(ClusterMap map) {
-    return reports().flatMap(any -> Planner.step(map, sight(), settings.placement().limits()));
+    Planner.Sight sight = sight(this::cannotReport, notedAsLeaving::contains);
+    return reports().flatMap(any -> Planner.step(map, sight, settings.placement().limits()));
   }
 
+  /** The sight for looking ahead, which expects that the notes of this node will be written. */
   Planner.Sight sight() {
-    return sight(this::cannotReport);
+    return sight(this::cannotReport, node -> true);
   }
 
-  private Planner.Sight sight(Predicate<NodeId> trusted) {
+  private Planner.Sight sight(Predicate<NodeId> trusted, Predicate<NodeId> noted) {
     return new ReportedSight(
         presence,
         presence.sight(settings.repairAfter()),
         reports().orElse(Reports.NONE),
         shortages,
         trusted,
-        notedAsLeaving::contains,
+        noted,
         process.now());
   }
 

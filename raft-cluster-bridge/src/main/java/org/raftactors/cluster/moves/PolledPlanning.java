@@ -28,6 +28,7 @@ final class PolledPlanning implements MoveController.Planning {
         new NextChange(
             polls.state().presence(),
             settings.repairAfter(),
+            /* letsNodesGo= */ true,
             ProcessEnvironment.of(polls.system()));
   }
 

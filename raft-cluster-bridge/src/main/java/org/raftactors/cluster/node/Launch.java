@@ -68,10 +68,17 @@ final class Launch {
         && rollbackGuard.holdings().whereabouts().isEmpty();
   }
 
-  /** Tells whether the sender of a hello knows better where the nodes are: this one was down. */
-  boolean isBehind(NodeCommand.Hello hello) {
+  /**
+   * Tells whether the sender of a hello knows better where the nodes are, because this node was
+   * down. The sender may have joined meanwhile, so that its hellos are not accepted yet.
+   */
+  boolean isBehind(NodeCommand.Hello hello, Optional<NodeRecord> cluster) {
     long known = rollbackGuard.holdings().whereabouts().map(Whereabouts::version).orElse(0L);
-    return wanted != null && hello.map().orElse(0L) > known;
+    return wanted != null
+        && hello.version() == NodeCommand.VERSION
+        && hello.to().equals(settings.self().value())
+        && hello.greeting().record().equals(cluster)
+        && hello.map().orElse(0L) > known;
   }
 
   private boolean isInitial(NodeRecord cluster) {

@@ -297,15 +297,16 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     }
     String from = hello.greeting().from();
     boolean newRun = hellos.isNewRun(hello);
-    if (admissions.dismisses(hello, hellos.addressOf(hello), entry().greeting().record())
-        || !hellos.accepts(hello, entry().isInitial(from))) {
+    if (admissions.dismisses(hello, hellos.addressOf(hello), entry().greeting().record())) {
+      return this;
+    } else if (launch.isBehind(hello, entry().greeting().record())) {
+      setup.addresses().actorAt(hellos.addressOf(hello)).ifPresent(entering::ask);
+    }
+    if (!hellos.accepts(hello, entry().isInitial(from))) {
       return this;
     }
     if (hellos.knows(from)) {
       joiner.heard(from, hello.sight(), now());
-    }
-    if (launch.isBehind(hello) && hello.greeting().record().equals(entry().greeting().record())) {
-      setup.addresses().actorAt(hellos.addressOf(hello)).ifPresent(entering::ask);
     }
     upkeep.heard(hello, hellos.addressOf(hello));
     boolean needed = newRun || hellos.needsAnswer(hello, entry(), joiner.view());

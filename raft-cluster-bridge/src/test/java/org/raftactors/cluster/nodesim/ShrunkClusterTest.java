@@ -3,7 +3,10 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.losses.Clusters;
@@ -13,35 +16,83 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
-/** A cluster of two nodes shrinks to one node, which must then start without the other node. */
+/** Nodes have left the cluster, and a node that has stayed must start without their answers. */
 class ShrunkClusterTest {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String INITIAL_NODES = "raft-actors.node.initial-nodes";
 
-  /** With these hellos, the removal would take less time than the next write of the notes. */
-  private static final Map<String, Object> RARE_HELLOS =
-      Map.of("raft-actors.node.partitions", 1, "raft-actors.node.hello-interval", "5s");
+  private final World world = new World(1);
 
+  @AfterEach
+  void endTheWorld() {
+    world.close();
+  }
+
+  /** With such rare hellos, the removal needs less time than the next write of the notes. */
   @Test
   void lastNode_startsAgain_whenItIsKilledAsTheOtherNodeEnds() {
-    try (World world = new World(1)) {
-      Clusters clusters = new Clusters();
-      Site site = new Site(world, new Shape(2, 0, 1_000_000, RARE_HELLOS), clusters::observer);
-      clusters.begin(site);
-      site.addFounders();
-      site.machines().forEach(Machine::start);
-      assertThat(world.runUntil(() -> site.serving().size() == 2, PATIENCE)).isTrue();
-      Machine staying = site.machines().get(0);
-      Machine leaving = site.machines().get(1);
-      world.runFor(Duration.ofSeconds(61)); // just after a hello
-      NodeId id = new NodeId(leaving.nodeId());
-      var unused = Calls.send(staying, "leave", cluster -> cluster.leaveAnyway(id));
-      assertThat(world.runUntil(() -> !leaving.isUp(), PATIENCE)).isTrue();
+    Site site = found(2, "5s");
+    Machine staying = site.machines().get(0);
+    world.runFor(Duration.ofSeconds(61)); // just after a hello
+    remove(site.machines().get(1), staying);
 
-      staying.kill();
-      staying.start();
+    staying.kill();
+    staying.start();
 
-      assertThat(world.runUntil(() -> site.serving().contains(staying), PATIENCE)).isTrue();
-    }
+    await(() -> site.serving().contains(staying));
+  }
+
+  @Test
+  void returningNode_starts_whenOnlyItsSettingsNameThePresentNodes() {
+    Site site = found(3, "500ms");
+    List<Machine> founders = List.copyOf(site.machines());
+    Machine returning = founders.get(0);
+    world.runFor(Duration.ofSeconds(10));
+    returning.kill();
+    Machine fourth = join(site, founders.get(1));
+    Machine fifth = join(site, founders.get(1));
+    remove(founders.get(1), fourth);
+    remove(founders.get(2), fourth);
+
+    returning.settings().put(INITIAL_NODES, roster(List.of(returning, fourth, fifth)));
+    returning.start();
+
+    await(() -> site.serving().contains(returning));
+  }
+
+  private Site found(int nodes, String helloInterval) {
+    Map<String, Object> settings =
+        Map.of("raft-actors.node.partitions", 1, "raft-actors.node.hello-interval", helloInterval);
+    Clusters clusters = new Clusters();
+    Site site = new Site(world, new Shape(nodes, 0, 1_000_000, settings), clusters::observer);
+    clusters.begin(site);
+    site.addFounders();
+    site.machines().forEach(Machine::start);
+    await(() -> site.serving().size() == nodes);
+    return site;
+  }
+
+  private Machine join(Site site, Machine contact) {
+    Machine joiner = site.addMachine();
+    joiner.settings().put("raft-actors.node.join", true);
+    joiner.settings().put(INITIAL_NODES, roster(List.of(contact)));
+    joiner.start();
+    await(() -> site.serving().contains(joiner));
+    world.runFor(Duration.ofSeconds(10));
+    return joiner;
+  }
+
+  private void remove(Machine leaving, Machine through) {
+    NodeId id = new NodeId(leaving.nodeId());
+    var unused = Calls.send(through, "leave", cluster -> cluster.leaveAnyway(id));
+    await(() -> !leaving.isUp());
+  }
+
+  private static List<String> roster(List<Machine> machines) {
+    return machines.stream().map(Machine::rosterEntry).toList();
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(world.runUntil(condition, Duration.ofMinutes(2))).isTrue();
   }
 }
