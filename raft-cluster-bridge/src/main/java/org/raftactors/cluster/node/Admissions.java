@@ -64,13 +64,14 @@ final class Admissions {
    *
    * @param cluster that this node belongs to
    * @param running false while the replicas of this node wait for their start. It then takes no
-   *     node in, but tells members where the others are: its start may depend on their answers
+   *     node in, but tells members where the others are: its start may depend on their answers.
+   *     That includes a member that has missed its admission, and so names no cluster
    */
   void asked(JoinRequest request, Optional<NodeRecord> cluster, boolean running) {
     if (cluster.isEmpty() || !running) {
       boolean mayTell =
           cluster.isPresent()
-              && request.cluster().equals(cluster.map(NodeRecord::clusterId))
+              && request.cluster().map(cluster.get().clusterId()::equals).orElse(true)
               && setup.state().newerWhereabouts().isPresent();
       if (!mayTell || !reply(request, cluster.orElseThrow())) {
         answer(request, null, null, "it has no cluster itself yet");

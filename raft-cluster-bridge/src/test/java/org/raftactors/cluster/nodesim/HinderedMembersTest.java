@@ -21,6 +21,7 @@ import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.system.Whereabouts;
 
 /** A change of the nodes or voters meets a node that is down, or whose disk takes no writes. */
 @Tag("long")
@@ -160,6 +161,29 @@ class HinderedMembersTest {
   private static boolean isToVoteInTheSystemPartition(SteeredCluster cluster, Machine machine) {
     MappedReplica replica = map(cluster).system().replicaOn(new NodeId(machine.nodeId()));
     return replica != null && replica.role() == ReplicaRole.VOTER;
+  }
+
+  /** The founder needs the joiner's answer for its start, and the joiner needs the founder's. */
+  @Test
+  void founderAndJoiner_bothStart_whenTheJoinerHasMissedItsAdmission() {
+    try (SteeredCluster cluster = new SteeredCluster(1, Map.of()).start()) {
+      Machine founder = cluster.node(1);
+      Machine joiner = NodeCall.join(cluster.site, null);
+      NodeId id = new NodeId(joiner.nodeId());
+      await(cluster, () -> map(cluster).node(id) != null);
+      joiner.kill();
+      await(cluster, () -> map(cluster).system().replicaOn(id) != null);
+      cluster.pass(1);
+      var unused = cluster.send(founder, at -> at.cluster().partitions().create("other", 2));
+      await(cluster, () -> Whereabouts.holders(map(cluster)).contains(id));
+      cluster.pass(2);
+
+      founder.kill();
+      founder.start();
+      joiner.start();
+
+      await(cluster, () -> cluster.site.serving().size() == 2);
+    }
   }
 
   @Test
