@@ -422,6 +422,7 @@ final class NodeLifecycle {
 
   private synchronized CompletionStage<Done> handOver() {
     if (handOver == null) {
+      state.markStopping();
       handOver =
           balancing
               .stop()

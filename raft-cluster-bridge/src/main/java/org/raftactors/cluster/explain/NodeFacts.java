@@ -87,6 +87,7 @@ public record NodeFacts(
    * @param stateDifferences as in {@link org.raftactors.Alarms}
    * @param writesDiffer the last alarm about different writes, which names replica and entry
    * @param refusedEntries entries that its replicas have refused for a key of another partition
+   * @param stopping true once its stop has begun; always false from release 0.2.0
    */
   public record Life(
       boolean started,
@@ -97,7 +98,8 @@ public record NodeFacts(
       long overloaded,
       long stateDifferences,
       Optional<String> writesDiffer,
-      long refusedEntries) {
+      long refusedEntries,
+      boolean stopping) {
 
     /** The life of a node whose state machines have given no cause for a finding. */
     public static Life of(
@@ -117,7 +119,8 @@ public record NodeFacts(
           overloaded,
           stateDifferences,
           Optional.empty(),
-          0);
+          0,
+          false);
     }
   }
 

@@ -91,6 +91,7 @@ public final class NodeState {
   private volatile String clusterId = "";
   private volatile boolean passing;
   private volatile boolean removed;
+  private volatile boolean stopping;
   private volatile boolean created;
   private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
@@ -321,6 +322,16 @@ public final class NodeState {
   /** To be called before the reason is told. */
   public void markRemoved() {
     removed = true;
+  }
+
+  /** Tells whether a stop has begun. The replicas may serve for some time after that. */
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /** A stop begins, which cannot be called off. */
+  public void markStopping() {
+    stopping = true;
   }
 
   /** The reason why the node was not taken in, null unless that is so. */

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,8 +37,8 @@ import org.raftactors.process.ProcessEnvironment;
 /**
  * One survey of the majorities of all partitions. It asks the replicas themselves, by a message
  * that every release answers, and a bounded number at a time. In a large cluster, each node first
- * tells of all its replicas at rest together. Each node also tells how much room its disk has. The
- * survey changes nothing.
+ * tells of all its replicas at rest together. Each node also tells how much room its disk has, and
+ * whether it has begun to stop. The survey changes nothing.
  */
 final class MajoritySurvey {
 
@@ -55,7 +55,10 @@ final class MajoritySurvey {
   private final ActorSystem<?> system;
   private final NodeState state;
   private final Addresses addresses;
+
+  /** The nodes that were named, and those that turn out to be stopping. */
   private final Set<NodeId> without;
+
   private final ClusterMap map;
   private final Executor later;
   private final Map<NodeId, Map<PartitionId, PartitionStatus>> atRest = new ConcurrentHashMap<>();
@@ -67,7 +70,7 @@ final class MajoritySurvey {
     this.system = system;
     this.state = state;
     this.addresses = addresses;
-    this.without = new TreeSet<>(without);
+    this.without = new ConcurrentSkipListSet<>(without);
     this.map = state.map();
     this.later = ProcessEnvironment.of(system).delayed(PAUSE, system.executionContext());
   }
@@ -122,7 +125,7 @@ final class MajoritySurvey {
         .ask()
         .thenApply(
             answer -> {
-              disks.put(node.id(), DiskRoom.of(answer));
+              takeIn(node.id(), answer);
               return Done.getInstance();
             });
   }
@@ -138,7 +141,7 @@ final class MajoritySurvey {
                   .filter(status -> status.deferred() || status.asleep())
                   .forEach(status -> statuses.put(status.partition(), status));
               atRest.put(node.id(), statuses);
-              disks.put(node.id(), DiskRoom.of(answer));
+              takeIn(node.id(), answer);
               // Without its facts, nothing shows that the store of a node is whole.
               if (answer.kind() != NodeAnswer.Kind.TOLD
                   || answer
@@ -150,6 +153,13 @@ final class MajoritySurvey {
               }
               return Done.getInstance();
             });
+  }
+
+  private void takeIn(NodeId node, NodeAnswer answer) {
+    disks.put(node, DiskRoom.of(answer));
+    if (answer.facts().life().stopping()) {
+      without.add(node);
+    }
   }
 
   /** Empty unless all replicas that can answer rest alike: their nodes told at different times. */

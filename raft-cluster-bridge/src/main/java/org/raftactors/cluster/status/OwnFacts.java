@@ -146,7 +146,8 @@ record OwnFacts(
         overloaded() - overloadedBefore,
         Alarms.of(system).stateDifferences(),
         Optional.of(alarms.lastWriteDifference()).filter(text -> !text.isEmpty()),
-        alarms.refusedEntries());
+        alarms.refusedEntries(),
+        state.isStopping());
   }
 
   private List<NodeFacts.Peer> peers() {

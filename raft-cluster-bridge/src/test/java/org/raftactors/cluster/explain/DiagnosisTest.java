@@ -373,7 +373,8 @@ class DiagnosisTest {
 
   @Test
   void differentWritesAndRefusedCommands_areNamed() {
-    n2.life = new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3);
+    n2.life =
+        new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3, false);
 
     assertThat(found()).containsExactly("CRITICAL states-differ n2", "INFO key-not-owned n2");
   }

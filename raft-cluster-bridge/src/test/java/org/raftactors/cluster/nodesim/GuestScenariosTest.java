@@ -80,6 +80,28 @@ class GuestScenariosTest {
   }
 
   @Test
+  void readiness_doesNotCountAGuest_whileItShutsDown() {
+    found(Guests.of(THREE, true));
+    startAll();
+    awaitOneCluster();
+    world.runFor(Duration.ofSeconds(5));
+    Machine asked = site.machines().get(0);
+    Machine leaving = site.machines().get(1);
+    Set<NodeId> third = Set.of(new NodeId("n3"));
+    assertThat(call(asked, at -> at.node().cluster().readiness(third)).problems()).isEmpty();
+    CompletionStage<Done> never = new CompletableFuture<>();
+    CoordinatedShutdown.get(leaving.process().system())
+        .addTask("before-cluster-shutdown", "slow", () -> never);
+
+    leaving.stop();
+    world.runFor(Duration.ofSeconds(2));
+
+    assertThat(call(asked, at -> at.node().cluster().readiness(third)).problems())
+        .contains("p1 needs 2 of its 3 voters and has 1: n2 is to stop, n3 is to stop");
+    assertThat(call(asked, at -> at.node().cluster().readiness(Set.of())).problems()).isEmpty();
+  }
+
+  @Test
   void guest_handsOverAgain_ifItWasElectedDuringItsShutdown() {
     found(Guests.of(THREE, true));
     startAll();
