@@ -323,7 +323,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> onJoinRequest(NodeCommand.JoinRequest request) {
-    if (loaded && !stopping && Admissions.isWellFormed(request)) {
+    boolean isInDoubt = !entering.fence().isOpen() || !forgotten.isEmpty();
+    if (loaded && !stopping && !isInDoubt && Admissions.isWellFormed(request)) {
       admissions.asked(request, entry().greeting().record(), hosting.isRunning());
     }
     return this;

@@ -28,35 +28,42 @@ import org.raftactors.core.membership.ReplicaId;
  * @param committed the highest commit index among their first answers
  * @param doubtful nodes whose store may lack its last write
  * @param disks the room of the nodes; enough on those that are not named
+ * @param stopping nodes that have begun to stop
  */
 record Majority(
     MappedPartition partition,
     Map<ReplicaId, PartitionStatus> statuses,
     long committed,
     Set<NodeId> doubtful,
-    Map<NodeId, DiskRoom> disks) {
+    Map<NodeId, DiskRoom> disks,
+    Set<NodeId> stopping) {
 
   /** Judges by the first answers. */
   static Majority of(MappedPartition partition, List<PartitionStatus> answers) {
     long committed = answers.stream().mapToLong(PartitionStatus::commitIndex).max().orElse(0);
-    return new Majority(partition, Map.of(), committed, Set.of(), Map.of()).with(answers);
+    return new Majority(partition, Map.of(), committed, Set.of(), Map.of(), Set.of()).with(answers);
   }
 
   /** Judges by later answers instead, but against the same index. */
   Majority with(List<PartitionStatus> answers) {
     Map<ReplicaId, PartitionStatus> later = new HashMap<>();
     answers.forEach(status -> later.put(status.replica(), status));
-    return new Majority(partition, later, committed, doubtful, disks);
+    return new Majority(partition, later, committed, doubtful, disks, stopping);
   }
 
   /** Leaves out deferred replicas on some nodes: they would vote only while all others are up. */
   Majority doubting(Set<NodeId> nodes) {
-    return new Majority(partition, statuses, committed, nodes, disks);
+    return new Majority(partition, statuses, committed, nodes, disks, stopping);
   }
 
   /** Takes the room on the disks of the nodes into account. */
   Majority withDisks(Map<NodeId, DiskRoom> room) {
-    return new Majority(partition, statuses, committed, doubtful, room);
+    return new Majority(partition, statuses, committed, doubtful, room, stopping);
+  }
+
+  /** Leaves out the voters on nodes that have begun to stop, although they may still serve. */
+  Majority withStopping(Set<NodeId> nodes) {
+    return new Majority(partition, statuses, committed, doubtful, disks, nodes);
   }
 
   /** Tells whether a replica is behind, as any is for a moment under load or after its start. */
@@ -177,6 +184,8 @@ record Majority(
     PartitionStatus status = statuses.get(voter);
     if (without.contains(node)) {
       return Optional.of(node + " is to stop");
+    } else if (stopping.contains(node)) {
+      return Optional.of(node + " is stopping");
     } else if (status == null) {
       return Optional.of(node + " does not answer");
     } else if (status.deferred() && doubtful.contains(node)) {

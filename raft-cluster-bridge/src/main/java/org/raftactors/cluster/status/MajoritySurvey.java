@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -55,14 +55,12 @@ final class MajoritySurvey {
   private final ActorSystem<?> system;
   private final NodeState state;
   private final Addresses addresses;
-
-  /** The nodes that were named, and those that turn out to be stopping. */
   private final Set<NodeId> without;
-
   private final ClusterMap map;
   private final Executor later;
   private final Map<NodeId, Map<PartitionId, PartitionStatus>> atRest = new ConcurrentHashMap<>();
   private final Set<NodeId> doubtful = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> stopping = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, DiskRoom> disks = new ConcurrentHashMap<>();
 
   /** Prepares a survey in which the replicas on some nodes do not count. */
@@ -70,7 +68,7 @@ final class MajoritySurvey {
     this.system = system;
     this.state = state;
     this.addresses = addresses;
-    this.without = new ConcurrentSkipListSet<>(without);
+    this.without = new TreeSet<>(without);
     this.map = state.map();
     this.later = ProcessEnvironment.of(system).delayed(PAUSE, system.executionContext());
   }
@@ -97,7 +95,12 @@ final class MajoritySurvey {
     Map<PartitionId, NodeId> leaders = new HashMap<>();
     Consumer<Majority> note =
         majority -> {
-          majority.doubting(doubtful).withDisks(disks).problem(without).ifPresent(problems::add);
+          majority
+              .doubting(doubtful)
+              .withDisks(disks)
+              .withStopping(stopping)
+              .problem(without)
+              .ifPresent(problems::add);
           majority.leaderNode().ifPresent(node -> leaders.put(majority.partition().id(), node));
         };
     List<MappedNode> telling = map.nodes().stream().filter(this::tellsFacts).toList();
@@ -158,7 +161,7 @@ final class MajoritySurvey {
   private void takeIn(NodeId node, NodeAnswer answer) {
     disks.put(node, DiskRoom.of(answer));
     if (answer.facts().life().stopping()) {
-      without.add(node);
+      stopping.add(node);
     }
   }
 

@@ -3,11 +3,19 @@ package org.raftactors.cluster.explain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -142,6 +150,20 @@ class DiagnosisTest {
     assertThat(FactsFormat.read(parts)).isEqualTo(facts);
     assertThatThrownBy(() -> FactsFormat.read(parts.subList(0, 1)))
         .hasMessageContaining("not the facts of a node");
+  }
+
+  @Test
+  void factsOfAnOlderRelease_doNotSayThatItsNodeIsStopping() throws IOException {
+    NodeFacts facts = new Scene(1).answer(1).facts();
+    CBORMapper mapper = new CBORMapper();
+    JsonNode tree =
+        mapper.readTree(
+            new GZIPInputStream(new ByteArrayInputStream(FactsFormat.write(facts).get(0))));
+    assertThat(((ObjectNode) tree.get("life")).remove("stopping")).isNotNull();
+    ByteArrayOutputStream older = new ByteArrayOutputStream();
+    mapper.writeValue(new GZIPOutputStream(older), tree);
+
+    assertThat(FactsFormat.read(List.of(older.toByteArray()))).isEqualTo(facts);
   }
 
   @Test

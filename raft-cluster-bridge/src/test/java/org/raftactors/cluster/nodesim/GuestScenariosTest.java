@@ -97,7 +97,7 @@ class GuestScenariosTest {
     world.runFor(Duration.ofSeconds(2));
 
     assertThat(call(asked, at -> at.node().cluster().readiness(third)).problems())
-        .contains("p1 needs 2 of its 3 voters and has 1: n2 is to stop, n3 is to stop");
+        .contains("p1 needs 2 of its 3 voters and has 1: n2 is stopping, n3 is to stop");
     assertThat(call(asked, at -> at.node().cluster().readiness(Set.of())).problems()).isEmpty();
   }
 
