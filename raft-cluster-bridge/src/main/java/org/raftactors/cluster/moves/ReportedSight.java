@@ -45,7 +45,12 @@ record ReportedSight(
 
   @Override
   public boolean isSuspected(NodeId node) {
-    return heard.isSuspected(node);
+    return heard.isSuspected(node) || hasSlowDisk(node);
+  }
+
+  @Override
+  public boolean hasSlowDisk(NodeId node) {
+    return reports.of(node).filter(NodeReport::slowDisk).isPresent();
   }
 
   @Override

@@ -200,6 +200,8 @@ public sealed interface MoveStep {
         return Wait.FOR_REPORTS;
       } else if (isNeededForItsRoom(partition, voters.size(), sight)) {
         return new Wait("too few of the voters that stay have room on their disks");
+      } else if (isNeededForItsSpeed(partition, status, voters, sight)) {
+        return new Wait("too many of the voters that stay have slow disks");
       }
     }
     voters.sort(null);
@@ -256,6 +258,34 @@ public sealed interface MoveStep {
         && partition.replicas().stream()
             .filter(each -> each.role() == ReplicaRole.LEAVING)
             .anyMatch(each -> sight.works(partition.id(), each) && sight.room(each.node()) > 0);
+  }
+
+  /**
+   * Tells whether the present voters have a working majority without a slow disk, while the voters
+   * that stay would depend on a slow disk.
+   */
+  private static boolean isNeededForItsSpeed(
+      MappedPartition partition,
+      PartitionStatus status,
+      List<ReplicaId> staying,
+      Planner.Sight sight) {
+    List<ReplicaId> working = new ArrayList<>();
+    List<ReplicaId> prompt = new ArrayList<>();
+    for (MappedReplica replica : partition.replicas()) {
+      if (sight.works(partition.id(), replica)) {
+        working.add(replica.id());
+        if (!sight.hasSlowDisk(replica.node())) {
+          prompt.add(replica.id());
+        }
+      }
+    }
+    return isMajority(prompt, status.voters())
+        && isMajority(working, staying)
+        && !isMajority(prompt, staying);
+  }
+
+  private static boolean isMajority(List<ReplicaId> some, List<ReplicaId> voters) {
+    return 2 * voters.stream().filter(some::contains).count() > voters.size();
   }
 
   /** Counts the lagging voters that do not work, or have not reported room during the move. */

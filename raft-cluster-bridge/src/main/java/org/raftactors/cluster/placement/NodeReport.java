@@ -17,6 +17,8 @@ import org.raftactors.monitoring.StateSize;
  * @param partitions those that were asked for, and the busiest and largest if these were
  * @param otherBytes upper bound of the size of all others that it leads
  * @param otherStoredBytes upper bound of the stored bytes of these others; 0 from release 0.2.0
+ * @param slowDisk true if its recent syncs took so long that a partition which needs this node may
+ *     be unable to keep a leader; always false from release 0.2.0
  */
 public record NodeReport(
     NodeId node,
@@ -25,7 +27,8 @@ public record NodeReport(
     boolean measured,
     List<Figures> partitions,
     long otherBytes,
-    long otherStoredBytes) {
+    long otherStoredBytes,
+    boolean slowDisk) {
 
   /** Most partitions that a poll asks for. */
   public static final int MOST_ASKED = 96;
@@ -42,7 +45,14 @@ public record NodeReport(
   /** The same report with no more room than a second disk has. */
   public NodeReport withRoomUpTo(long most) {
     return new NodeReport(
-        node, started, Math.min(room, most), measured, partitions, otherBytes, otherStoredBytes);
+        node,
+        started,
+        Math.min(room, most),
+        measured,
+        partitions,
+        otherBytes,
+        otherStoredBytes,
+        slowDisk);
   }
 
   /**

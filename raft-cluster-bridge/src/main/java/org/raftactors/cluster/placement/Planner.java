@@ -39,8 +39,16 @@ public final class Planner {
     /** Tells whether a replica was out of order for so long that another is to take its place. */
     boolean isLost(PartitionId partition, MappedReplica replica);
 
-    /** Tells whether some nodes do not reach a node: it gets replicas only if no other one can. */
+    /**
+     * Tells whether some nodes do not reach a node, or its disk is slow. Such a node gets replicas
+     * only if no other node can take them.
+     */
     default boolean isSuspected(NodeId node) {
+      return false;
+    }
+
+    /** Tells whether the syncs of a node are too slow for a partition to depend on that node. */
+    default boolean hasSlowDisk(NodeId node) {
       return false;
     }
 

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionSettings;
 import org.raftactors.StartProgress;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Traffic;
@@ -30,9 +31,14 @@ import org.raftactors.snapshot.SnapshotLimits;
 
 /** Makes the reports of this node from samples, so that no replica wakes. Part of one actor. */
 final class OwnReports {
+
+  /** Two voters store a vote in turn, and each may first have to wait for an earlier write. */
+  private static final int SYNCS_PER_ELECTION = 4;
+
   private final OwnFacts own;
   private final Monitor monitor;
   private final SnapshotDisk snapshots;
+  private final long slowSyncNanos;
   private KeyTraffic.Sample sample = new KeyTraffic.Sample(0, List.of());
   private boolean measured;
 
@@ -42,10 +48,10 @@ final class OwnReports {
   OwnReports(OwnFacts own) {
     this.own = own;
     this.monitor = Monitor.get(own.system());
-    this.snapshots =
-        new SnapshotDisk(
-            ProcessEnvironment.of(own.system()),
-            StorageSettings.partitionSettings(own.system().settings().config()).snapshots());
+    PartitionSettings settings =
+        StorageSettings.partitionSettings(own.system().settings().config());
+    this.snapshots = new SnapshotDisk(ProcessEnvironment.of(own.system()), settings.snapshots());
+    this.slowSyncNanos = settings.core().electionTimeoutMin() / SYNCS_PER_ELECTION;
   }
 
   /** Ends an interval: reports tell its requests until the next one has ended. */
@@ -99,7 +105,13 @@ final class OwnReports {
             .skip(NodeReport.LARGEST)
             .mapToLong(each -> storedBytes(each.getKey()))
             .max()
-            .orElse(0));
+            .orElse(0),
+        hasSlowDisk());
+  }
+
+  private boolean hasSlowDisk() {
+    RocksDbStore store = own.store().get();
+    return store != null && store.counters().writeTimes().recentMeanNanos() >= slowSyncNanos;
   }
 
   private List<Map.Entry<PartitionId, Long>> bySize() {

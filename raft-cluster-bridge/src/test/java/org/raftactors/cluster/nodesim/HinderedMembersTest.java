@@ -59,6 +59,44 @@ class HinderedMembersTest {
   }
 
   @Test
+  void removalOfAVoter_takesAwayTheVoterWithAVerySlowDisk() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      slowDown(cluster, cluster.node(2));
+
+      cluster.ask(cluster.node(1), node -> node.cluster().replicate(2));
+
+      cluster.pass(20);
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        assertThat(nodesOf(cluster, partition)).containsExactlyInAnyOrder("n1", "n3");
+      }
+    }
+  }
+
+  @Test
+  void leavingNode_keepsItsVoter_whileAVoterThatStaysHasAVerySlowDisk() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      slowDown(cluster, cluster.node(2));
+
+      cluster.ask(cluster.node(3), node -> node.cluster().leaveAnyway(new NodeId("n1")));
+
+      cluster.pass(30);
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        assertThat(nodesOf(cluster, partition)).hasSize(3);
+      }
+      cluster.node(2).device().syncTime(Duration.ofMillis(1), Duration.ofMillis(4));
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        await(cluster, () -> !nodesOf(cluster, partition).contains("n1"));
+      }
+    }
+  }
+
+  private static void slowDown(SteeredCluster cluster, Machine machine) {
+    machine.device().syncTime(Duration.ofMillis(300), Duration.ofMillis(400));
+    cluster.writing(true);
+    cluster.pass(25);
+  }
+
+  @Test
   void leavingNode_keepsItsVoter_whileAnIdleVoterThatStaysHasNoRoom() {
     try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
       cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE / 4);

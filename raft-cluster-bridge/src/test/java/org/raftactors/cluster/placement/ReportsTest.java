@@ -26,7 +26,7 @@ class ReportsTest {
             List.of(),
             Optional.ofNullable(size),
             size == null ? 0 : 7);
-    return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node, 3L * node);
+    return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node, 3L * node, false);
   }
 
   @Test
@@ -62,7 +62,7 @@ class ReportsTest {
 
     assertThat(
             CborCodec.evolving(NodeReport.class)
-                .encode(new NodeReport(node(1), true, most, true, figures, most, most))
+                .encode(new NodeReport(node(1), true, most, true, figures, most, most, true))
                 .length)
         .isLessThan(30 << 10);
   }

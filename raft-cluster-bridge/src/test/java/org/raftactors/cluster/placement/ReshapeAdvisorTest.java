@@ -88,7 +88,8 @@ class ReshapeAdvisorTest {
                                 200 + (onlyInRows ? 0 : sizes.getOrDefault(id, 0L)), 0, divisible)),
                         onlyInRows ? sizes.getOrDefault(id, 0L) : 0))
             .toList();
-    return new Reports(List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0)), complete);
+    return new Reports(
+        List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0, false)), complete);
   }
 
   private void carryOut(Intent.Step step) {

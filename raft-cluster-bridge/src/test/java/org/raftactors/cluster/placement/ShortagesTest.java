@@ -26,7 +26,7 @@ class ShortagesTest {
   }
 
   private boolean endsAfter(long now, long room, boolean started) {
-    NodeReport report = new NodeReport(node(2), started, room, true, List.of(), 60, 40);
+    NodeReport report = new NodeReport(node(2), started, room, true, List.of(), 60, 40, false);
     shortages =
         shortages.after(
             List.of(fleet.partition(1)),
