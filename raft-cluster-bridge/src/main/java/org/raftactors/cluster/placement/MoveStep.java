@@ -201,7 +201,7 @@ public sealed interface MoveStep {
       } else if (isNeededForItsRoom(partition, voters.size(), sight)) {
         return new Wait("too few of the voters that stay have room on their disks");
       } else if (isNeededForItsSpeed(partition, status, voters, sight)) {
-        return new Wait("too many of the voters that stay have slow disks");
+        return insteadOfASlowVoter(map, partition, status, sight);
       }
     }
     voters.sort(null);
@@ -284,6 +284,22 @@ public sealed interface MoveStep {
         && !isMajority(prompt, staying);
   }
 
+  /** Removes a voter with a slow disk in place of the chosen voter, if that voter can stay. */
+  private static MoveStep insteadOfASlowVoter(
+      ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
+    return Occupancy.voters(partition).stream()
+        .filter(voter -> sight.hasSlowDisk(voter.node()) && status.voters().contains(voter.id()))
+        .filter(voter -> !emptiesALeavingNode(map, partition))
+        .<MoveStep>map(voter -> without(status, voter.id()))
+        .findFirst()
+        .orElse(new Wait("too many of the voters that stay have slow disks"));
+  }
+
+  private static boolean emptiesALeavingNode(ClusterMap map, MappedPartition partition) {
+    return partition.replicas().stream()
+        .anyMatch(each -> each.role() != ReplicaRole.VOTER && isLeaving(map, each));
+  }
+
   private static boolean isMajority(List<ReplicaId> some, List<ReplicaId> voters) {
     return 2 * voters.stream().filter(some::contains).count() > voters.size();
   }
@@ -360,9 +376,7 @@ public sealed interface MoveStep {
   /** A node that leaves could not move its voter to a node without room, so it has precedence. */
   private static boolean goesForLackOfRoom(
       ClusterMap map, MappedPartition partition, MappedReplica voter, Planner.Sight sight) {
-    return hasRunOutOfRoom(partition, voter, sight)
-        && partition.replicas().stream()
-            .noneMatch(each -> each.role() != ReplicaRole.VOTER && isLeaving(map, each));
+    return hasRunOutOfRoom(partition, voter, sight) && !emptiesALeavingNode(map, partition);
   }
 
   private static boolean hasRunOutOfRoom(

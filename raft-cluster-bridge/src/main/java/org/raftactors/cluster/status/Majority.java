@@ -114,7 +114,7 @@ record Majority(
 
   /** A status names the committed voters. Those of an open move may count already, or soon will. */
   private Optional<String> shortageAfterMove(PartitionStatus leader, Set<NodeId> without) {
-    if (without.isEmpty() || partition.move().isEmpty()) {
+    if ((without.isEmpty() && stopping.isEmpty()) || partition.move().isEmpty()) {
       return Optional.empty();
     }
     return shortage("planned voters", plannedVoters(), leader, without);

@@ -198,7 +198,10 @@ final class MajoritySurvey {
   private CompletionStage<Majority> lookAgain(Majority seen, int looks, long since) {
     CompletionStage<Majority> known = CompletableFuture.completedStage(seen);
     boolean isLate = now() - since > PATIENCE.toNanos();
-    if (looks == 0 || isLate || !seen.isCatchingUp() || seen.problem(without).isEmpty()) {
+    if (looks == 0
+        || isLate
+        || !seen.isCatchingUp()
+        || seen.withStopping(stopping).problem(without).isEmpty()) {
       return known;
     }
     return known

@@ -72,6 +72,26 @@ class HinderedMembersTest {
     }
   }
 
+  /** The voters to remove are chosen by reports from before the disk became slow. */
+  @Test
+  void removalOfAVoter_takesAwayTheVoterInstead_whoseDiskTurnsOutToBeVerySlow() {
+    Map<String, Object> rarePolls = Map.of("raft-actors.placement.report-interval", "60s");
+    try (SteeredCluster cluster = new SteeredCluster(3, rarePolls).start()) {
+      PartitionId first = SteeredCluster.PARTITIONS.get(0);
+      cluster.ask(cluster.node(1), node -> node.cluster().partitions().replicate(first, 2));
+      await(cluster, () -> nodesOf(cluster, first).size() == 2);
+      assertThat(nodesOf(cluster, first)).doesNotContain("n1");
+      slowDown(cluster, cluster.node(1));
+
+      cluster.ask(cluster.node(2), node -> node.cluster().replicate(2));
+
+      cluster.pass(20);
+      for (PartitionId partition : SteeredCluster.PARTITIONS) {
+        assertThat(nodesOf(cluster, partition)).containsExactlyInAnyOrder("n2", "n3");
+      }
+    }
+  }
+
   @Test
   void leavingNode_keepsItsVoter_whileAVoterThatStaysHasAVerySlowDisk() {
     try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
