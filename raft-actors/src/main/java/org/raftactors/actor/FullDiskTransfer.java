@@ -12,7 +12,8 @@ import org.raftactors.util.BackOff;
  * refuse a proposal, and twice as long after that in its next leadership that begins so. Nobody
  * knows whether the others have room: where none has, leadership goes round, more slowly each time.
  *
- * <p>Kept by one incarnation of a replica, over its leaderships; forgotten when there is room.
+ * <p>Kept by one incarnation of a replica, over its leaderships. The wait is short again when this
+ * disk has room, or when another leader has taken writes.
  */
 final class FullDiskTransfer {
 
@@ -21,6 +22,7 @@ final class FullDiskTransfer {
 
   private BackOff wait;
   private long refusingInTerm = -1;
+  private long refusingAtIndex;
   private long dueAt;
   private @Nullable ReplicaId lastSuccessor;
 
@@ -37,14 +39,20 @@ final class FullDiskTransfer {
    * A proposal was refused.
    *
    * @param term in which this replica leads
+   * @param commitIndex of this replica
    * @param now monotonic nanoseconds
    * @return true if leadership is to be handed over now
    */
-  boolean isDue(long term, long now) {
+  boolean isDue(long term, long commitIndex, long now) {
     if (term != refusingInTerm) {
+      // Even a leader without room appends one entry, with which it begins its term.
+      if (commitIndex - refusingAtIndex > term - refusingInTerm) {
+        wait = wait.reset();
+      }
       refusingInTerm = term;
       dueAt = now + wait.pause();
     }
+    refusingAtIndex = commitIndex;
     if (now - dueAt < 0) {
       return false;
     }

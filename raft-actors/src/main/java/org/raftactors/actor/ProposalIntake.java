@@ -220,7 +220,7 @@ final class ProposalIntake {
   }
 
   private void handOverIfDue(RaftCore core, long now) {
-    if (fullDisk.isDue(core.hardState().term(), now)) {
+    if (fullDisk.isDue(core.hardState().term(), core.commitIndex(), now)) {
       monitor
           .failures()
           .warn(

@@ -25,38 +25,47 @@ class FullDiskTransferTest {
 
   @Test
   void fullLeader_handsOverAfterAWhileAndLessOftenEachTime() {
-    assertThat(leader.isDue(1, start)).isFalse();
-    assertThat(leader.isDue(1, start + 99)).isFalse();
-    assertThat(leader.isDue(1, start + 100)).isTrue();
-    assertThat(leader.isDue(1, start + 101)).isFalse();
-    assertThat(leader.isDue(1, start + 299)).isFalse();
-    assertThat(leader.isDue(1, start + 300)).isTrue();
+    assertThat(leader.isDue(1, 1, start)).isFalse();
+    assertThat(leader.isDue(1, 1, start + 99)).isFalse();
+    assertThat(leader.isDue(1, 1, start + 100)).isTrue();
+    assertThat(leader.isDue(1, 1, start + 101)).isFalse();
+    assertThat(leader.isDue(1, 1, start + 299)).isFalse();
+    assertThat(leader.isDue(1, 1, start + 300)).isTrue();
   }
 
+  /** The commit index equals the term, because each leader appends only its first entry. */
   @Test
   void fullLeader_staysLonger_afterItWasElectedAgain() {
-    leader.isDue(1, start);
-    assertThat(leader.isDue(1, start + 100)).isTrue();
-    assertThat(leader.isDue(4, start + 1_000)).isFalse();
-    assertThat(leader.isDue(4, start + 1_199)).isFalse();
-    assertThat(leader.isDue(4, start + 1_200)).isTrue();
+    leader.isDue(1, 1, start);
+    assertThat(leader.isDue(1, 1, start + 100)).isTrue();
+    assertThat(leader.isDue(4, 4, start + 1_000)).isFalse();
+    assertThat(leader.isDue(4, 4, start + 1_199)).isFalse();
+    assertThat(leader.isDue(4, 4, start + 1_200)).isTrue();
     long wait = 400;
     long now = start + 2_000;
     for (long term = 5; term < 40; term++) {
-      leader.isDue(term, now);
-      assertThat(leader.isDue(term, now + wait - 1)).isFalse();
-      assertThat(leader.isDue(term, now + wait)).isTrue();
+      leader.isDue(term, term, now);
+      assertThat(leader.isDue(term, term, now + wait - 1)).isFalse();
+      assertThat(leader.isDue(term, term, now + wait)).isTrue();
       now += 2 * wait;
       wait = Math.min(2 * wait, 25_600);
     }
   }
 
   @Test
+  void writesOfAnotherLeader_resetTheWait() {
+    leader.isDue(1, 10, start);
+    assertThat(leader.isDue(1, 10, start + 100)).isTrue();
+    assertThat(leader.isDue(3, 13, start + 1_000)).isFalse();
+    assertThat(leader.isDue(3, 13, start + 1_100)).isTrue();
+  }
+
+  @Test
   void freeSpace_resetsTheWait() {
-    leader.isDue(1, start);
-    assertThat(leader.isDue(1, start + 100)).isTrue();
+    leader.isDue(1, 1, start);
+    assertThat(leader.isDue(1, 1, start + 100)).isTrue();
     leader.roomIsBack();
-    assertThat(leader.isDue(1, start + 1_000)).isFalse();
-    assertThat(leader.isDue(1, start + 1_100)).isTrue();
+    assertThat(leader.isDue(1, 1, start + 1_000)).isFalse();
+    assertThat(leader.isDue(1, 1, start + 1_100)).isTrue();
   }
 }
