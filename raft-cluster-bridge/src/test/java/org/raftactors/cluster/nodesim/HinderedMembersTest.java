@@ -74,7 +74,7 @@ class HinderedMembersTest {
 
   /** The voters to remove are chosen by reports from before the disk became slow. */
   @Test
-  void removalOfAVoter_takesAwayTheVoterInstead_whoseDiskTurnsOutToBeVerySlow() {
+  void removalOfAVoter_takesAwayAnotherVoter_whenItsDiskTurnsOutToBeVerySlow() {
     Map<String, Object> rarePolls = Map.of("raft-actors.placement.report-interval", "60s");
     try (SteeredCluster cluster = new SteeredCluster(3, rarePolls).start()) {
       PartitionId first = SteeredCluster.PARTITIONS.get(0);
