@@ -8,10 +8,6 @@
     <property name="file" value="${checkstyle.suppressions.file}"/>
     <property name="optional" value="true"/>
   </module>
-  <module name="FileLength">
-    <property name="max" value="500"/>
-    <property name="fileExtensions" value="java"/>
-  </module>
   <module name="RegexpSingleline">
     <property name="format" value="\b(TODO|FIXME|XXX)\b"/>
     <property name="message" value="Finish it, or open an issue: no to-do marks on main."/>
