@@ -58,8 +58,11 @@ public record ClusterMap(
   /** The level of all stored formats and rules of applying that release 0.3.0 has added. */
   public static final int THIRD_RELEASE_LEVEL = 4;
 
+  /** The level of all stored formats and rules of applying that release 0.4.0 has added. */
+  public static final int FOURTH_RELEASE_LEVEL = 5;
+
   /** The newest level that this release knows. */
-  public static final int NEWEST_LEVEL = THIRD_RELEASE_LEVEL;
+  public static final int NEWEST_LEVEL = FOURTH_RELEASE_LEVEL;
 
   /** The setting that says how many voters a partition has unless it says otherwise. */
   public static final String REPLICATION_FACTOR = SettingRules.REPLICATION_FACTOR;
