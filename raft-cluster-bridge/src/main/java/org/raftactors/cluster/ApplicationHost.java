@@ -85,6 +85,11 @@ record ApplicationHost(ClientHost cluster, ApplicationRoutes routes) implements 
   }
 
   @Override
+  public boolean askForLevel(int level) {
+    return cluster.askForLevel(level);
+  }
+
+  @Override
   public HostedGate gateForOwners() {
     return new Gate(routes, cluster.gateForOwners());
   }

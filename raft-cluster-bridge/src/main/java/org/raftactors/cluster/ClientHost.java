@@ -35,6 +35,11 @@ interface ClientHost {
   /** Returns the gate for request ids and timers. */
   HostedGate gateForOwners();
 
+  /** Takes a step towards a format level, and returns false if waiting for it is of no use. */
+  default boolean askForLevel(int level) {
+    return false;
+  }
+
   /** Returns the deadline of a request that is made now, if its caller names none. */
   Duration deadline();
 

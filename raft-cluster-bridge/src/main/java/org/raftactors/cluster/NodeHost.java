@@ -74,6 +74,11 @@ final class NodeHost implements ClientHost {
   }
 
   @Override
+  public boolean askForLevel(int level) {
+    return node.releases().gate().askFor(level);
+  }
+
+  @Override
   public HostedGate gateForOwners() {
     return node.releases().gate().forOwners();
   }

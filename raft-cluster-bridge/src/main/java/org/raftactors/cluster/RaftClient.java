@@ -450,6 +450,23 @@ public final class RaftClient<C, Q, R> {
     return plain.read(partition, query, level, within);
   }
 
+  /**
+   * Raises the cluster's {@linkplain RaftCluster#level() format level}, if all nodes can read it.
+   * This serves state machines that are released with this library, such as the replicated journal,
+   * before they send a new kind of command. Other applications do not need it. The level never
+   * falls, so afterwards no node can go back to a release that cannot read it.
+   *
+   * @param level the lowest level that the caller needs
+   * @param within how long to wait for the system partition: more than zero; a day at most counts
+   * @return true if the cluster has the level. False at once if a node is not known to read it, or
+   *     if this is the client of a {@link RaftGroup}, which has no level to raise. The stage fails
+   *     with a {@link java.util.concurrent.TimeoutException} if the time is over; the level may
+   *     still rise then
+   */
+  public CompletionStage<Boolean> requestLevel(int level, Duration within) {
+    return new LevelRequest(host, system, level, checked(within)).begin();
+  }
+
   RequestKeys<C, Q> keys() {
     return plain.keys();
   }

@@ -53,6 +53,11 @@ record RemoteHost(RemoteCluster cluster, Duration deadline, @Nullable MainRoutes
   }
 
   @Override
+  public boolean askForLevel(int level) {
+    return cluster.askFor(level);
+  }
+
+  @Override
   public HostedGate gateForOwners() {
     return cluster.gateForOwners();
   }

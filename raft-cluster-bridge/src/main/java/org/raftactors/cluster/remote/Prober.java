@@ -55,11 +55,16 @@ final class Prober extends AbstractBehavior<Object> {
     STOP
   }
 
+  /** Asks a node for a format level that all nodes read. */
+  record Wanted(int level) {}
+
   /** The receiver of what the actor finds out. Its methods must be quick. */
   interface Listener {
     void mapChanged();
 
     void permitted(MapMessage.Permission permission);
+
+    void allNodesRead(int level);
 
     void replaced(String reason);
   }
@@ -124,6 +129,7 @@ final class Prober extends AbstractBehavior<Object> {
     return newReceiveBuilder()
         .onMessageEquals(Signal.STOP, Behaviors::stopped)
         .onMessage(Signal.class, signal -> handle(signal, this::onSignal))
+        .onMessage(Wanted.class, wanted -> handle(wanted, this::onWanted))
         .onMessage(Introduction.class, heard -> handle(heard, this::onIntroduction))
         .onMessage(MapMessage.Part.class, part -> handle(part, this::onPart))
         .onMessage(MapMessage.Permission.class, answer -> handle(answer, this::onPermission))
@@ -145,7 +151,15 @@ final class Prober extends AbstractBehavior<Object> {
           hurry();
         }
       }
-      default -> tellOneNode(new MapMessage.Raise(cluster(), signal != Signal.RAISE, self));
+      default -> tellOneNode(new MapMessage.Raise(cluster(), signal != Signal.RAISE, self, 0));
+    }
+  }
+
+  /** Many callers may wait for the level, so their questions are as rare as early probes. */
+  private void onWanted(Wanted wanted) {
+    if (!hurried) {
+      tellOneNode(new MapMessage.Raise(cluster(), false, self, wanted.level()));
+      hurry();
     }
   }
 
@@ -203,6 +217,7 @@ final class Prober extends AbstractBehavior<Object> {
       contacts.replacement().ifPresent(listener::replaced);
       return;
     }
+    listener.allNodesRead(node.reachableLevel());
     routes.noteNamedTypes(node.namedTypes());
     routes.follow(routes.map(), contacts);
     if (place.equals(contacts.answering().get(0))) {

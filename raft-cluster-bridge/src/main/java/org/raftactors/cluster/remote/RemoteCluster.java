@@ -62,6 +62,7 @@ public final class RemoteCluster {
   private final Map<PartitionId, CompletableFuture<?>> doubts = new ConcurrentHashMap<>();
 
   private volatile @Nullable End end;
+  private volatile int reachableLevel;
 
   /** Begins to look for the cluster. */
   public RemoteCluster(ActorSystem<?> system, RemoteSettings settings) {
@@ -89,6 +90,19 @@ public final class RemoteCluster {
 
   private void askForLevel(boolean owners) {
     prober.tell(owners ? Signal.RAISE_FOR_OWNERS : Signal.RAISE);
+  }
+
+  /** Asks a node to raise the format level, and returns false if waiting for it is of no use. */
+  public boolean askFor(int level) {
+    if (end != null) {
+      return false;
+    } else if (!routes.isStarted()) {
+      return true;
+    } else if (reachableLevel < level) {
+      return false;
+    }
+    prober.tell(new Prober.Wanted(level));
+    return true;
   }
 
   public RemoteRoutes routes() {
@@ -260,6 +274,11 @@ public final class RemoteCluster {
     @Override
     public void permitted(MapMessage.Permission permission) {
       (permission.owners() ? gateForOwners : gate).answered(permission);
+    }
+
+    @Override
+    public void allNodesRead(int level) {
+      reachableLevel = level;
     }
 
     @Override

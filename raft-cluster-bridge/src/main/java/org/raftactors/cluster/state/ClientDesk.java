@@ -54,7 +54,8 @@ final class ClientDesk {
         presence.announcements().ownTypes(),
         releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
         maxEntryBytes,
-        courier);
+        courier,
+        releases.gate().reachable(state.map()));
   }
 
   private List<Detour> detours(ClusterMap map) {
@@ -73,8 +74,13 @@ final class ClientDesk {
   }
 
   void raise(MapMessage.Raise request) {
-    if (request.cluster().equals(state.clusterId())) {
-      LevelGate levels = state.releases().gate();
+    if (!request.cluster().equals(state.clusterId())) {
+      return;
+    }
+    LevelGate levels = state.releases().gate();
+    if (request.level() > 0) {
+      levels.askFor(request.level());
+    } else {
       HostedGate gate = request.owners() ? levels.forOwners() : levels;
       boolean open = gate.isOpen() && !gate.admitsOwners();
       request

@@ -24,9 +24,10 @@ import org.raftactors.cluster.system.SystemCommand;
 
 /**
  * Raises the cluster to {@link ClusterMap#HOSTED_LEVEL} when a request or this node's data needs
- * it, and to {@link ClusterMap#THIRD_RELEASE_LEVEL} for request ids and timers. The level is
- * durable in the system partition and in each node's notes; nothing here is. Each step follows from
- * the present map, so any node can go on after a crash. For any thread.
+ * it, to {@link ClusterMap#THIRD_RELEASE_LEVEL} for request ids and timers, and to any level that a
+ * feature {@linkplain #askFor asks for}. The level is durable in the system partition and in each
+ * node's notes; nothing here is. Each step follows from the present map, so any node can go on
+ * after a crash. For any thread.
  */
 public final class LevelGate implements HostedGate {
   private static final int LEVEL = ClusterMap.HOSTED_LEVEL;
@@ -129,6 +130,26 @@ public final class LevelGate implements HostedGate {
         firstAsked.isPresent() && nanos.getAsLong() - firstAsked.getAsLong() > PATIENCE.toNanos());
   }
 
+  /**
+   * Takes the next step towards a level, without blocking. A feature calls this again and again
+   * until the map has the level, and uses its older form until then.
+   *
+   * @return false if a node is not known to read the level, so that waiting is of no use
+   */
+  public boolean askFor(int level) {
+    Node started = node;
+    if (started == null) {
+      return true;
+    }
+    stepTowards(started, level);
+    return reachable(started.map().get()) >= level;
+  }
+
+  /** Returns the highest level that all nodes are known to read. */
+  int reachable(ClusterMap map) {
+    return Math.max(map.level(), members(map).mapToInt(releases::level).min().orElse(0));
+  }
+
   private synchronized void stepTowards(Node started, int level) {
     if (step.isDone() && next(started.map().get(), level).isPresent()) {
       step = started.changes().change(map -> next(map, level), PATIENCE).toCompletableFuture();
@@ -171,12 +192,7 @@ public final class LevelGate implements HostedGate {
 
     /** Takes the next step, and returns false if a node stands in the way. */
     private boolean raise() {
-      Node started = node;
-      if (started == null || older(started.map().get(), OWNERS_LEVEL).findAny().isPresent()) {
-        return false;
-      }
-      stepTowards(started, OWNERS_LEVEL);
-      return true;
+      return node != null && askFor(OWNERS_LEVEL);
     }
 
     @Override

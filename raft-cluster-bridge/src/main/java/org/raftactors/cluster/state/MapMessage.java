@@ -1,5 +1,6 @@
 package org.raftactors.cluster.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
    * @param maxEntryBytes the largest command that the node accepts
    * @param courier the sender
+   * @param reachableLevel the highest format level that all nodes are known to read; zero from
+   *     release 0.3.0
    */
   record Introduction(
       String node,
@@ -57,7 +60,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       Map<String, String> namedTypes,
       Optional<String> refusalOfParts,
       long maxEntryBytes,
-      ActorRef<MapMessage> courier)
+      ActorRef<MapMessage> courier,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel)
       implements MapMessage {}
 
   /**
@@ -72,8 +76,14 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * Asks a node to raise the cluster's format level as it would for a client of its own.
    *
    * @param owners true for request ids and timers, and false for the other hosted requests
+   * @param level zero for hosted requests. Otherwise the level that another feature asks for, which
+   *     gets no answer, and is sent only if an {@link Introduction} has called it reachable
    */
-  record Raise(String cluster, boolean owners, ActorRef<MapMessage> replyTo)
+  record Raise(
+      String cluster,
+      boolean owners,
+      ActorRef<MapMessage> replyTo,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int level)
       implements MapMessage {}
 
   /**

@@ -174,4 +174,18 @@ class LevelGateTest {
     gate.followData();
     assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_LEVEL);
   }
+
+  @Test
+  void levelThatAFeatureAsksFor_risesOnlyIfItAsks_afterAllNodesReadIt() {
+    int level = ClusterMap.FOURTH_RELEASE_LEVEL;
+    introduce(ClusterMap.THIRD_RELEASE_LEVEL);
+    assertThat(gate.askFor(level)).isFalse();
+    introduce(level);
+    gate.followData();
+    assertThat(map.level()).isZero();
+    assertThat(gate.askFor(level)).isTrue();
+    assertThat(gate.askFor(level)).isTrue();
+    assertThat(map.level()).isEqualTo(level);
+    assertThat(gate.askFor(ClusterMap.NEWEST_LEVEL + 1)).isFalse();
+  }
 }
