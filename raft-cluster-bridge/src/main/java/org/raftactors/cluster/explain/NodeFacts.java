@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.disk.NodeCondition;
 
 /**
  * Facts that a node tells about itself. They travel between releases as CBOR, so these records grow
@@ -146,6 +148,7 @@ public record NodeFacts(
    * @param failure reason why the store is not open
    * @param damage the first known damage
    * @param doubtfulEnd the unreadable end of its log, with the file that keeps it
+   * @param condition the node's own verdict; releases up to 0.3.0 leave it out
    */
   public record Disk(
       String directory,
@@ -157,19 +160,61 @@ public record NodeFacts(
       long currentSyncMicros,
       String failure,
       String damage,
-      String doubtfulEnd) {
+      String doubtfulEnd,
+      Optional<NodeCondition> condition) {
 
-    /** Ten times what a spinning disk needs. */
-    private static final long SLOW_MICROS = 100_000;
+    /** Makes the facts of a node that tells no verdict. */
+    public Disk(
+        String directory,
+        Optional<Long> freeBytes,
+        boolean low,
+        boolean full,
+        long meanSyncMicros,
+        long maxSyncMicros,
+        long currentSyncMicros,
+        String failure,
+        String damage,
+        String doubtfulEnd) {
+      this(
+          directory,
+          freeBytes,
+          low,
+          full,
+          meanSyncMicros,
+          maxSyncMicros,
+          currentSyncMicros,
+          failure,
+          damage,
+          doubtfulEnd,
+          Optional.empty());
+    }
 
-    private static final long STUCK_MICROS = 1_000_000;
+    /** Returns the node's verdict on its disk, or else the verdict that its figures suggest. */
+    public DiskVerdict verdict() {
+      if (condition.isPresent()) {
+        return condition.get().verdict();
+      } else if (currentSyncMicros >= DiskVerdict.HANGING_WRITE.toNanos() / 1_000) {
+        return DiskVerdict.HANGING;
+      } else if (full) {
+        return DiskVerdict.FULL;
+      } else if (!failure.isEmpty()) {
+        return DiskVerdict.FAILED;
+      } else if (low) {
+        return DiskVerdict.LOW;
+      }
+      return hasSluggishSyncs() ? DiskVerdict.SLUGGISH : DiskVerdict.GOOD;
+    }
+
+    private boolean hasSluggishSyncs() {
+      return meanSyncMicros >= DiskVerdict.SLUGGISH_SYNC.toNanos() / 1_000;
+    }
 
     boolean slow() {
-      return meanSyncMicros >= SLOW_MICROS || stuck();
+      return hasSluggishSyncs() || verdict().isSlow() || stuck();
     }
 
     boolean stuck() {
-      return currentSyncMicros >= STUCK_MICROS;
+      return verdict() == DiskVerdict.HANGING;
     }
   }
 

@@ -220,6 +220,7 @@ final class Hellos {
                         ClusterMap.NEWEST_LEVEL,
                         Optional.empty(),
                         Optional.of(Map.of()),
+                        Optional.empty(),
                         Optional.empty())));
   }
 
@@ -282,7 +283,8 @@ final class Hellos {
             ClusterMap.NEWEST_LEVEL,
             sleepers.numberFor(new NodeId(to)),
             Optional.of(following.moved()),
-            presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty())));
+            presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty()),
+            presence.conditions().of(presence.self())));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */
@@ -339,6 +341,7 @@ final class Hellos {
       heard.put(from, new Last(hello.run(), hello.number()));
       if (hasItsStore) { // one that has lost its data is as good as silent
         presence.heard(new NodeId(from), hello.damaged().orElse(List.of()));
+        presence.conditions().heard(new NodeId(from), hello.condition());
         presence.ignored().accepted(from, hostAndPort(hello));
       }
     }

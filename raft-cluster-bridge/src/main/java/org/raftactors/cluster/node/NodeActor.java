@@ -76,6 +76,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private final Hosting hosting;
   private final Launch launch;
   private final Upkeep upkeep;
+  private final OwnCondition condition;
   private final ClusterReports reports;
   private @Nullable List<RecordEvent> recordEvents;
   private @Nullable NodeNotes notes;
@@ -106,6 +107,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     this.entering = new Entering(context, setup, presence);
     this.admissions = new Admissions(context, setup);
     this.upkeep = new Upkeep(context, setup, sleepers);
+    this.condition = new OwnCondition(context.getSystem(), setup.state(), setup.store());
     this.reports = new ClusterReports(context.getSystem(), setup.state(), setup.addresses());
     long run = process.random().nextLong();
     this.rollbackGuard = new RollbackGuard(context, setup, entering.identity(), run, presence);
@@ -364,6 +366,10 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       setup.state().pass();
       return refuse(tooLate.get());
     }
+    boolean hasNews = condition.tick();
+    if (condition.needsWrite()) {
+      rollbackGuard.rewriteNotes();
+    }
     Behavior<NodeCommand> next =
         recall(
             rollbackGuard.tick(
@@ -377,6 +383,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       upkeep.tick().ifPresent(entering::ask);
     }
     if (++ticks % HELLOS_AT_REST != 0
+        && !hasNews
         && entry().isActive()
         && !launch.isUnderWay()
         && !rollbackGuard.asks()

@@ -217,6 +217,11 @@ final class RollbackGuard {
     setup.state().standstill().goOn(standstills);
   }
 
+  /** Has the notes written at the next tick, even if they have not changed. */
+  void rewriteNotes() {
+    memory.rewrite();
+  }
+
   boolean asks() {
     return memory.asks();
   }

@@ -260,6 +260,11 @@ public final class StoreMemory {
     return taken();
   }
 
+  /** Has a running node write its notes at the next tick, unless it is writing them now. */
+  public void rewrite() {
+    urgent |= state == State.RUNNING && writing == null;
+  }
+
   /** Tells whether something is being written. */
   public boolean isWriting() {
     return writing != null;

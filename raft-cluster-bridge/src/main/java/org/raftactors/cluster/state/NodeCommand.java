@@ -17,6 +17,7 @@ import org.raftactors.cluster.bootstrap.NodeMessage;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RestoredAt;
+import org.raftactors.cluster.disk.NodeCondition;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.StoreNews;
@@ -53,6 +54,7 @@ public sealed interface NodeCommand {
    *     ClusterPath}
    * @param applications the named applications that the sender runs, if there are any, with the
    *     number of partitions that each asks for
+   * @param condition of the sender; releases up to 0.3.0 leave it out
    */
   record Hello(
       int version,
@@ -68,7 +70,8 @@ public sealed interface NodeCommand {
       int level,
       Optional<Long> sleep,
       Optional<Map<String, String>> moved,
-      Optional<Map<String, Integer>> applications)
+      Optional<Map<String, Integer>> applications,
+      Optional<NodeCondition> condition)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -93,6 +96,7 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty(),
           0,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());

@@ -55,6 +55,7 @@ public final class Presence {
   private final AtomicLong runs = new AtomicLong();
   private final IgnoredNodes ignored = new IgnoredNodes(intervals::get);
   private final Announcements announcements = new Announcements(this::elapsed);
+  private final Conditions conditions = new Conditions(this::elapsed);
   private volatile Set<NodeId> suspected = Set.of();
 
   Presence(NodeId self, Duration interval) {
@@ -74,6 +75,11 @@ public final class Presence {
   /** The named applications of the nodes. */
   public Announcements announcements() {
     return announcements;
+  }
+
+  /** What the nodes have told about their disks and their stops. */
+  public Conditions conditions() {
+    return conditions;
   }
 
   /** An interval is over. Called by one thread. */

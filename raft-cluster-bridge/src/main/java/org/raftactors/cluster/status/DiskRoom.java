@@ -1,5 +1,6 @@
 package org.raftactors.cluster.status;
 
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.NodeFacts;
 
@@ -11,7 +12,7 @@ enum DiskRoom {
   LOW,
   /** They store no writes. */
   NONE,
-  /** The store is not open, for a reason other than a full disk. */
+  /** The disk hangs, or fails for another reason than a lack of room. */
   UNUSABLE,
   /** The node has not answered in time. */
   UNTOLD;
@@ -27,11 +28,10 @@ enum DiskRoom {
   }
 
   private static DiskRoom of(NodeFacts.Disk disk) {
-    if (disk.full()) {
-      return NONE;
-    } else if (!disk.failure().isEmpty()) {
-      return UNUSABLE;
+    DiskVerdict verdict = disk.verdict();
+    if (!verdict.stores()) {
+      return verdict.isBroken() ? UNUSABLE : NONE;
     }
-    return disk.low() ? LOW : ENOUGH;
+    return verdict.takesWrites() ? ENOUGH : LOW;
   }
 }

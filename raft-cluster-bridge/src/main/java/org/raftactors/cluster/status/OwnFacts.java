@@ -19,6 +19,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.client.ClientCounters;
+import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.disk.NodeCondition;
 import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
@@ -82,7 +84,7 @@ record OwnFacts(
                     state.presence().self(),
                     life(overloadedBefore),
                     peers(),
-                    Optional.ofNullable(store.get()).map(OwnFacts::disk),
+                    Optional.ofNullable(store.get()).map(this::disk),
                     tls(),
                     replicas.stream().map(this::withInner).toList(),
                     events(only),
@@ -169,7 +171,15 @@ record OwnFacts(
         .toList();
   }
 
-  private static NodeFacts.Disk disk(RocksDbStore store) {
+  private NodeFacts.Disk disk(RocksDbStore store) {
+    Optional<NodeCondition> condition = state.presence().conditions().measure();
+    DiskVerdict judged = condition.map(NodeCondition::verdict).orElse(DiskVerdict.GOOD);
+    // The store does not time a write that still waits in its queue.
+    Duration hanging =
+        judged == DiskVerdict.HANGING
+            ? DiskVerdict.HANGING_WRITE.plus(
+                state.presence().conditions().troubleTime(state.presence().self()))
+            : Duration.ZERO;
     RocksDbCounters counters = store.counters();
     StorePressure pressure = store.pressure();
     StoreVerdict verdict = store.verdict();
@@ -185,10 +195,14 @@ record OwnFacts(
         pressure == StorePressure.RESERVED_ONLY || pressure == StorePressure.FULL,
         counters.writeTimes().recentMeanNanos() / 1_000,
         counters.writeTimes().recentMaxNanos() / 1_000,
-        counters.currentWriteNanos() / 1_000,
-        store.whyUnavailable().map(Throwable::getMessage).orElse(""),
+        Math.max(counters.currentWriteNanos(), hanging.toNanos()) / 1_000,
+        store
+            .whyUnavailable()
+            .map(Throwable::getMessage)
+            .orElse(judged == DiskVerdict.FAILED ? "its latest write has failed" : ""),
         verdict.damaged() ? verdict.detail() : damage,
-        store.mayLackItsEnd() ? verdict.detail() : "");
+        store.mayLackItsEnd() ? verdict.detail() : "",
+        condition);
   }
 
   private NodeFacts.Tls tls() {

@@ -102,6 +102,7 @@ class FollowingNodesTest {
             0,
             Optional.empty(),
             moved,
+            Optional.empty(),
             Optional.empty()));
   }
 
