@@ -13,11 +13,12 @@ import org.raftactors.snapshot.WriteDigest;
 import org.raftactors.util.Hashes;
 
 /** The {@link ApplyContext} of one entry after the other. */
-public final class EntryContext implements ApplyContext {
+public final class EntryContext implements BatchContext {
 
   private final long partition;
   private final long generation;
   private final Predicate<String> owned;
+  private final BatchBudget.Share batch;
   private LogEntry entry;
   private boolean reported;
   private long written;
@@ -42,6 +43,17 @@ public final class EntryContext implements ApplyContext {
    */
   public EntryContext(
       PartitionId partition, long generation, Predicate<String> owned, LogEntry first) {
+    this(partition, generation, owned, first, BatchBudget.withoutNode());
+  }
+
+  /** The same for a caller that ends its batch when the given share is full. */
+  public EntryContext(
+      PartitionId partition,
+      long generation,
+      Predicate<String> owned,
+      LogEntry first,
+      BatchBudget.Share batch) {
+    this.batch = batch;
     this.owned = owned;
     this.generation = generation;
     this.partition = partition.value();
@@ -59,6 +71,11 @@ public final class EntryContext implements ApplyContext {
   public void wrote(long hash) {
     reported = true;
     written = WriteDigest.mix(written, hash);
+  }
+
+  @Override
+  public boolean holds(long bytes) {
+    return batch.holdRows(bytes);
   }
 
   /** True if a command of this entry has reported its writes. */

@@ -1,6 +1,8 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,7 +19,6 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.LogEntry;
@@ -41,6 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 final class HostAnswers<Q, R> {
 
+  private record Prepared(Object waiter, long index, ProposalResult<?> outcome) {}
+
   private static final Logger logger = LoggerFactory.getLogger(HostAnswers.class);
 
   private final ThrottledLog repeated = new ThrottledLog(logger);
@@ -51,6 +54,7 @@ final class HostAnswers<Q, R> {
   private final UnansweredRequests.Progress progress;
   private final ProposalAnswers proposals;
   private final ReadAnswers reads;
+  private List<Prepared> prepared = new ArrayList<>();
   private Fence fence = Fence.INITIAL;
 
   HostAnswers(
@@ -73,33 +77,38 @@ final class HostAnswers<Q, R> {
   }
 
   /**
-   * Answers the proposers of a batch. Answers that the host has taken upon itself are sent,
-   * whatever ends this.
+   * Prepares the answer to a proposer, which waits here until the batch has ended.
    *
-   * @param batch applied, perhaps not to its end
-   * @param returned the result of each entry that was applied
-   * @param count number of entries that were applied
+   * @return the size of the encoded result. It is 0 for a local proposer that takes the object
    */
-  void tellProposers(ApplyBatch batch, @Nullable Object[] returned, int count) {
-    @Nullable Object[] waiters = batch.waiters();
+  int prepare(Object waiter, @Nullable Object result, LogEntry entry) {
+    ProposalResult<?> outcome = outcome(waiter, result, entry);
+    prepared.add(new Prepared(waiter, entry.index(), outcome));
+    return outcome instanceof ProposalResult.Committed<?> committed
+            && committed.result() instanceof byte[] encoded
+        ? encoded.length
+        : 0;
+  }
+
+  /**
+   * Answers the proposers of a batch that has ended. Answers that the host has taken upon itself
+   * are sent, whatever ends this.
+   */
+  void tellProposers() {
     try {
-      for (int i = 0; i < count; i++) {
-        Object waiter = waiters[i];
-        if (waiter != null) {
-          LogEntry entry = batch.entries().get(i);
-          ProposalResult<?> outcome = outcome(waiter, returned[i], entry);
-          if (!progress.mayAnswer(entry.index())) {
-            return; // the replica has ended while a call hung
-          }
-          proposals.tell(waiter, outcome);
+      for (Prepared answer : prepared) {
+        if (!progress.mayAnswer(answer.index())) {
+          return; // the replica has ended while a call hung
         }
+        proposals.tell(answer.waiter(), answer.outcome());
       }
     } finally {
+      prepared = new ArrayList<>(); // a sleeping replica keeps no buffer
       proposals.flush();
     }
   }
 
-  // Results of apply() are of type R, and null only if R allows it: the array does not say so.
+  // Results of apply() are of type R, and null only if R allows it.
   @SuppressWarnings({"unchecked", "NullAway"})
   private ProposalResult<?> outcome(Object waiter, @Nullable Object result, LogEntry entry) {
     Object value = result;

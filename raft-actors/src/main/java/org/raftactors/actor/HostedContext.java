@@ -27,8 +27,8 @@ record HostedContext(
     Body body,
     int placeInEntry,
     long seed,
-    ApplyContext ofEntry)
-    implements ApplyContext {
+    BatchContext ofEntry)
+    implements BatchContext {
 
   @Override
   public long index() {
@@ -63,6 +63,11 @@ record HostedContext(
   @Override
   public void wrote(long hash) {
     ofEntry.wrote(hash);
+  }
+
+  @Override
+  public boolean holds(long bytes) {
+    return ofEntry.holds(bytes);
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.raftactors.snapshot.HostedState;
  */
 final class MachineFacts {
 
-  /** Bytes of entries after which the size is asked again. */
+  /** Bytes of entries, or of what they have produced, after which the size is asked again. */
   private static final long ASK_EVERY_BYTES = 1 << 20;
 
   private final ReplicaBlueprint<?, ?, ?> blueprint;

@@ -48,6 +48,8 @@ import org.slf4j.LoggerFactory;
  * The host is blocked there, answers from what it has applied, and goes on after a restart with
  * code that reads it, or with a snapshot that includes it.
  *
+ * <p>A batch ends early when what it has produced fills its share of the {@link BatchBudget}.
+ *
  * <p>An entry that changes the fence is a batch of its own. Before a split or merge the host pauses
  * until no view is open. Without the source of a merge it is blocked until that or a snapshot
  * comes.
@@ -90,6 +92,7 @@ final class StateMachineHost<C, Q, R> {
   private final Reshaper<C, Q, R> reshaper;
   private final Surroundings replica;
   private final MachineFacts facts;
+  private final BatchBudget.Share produced;
   private final boolean divisible;
 
   /** Position of the last entry that is applied. */
@@ -125,6 +128,7 @@ final class StateMachineHost<C, Q, R> {
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.replica = replica;
+    this.produced = BatchBudget.get(actor.getSystem()).join();
     this.facts = new MachineFacts(blueprint, replica.stored());
     if (start.traits().rebuildable()) {
       source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
@@ -224,27 +228,30 @@ final class StateMachineHost<C, Q, R> {
             blueprint.spec().partition(),
             source.fence().generation(),
             hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange),
-            entries.get(0));
-    @Nullable Object[] results = new Object[entries.size()];
+            entries.get(0),
+            produced);
     int count = 0;
     try {
-      while (count < results.length && !source.changesFence(entries.get(count))) {
+      while (count < entries.size() && !source.changesFence(entries.get(count))) {
+        if (produced.isFull()) {
+          endBatch(machine, batch, count);
+        }
         LogEntry entry = entries.get(count);
-        results[count] = apply(machine, context.at(entry), entry, batch.waiters()[count]);
+        Object waiter = batch.waiters()[count];
+        Object result = apply(machine, context.at(entry), entry, waiter);
+        if (waiter != null) {
+          produced.addResult(answers.prepare(waiter, result, entry));
+        }
         count++;
         digests.applied(entry.index(), source, hosted.state().writes());
       }
-      if (count > 0) {
-        applied(machine, batch, results, count, count == results.length ? batch.sizeBytes() : 0);
-      }
-      if (count < results.length) {
+      endBatch(machine, batch, count);
+      if (count < entries.size()) {
         reshape(machine, rest(batch, count));
       }
       review();
     } catch (Undecodable e) {
-      if (count > 0) {
-        applied(machine, batch, results, count, 0);
-      }
+      endBatch(machine, batch, count);
       blocked = true;
       logger.debug("{} cannot read entry {}", label, e.told().index(), LogText.redact(e));
       shell.tell(e.told());
@@ -331,7 +338,7 @@ final class StateMachineHost<C, Q, R> {
     digests.compareNow();
     hosted.reshaped();
     facts.tellRange(machine, hosted.state());
-    applied(machine, batch, new Object[1], 1, isLast ? batch.sizeBytes() : 0);
+    endBatch(machine, batch, 1);
     fenceApplied();
     review();
     if (!isLast) {
@@ -390,13 +397,15 @@ final class StateMachineHost<C, Q, R> {
     return calls.decode(entry, payload.bytes(), payload.offset(), payload.length());
   }
 
-  /** Ends the batch behind the entries that were applied, and answers their proposers. */
-  private void applied(
-      StateMachine<C, Q, R> machine,
-      ApplyBatch batch,
-      @Nullable Object[] results,
-      int count,
-      long bytes) {
+  /**
+   * Ends the state machine's batch after the given number of entries, unless it has ended there
+   * already, and answers their proposers.
+   */
+  private void endBatch(StateMachine<C, Q, R> machine, ApplyBatch batch, int count) {
+    if (count == 0 || batch.entries().get(count - 1).index() == position.index()) {
+      return;
+    }
+    long bytes = count == batch.entries().size() ? batch.sizeBytes() : 0;
     position = batch.entries().get(count - 1).position();
     byte[] digest = digests.endBatch(position, hosted.state());
     try {
@@ -407,9 +416,9 @@ final class StateMachineHost<C, Q, R> {
     }
     progress.returned();
     hosted.publish();
-    answers.tellProposers(batch, results, count);
+    answers.tellProposers();
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
-    facts.batchEnded(machine, bytes);
+    facts.batchEnded(machine, Math.max(bytes, produced.end()));
   }
 
   private void onQuery(Read read) {
@@ -436,6 +445,7 @@ final class StateMachineHost<C, Q, R> {
   }
 
   private void onStop() {
+    produced.end();
     hosted.stop();
     try {
       views.withdraw();

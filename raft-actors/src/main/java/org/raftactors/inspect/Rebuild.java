@@ -11,6 +11,7 @@ import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
+import org.raftactors.actor.BatchBudget;
 import org.raftactors.actor.EntryContext;
 import org.raftactors.actor.MachineTraits;
 import org.raftactors.core.hosted.Body;
@@ -35,13 +36,14 @@ import org.raftactors.snapshot.SnapshotInfo;
  */
 final class Rebuild<C, Q, R> {
 
-  /** Bytes of entries in a batch: bounds what a state machine holds back until its end. */
+  /** The most bytes of entries in a batch. A batch that produces much ends earlier. */
   private static final long BATCH_BYTES = 1 << 20;
 
   private final ReplicaData replica;
   private final ReadOnlySnapshots files;
   private final Codec<C> commands;
   private final StateMachine<C, Q, R> machine;
+  private final BatchBudget.Share batch = BatchBudget.withoutNode();
   private HostedState hosted;
   private LogPosition position = LogPosition.ZERO;
   private long timestampMillis;
@@ -126,7 +128,8 @@ final class Rebuild<C, Q, R> {
     position = entry.position();
     timestampMillis = entry.timestampMillis();
     batchBytes += entry.sizeBytes();
-    if (isLast || batchBytes >= BATCH_BYTES) {
+    if (isLast || batchBytes >= BATCH_BYTES || batch.isFull()) {
+      batch.end();
       batchBytes = 0;
       call(
           "the state machine cannot end the batch with",
@@ -146,7 +149,8 @@ final class Rebuild<C, Q, R> {
                   replica.partition(),
                   hosted.fence().generation(),
                   hosted.ownedKeys(replica::initialRange),
-                  entry)
+                  entry,
+                  batch)
               .of(body, i);
       C command =
           call(

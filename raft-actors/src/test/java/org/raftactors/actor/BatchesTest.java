@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.ApplyContext;
 import org.raftactors.BatchResults;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.PlainCodecs;
@@ -19,6 +20,9 @@ import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.ProposalResult.Unknown;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RejectReason;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
@@ -104,6 +108,23 @@ class BatchesTest {
   }
 
   @Test
+  void largeResults_endTheBatchEarlyAndEachIsAnsweredOnce() {
+    Verbose machine = new Verbose();
+    TestPartition partition = new TestPartition(kit, 1, TestPartition.PATIENT, () -> machine);
+    partition.start(ONE);
+    partition.awaitLeader();
+
+    partition.ref(ONE).tell(batch("a", "b", "c", "d", "e"));
+
+    assertThat(outcomes(5))
+        .extracting(outcome -> text(outcome).substring(0, 1))
+        .containsExactly("a", "b", "c", "d", "e");
+    assertThat(machine.calls).endsWith("ab|cd|e|");
+    partition.stopAll();
+    nothingMore();
+  }
+
+  @Test
   void unencodableResult_isLostAlone() {
     TestPartition partition =
         new TestPartition(kit, 1, TestPartition.PATIENT, FailingStateMachine::new);
@@ -166,5 +187,40 @@ class BatchesTest {
     partition.awaitLeader();
     partition.stopAll();
     nothingMore();
+  }
+
+  /** Answers each letter with 2 MiB, and notes the end of each batch with a bar. */
+  private static final class Verbose implements StateMachine<String, String, String> {
+    private volatile String calls = "";
+
+    @Override
+    public String apply(ApplyContext context, String letter) {
+      note(letter);
+      return letter.repeat(2 << 20);
+    }
+
+    @Override
+    public void endBatch(long index) {
+      note("|");
+    }
+
+    private synchronized void note(String call) {
+      calls += call;
+    }
+
+    @Override
+    public String query(String query) {
+      return calls;
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void restore(SnapshotReader in) {
+      throw new UnsupportedOperationException();
+    }
   }
 }

@@ -29,6 +29,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.actor.BatchContext;
 import org.raftactors.codec.StoredEvents;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -77,6 +78,7 @@ class ReplicaDataTest {
     private String state = "";
     private long durable;
     private int closed;
+    private final List<Long> batchEnds = new ArrayList<>();
     private final List<KeyRange> ranges = new ArrayList<>();
 
     @Override
@@ -88,6 +90,9 @@ class ReplicaDataTest {
     public String apply(ApplyContext context, String command) {
       if (command.equals("!")) {
         throw new KeyNotOwnedException(command);
+      }
+      if (command.equals("b")) {
+        ((BatchContext) context).holds(4 << 20);
       }
       state += command;
       return state;
@@ -111,6 +116,7 @@ class ReplicaDataTest {
     @Override
     public void endBatch(long index) {
       durable = index;
+      batchEnds.add(index);
     }
 
     @Override
@@ -217,6 +223,15 @@ class ReplicaDataTest {
     assertThat(List.of(asOf(0), asOf(1), asOf(2), asOf(3))).containsExactly("", "a", "ab", "abc");
     assertThat(replica().verify()).isEmpty();
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void batch_ends_afterACommandThatHoldsMuch() throws IOException {
+    Letters machine = new Letters();
+
+    replica().asOf(3, TEXT, partition -> machine).close();
+
+    assertThat(machine.batchEnds).containsExactly(2L, 3L);
   }
 
   @Test

@@ -10,6 +10,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.actor.BatchContext;
 import org.raftactors.monitoring.ReturnedNull;
 
 /**
@@ -33,7 +34,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
   }
 
   /** Hides the type name, by which the simulation tells equal commands apart. */
-  private record Unnamed(ApplyContext context) implements ApplyContext {
+  private record Unnamed(ApplyContext context) implements BatchContext {
     @Override
     public long index() {
       return context.index();
@@ -62,6 +63,11 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     @Override
     public void wrote(long hash) {
       context.wrote(hash);
+    }
+
+    @Override
+    public boolean holds(long bytes) {
+      return !(context instanceof BatchContext batch) || batch.holds(bytes);
     }
   }
 

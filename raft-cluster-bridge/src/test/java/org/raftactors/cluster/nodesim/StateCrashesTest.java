@@ -20,6 +20,7 @@ import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.CrashTable;
 import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.OpenBatches;
 import org.raftactors.cluster.nodesim.state.StateFault;
 
 /** Leads nodes with state on disk through each state that a crash or a fault can leave. */
@@ -68,6 +69,20 @@ class StateCrashesTest {
 
     assertThat(outcome.violation()).isNull();
     assertThat(outcome.counters()).containsKey(OnDisk.REFUSALS);
+  }
+
+  @Test
+  void bulkyCommands_endTheirBatchesEarly_whenReplicasCatchUpOrRebuild() {
+    add(0, 5_000, ProcessFault.KILL);
+    add(0, 12_000, StateFault.DAMAGED_STATE);
+    Map<String, Object> settings =
+        Map.of("raft-actors.node.partitions", 1, OpenBatches.SETTING, true);
+    Shape shape = OnDisk.of(new Shape(3, 0, 1_000_000, settings));
+
+    Run.Outcome outcome = Run.of(new Schedule(1, shape, 1, steps));
+
+    assertThat(outcome.violation()).isNull();
+    assertThat(outcome.counters()).containsKey(OpenBatches.FULL);
   }
 
   private void add(int round, long atMillis, Action... actions) {

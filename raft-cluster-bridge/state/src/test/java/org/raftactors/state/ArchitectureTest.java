@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.actor.BatchContext;
 
 @AnalyzeClasses(
     packages = "org.raftactors.state",
@@ -26,6 +27,9 @@ class ArchitectureTest {
 
   /** The files of the public API, as the root pom lists them for the Javadoc. */
   private static final Set<String> API = publicFiles();
+
+  /** The internal types that exist for storage adapters. */
+  private static final Set<String> HOOKS = Set.of(BatchContext.class.getName());
 
   @ArchTest
   static final ArchRule theModuleUsesOnlyPublicTypes =
@@ -66,6 +70,7 @@ class ArchitectureTest {
     String file = type.getName().replaceAll("\\$.*", "").replace('.', '/');
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
+        && !HOOKS.contains(type.getName())
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
   }

@@ -22,7 +22,13 @@ public record DiskLedgers(
     implements StateMachineFactory<String, String, String> {
 
   private StateMachineFactory<String, String, String> real(PartitionId partition) {
-    return StateStore.get(system.get()).factory(new DiskLedger(partition, observer));
+    return real(partition, new OpenBatches(machine));
+  }
+
+  private StateMachineFactory<String, String, String> real(
+      PartitionId partition, OpenBatches batches) {
+    return StateStore.get(system.get())
+        .factory(batches.around(new DiskLedger(partition, observer)));
   }
 
   @Override
@@ -34,9 +40,10 @@ public record DiskLedgers(
   public StateMachine<String, String, String> create(ReplicaContext replica) {
     PartitionId partition = replica.spec().partition();
     machine.discarded().remove(partition);
-    StateMachine<String, String, String> made = real(partition).create(replica);
+    OpenBatches batches = new OpenBatches(machine);
+    StateMachine<String, String, String> made = real(partition, batches).create(replica);
     var life = machine.state().crashes().created(replica.spec(), made.durableIndex());
-    return new Watched(this, partition, made, life);
+    return new Watched(this, partition, made, life, batches);
   }
 
   @Override
@@ -44,7 +51,9 @@ public record DiskLedgers(
       ReplicaContext survivor, PartitionId source) {
     return real(source)
         .createTemporary(survivor, source)
-        .map(made -> new Watched(this, source, made, new CrashTable.Life()));
+        .map(
+            made ->
+                new Watched(this, source, made, new CrashTable.Life(), new OpenBatches(machine)));
   }
 
   @Override
@@ -61,6 +70,7 @@ public record DiskLedgers(
     private final PartitionId partition;
     private final StateMachine<String, String, String> real;
     private final CrashTable.Life life;
+    private final OpenBatches batches;
     private boolean splits;
     private boolean merges;
     private boolean writes;
@@ -69,7 +79,9 @@ public record DiskLedgers(
         DiskLedgers factory,
         PartitionId partition,
         StateMachine<String, String, String> real,
-        CrashTable.Life life) {
+        CrashTable.Life life,
+        OpenBatches batches) {
+      this.batches = batches;
       this.disk = factory.machine.state();
       this.observer = factory.observer;
       this.partition = partition;
@@ -96,6 +108,7 @@ public record DiskLedgers(
     @Override
     public void endBatch(long index, byte[] digest) {
       real.endBatch(index, digest);
+      batches.ended();
       life.applied = writes ? index : life.applied;
       life.splitAt = splits ? index : life.splitAt;
       life.mergedAt = merges ? index : life.mergedAt;

@@ -58,7 +58,9 @@ public final class OnDisk {
         }
       }
     }
-    return new Schedule(schedule.seed(), of(schedule.shape()), schedule.rounds(), steps);
+    Shape shape =
+        random.nextInt(4) == 0 ? with(schedule.shape(), OpenBatches.SETTING) : schedule.shape();
+    return new Schedule(schedule.seed(), of(shape), schedule.rounds(), steps);
   }
 
   /** Returns the same shape with the state on disk. */

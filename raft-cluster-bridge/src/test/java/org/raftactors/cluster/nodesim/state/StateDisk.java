@@ -95,6 +95,10 @@ public final class StateDisk {
         && (hasBeenStruck || fault == Fault.FULL);
   }
 
+  World world() {
+    return world;
+  }
+
   MemoryDisk disk() {
     return disk;
   }

@@ -2,8 +2,10 @@ package org.raftactors.state.rows;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.state.storage.Database;
 
-/** What a state machine has changed since the end of its last batch. None of it is stored yet. */
+/** What a state machine has changed since the end of its last batch. No record includes it yet. */
 final class OpenBatch {
 
   final Overlay rows = new Overlay();
@@ -20,6 +22,7 @@ final class OpenBatch {
   Spaces spaces;
   long clock;
   private long clockBeforeEntry;
+  private @Nullable SpilledEntry spilled;
 
   OpenBatch(ReplicaRecord before) {
     spaces = before.spaces();
@@ -30,6 +33,7 @@ final class OpenBatch {
   void beginCommand(boolean beginsEntry) {
     rows.begin(beginsEntry);
     if (beginsEntry) {
+      endEntry();
       clockBeforeEntry = clock;
     }
   }
@@ -41,8 +45,32 @@ final class OpenBatch {
     return hash;
   }
 
-  void undoEntry() {
+  /** Moves all changes so far from the heap to the database. Call it between two commands. */
+  void spill(Database database, StoredState stored) {
+    if (spilled != null) {
+      spilled.write(rows);
+      return;
+    }
+    Overlay all = rows.copy();
+    rows.undoEntry();
+    stored.spill(rows);
+    spilled = new SpilledEntry(database, stored);
+    spilled.write(all);
+  }
+
+  void undoEntry(Access access) {
     rows.undoEntry();
     clock = clockBeforeEntry;
+    if (spilled != null) {
+      access.run(spilled::undo);
+    }
+  }
+
+  /** Lets go of what undoing the current entry would need. */
+  void endEntry() {
+    if (spilled != null) {
+      spilled.close();
+      spilled = null;
+    }
   }
 }

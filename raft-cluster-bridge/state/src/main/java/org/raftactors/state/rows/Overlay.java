@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ final class Overlay {
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
   record Change(byte @Nullable [] value, int command, long hash) {}
 
+  /** What a change takes on the heap in addition to its address and value. */
+  private static final int OVERHEAD = 144;
+
   private final NavigableMap<byte[], Change> rows = new TreeMap<>(Arrays::compareUnsigned);
 
   /** The end of each deleted range by its start. The ranges neither overlap nor touch. */
@@ -33,6 +37,7 @@ final class Overlay {
   private final List<Runnable> undo = new ArrayList<>();
   private int command;
   private long hash;
+  private long bytes;
 
   /** Begins a command. The first command of an entry makes all earlier changes final. */
   void begin(boolean beginsEntry) {
@@ -51,6 +56,11 @@ final class Overlay {
     return hash;
   }
 
+  /** Estimates the memory of all changes. Replaced changes count, since undoing may need them. */
+  long bytes() {
+    return bytes;
+  }
+
   void undoEntry() {
     while (!undo.isEmpty()) {
       undo.remove(undo.size() - 1).run();
@@ -58,15 +68,19 @@ final class Overlay {
   }
 
   void put(byte[] address, byte[] value) {
+    bytes += (long) OVERHEAD + address.length + value.length;
     change(address, new Change(value, command, WriteHash.ofPut(address, value)));
   }
 
   void delete(byte[] address) {
+    bytes += (long) OVERHEAD + address.length;
     change(address, new Change(null, command, WriteHash.ofDeletion(address)));
   }
 
   /** Deletes a range that is not empty. */
   void deleteRange(byte[] start, byte[] end) {
+    // The write of the batch may turn the range into single deletions.
+    bytes += OVERHEAD + (long) Write.MOST_SINGLE_DELETIONS * start.length;
     hash += WriteHash.ofRange(start, end);
     for (byte[] address : List.copyOf(rows.subMap(start, end).keySet())) {
       change(address, null);
@@ -132,6 +146,20 @@ final class Overlay {
     copy.rows.putAll(rows);
     copy.ranges.putAll(ranges);
     return copy;
+  }
+
+  /** Visits the start and the exclusive end of each changed row and of each deleted range. */
+  void forEachSpan(BiConsumer<byte[], byte[]> visitor) {
+    ranges.forEach(visitor);
+    rows.keySet().forEach(row -> visitor.accept(row, Arrays.copyOf(row, row.length + 1)));
+  }
+
+  /** Forgets all changes, which the database has taken over. Call it between two commands. */
+  void clear() {
+    rows.clear();
+    ranges.clear();
+    undo.clear();
+    bytes = 0;
   }
 
   void writeTo(Write write) {

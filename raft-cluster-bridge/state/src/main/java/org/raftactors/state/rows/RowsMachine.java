@@ -13,6 +13,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
+import org.raftactors.actor.BatchContext;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 
@@ -56,11 +57,25 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
     try {
       result = call.run(state -> machine.apply(context, command, state));
     } catch (Throwable e) {
-      open.undoEntry();
+      open.undoEntry(access);
       throw e;
     }
     context.wrote(open.endCommand(call.finalClock()));
+    if (!mayHold(context, open.rows.bytes())) {
+      access.run(() -> open.spill(access.catalog().database(), stored));
+      mayHold(context, 0);
+    }
     return result;
+  }
+
+  /**
+   * Reports the size of the open batch, and tells whether it may stay on the heap. The replica can
+   * end the batch only between entries, and only if no wrapper has replaced its context.
+   */
+  private static boolean mayHold(ApplyContext context, long bytes) {
+    return context instanceof BatchContext host
+        ? host.holds(bytes) || context.placeInEntry() == context.commandsInEntry() - 1
+        : bytes <= BatchContext.BYTES_WITHOUT_NODE;
   }
 
   @Override
@@ -104,6 +119,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
   @Override
   public void endBatch(long index, byte[] digest) {
     OpenBatch ended = openBatch();
+    ended.endEntry();
     ReplicaRecord next =
         new ReplicaRecord(keySpace.partitions(), index, ended.clock, digest, ended.spaces);
     access.run(() -> stored.advance(next, ended.rows, ended.dropped));
@@ -268,6 +284,9 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
       return;
     }
     List<Extent> adopted = batch == null ? List.of() : batch.adopted;
+    if (batch != null) {
+      batch.endEntry();
+    }
     batch = null;
     try (access) {
       try {

@@ -30,6 +30,9 @@ final class StoredState {
   /** The number of the last write of the database that concerns this state. */
   private long lastWrite;
 
+  /** The database has changes of a batch that has not ended. */
+  private boolean spilled;
+
   StoredState(
       Catalog catalog, @Nullable String replica, @Nullable ReplicaRecord found, int keySpace) {
     this.catalog = catalog;
@@ -67,6 +70,24 @@ final class StoredState {
     record = next;
   }
 
+  /**
+   * Moves changes to the database before their batch ends. The rows then belong to no index, so the
+   * same write deletes the record. If the batch never ends, the next opening deletes the rows.
+   */
+  void spill(Overlay rows) {
+    lastWrite =
+        catalog.write(
+            write -> {
+              if (replica != null && writtenIndex != NO_RECORD) {
+                write.delete(Layout.record(replica));
+              }
+              rows.writeTo(write);
+            });
+    writtenIndex = NO_RECORD;
+    spilled = true;
+    rows.clear();
+  }
+
   /** Writes the index of batches that changed nothing, before the log loses their entries. */
   void catchUp() {
     if (writtenIndex != NO_RECORD && writtenIndex != record.index()) {
@@ -83,7 +104,7 @@ final class StoredState {
 
   /** Makes the last write of a state whose storage has not failed. */
   void end() {
-    if (replica == null) {
+    if (replica == null || spilled) {
       catalog.drop(record.spaces().extents());
     } else {
       catchUp();
@@ -112,5 +133,6 @@ final class StoredState {
       catalog.recorded(replica);
     }
     writtenIndex = next.index();
+    spilled = false;
   }
 }

@@ -28,8 +28,8 @@ import org.raftactors.state.rows.TestNode.Step;
 
 /**
  * Runs random commands on plain sorted maps and on two replicas. The first replica ends its batches
- * at random places, restarts, splits and merges. The second replica keeps one batch open. All three
- * must give the same results, and the replicas the same hashes and snapshots.
+ * at random places, spills entries, restarts, splits and merges. The second replica keeps one batch
+ * open. All three must give the same results, and the replicas the same hashes and snapshots.
  */
 class RowsModelTest {
 
@@ -68,6 +68,7 @@ class RowsModelTest {
       } catch (KeyNotOwnedException e) {
         expected = "refused";
       }
+      batched.room = seed % 2 == 0 ? Long.MAX_VALUE : random.nextInt(2000);
       String where = "seed " + seed + ", entry " + entry;
       assertThat(outcome(batched, commands)).as(where).isEqualTo(expected);
       assertThat(outcome(unbatched, commands)).as(where).isEqualTo(expected);

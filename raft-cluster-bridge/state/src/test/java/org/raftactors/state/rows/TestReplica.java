@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.raftactors.ApplyContext;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.actor.BatchContext;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
@@ -32,6 +32,11 @@ final class TestReplica {
   final List<Long> hashes = new ArrayList<>();
   Predicate<String> owned = key -> true;
   long index;
+
+  /** The bytes that an open batch may keep on the heap. */
+  long room = Long.MAX_VALUE;
+
+  long mostHeld;
 
   TestReplica(StateMachine<Step, Step, Object> machine) {
     this.machine = machine;
@@ -136,7 +141,7 @@ final class TestReplica {
 
   private record Stored(long index, long term, InputStream state) implements SnapshotReader {}
 
-  private final class Context implements ApplyContext {
+  private final class Context implements BatchContext {
     private final int place;
     private final int commands;
 
@@ -178,6 +183,12 @@ final class TestReplica {
     @Override
     public int placeInEntry() {
       return place;
+    }
+
+    @Override
+    public boolean holds(long bytes) {
+      mostHeld = Math.max(mostHeld, bytes);
+      return bytes <= room;
     }
 
     @Override
