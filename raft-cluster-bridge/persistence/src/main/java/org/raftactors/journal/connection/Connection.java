@@ -41,6 +41,7 @@ public final class Connection implements Extension {
   private final Turns entities;
   private final Turns snapshots;
   private final Turns recoveries;
+  private final RecoveryPermits permits;
   private final Handover<Done> withoutSnapshot = new Handover<>(16 << 20);
   private final Handover<String> failedWriters = new Handover<>(16 << 20);
   private final AtomicBoolean hasWarnedOfPartitions = new AtomicBoolean();
@@ -56,8 +57,10 @@ public final class Connection implements Extension {
     this.entities = new Turns(1, system.executionContext());
     this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION, system.executionContext());
     this.snapshots = new Turns(1, system.executionContext());
+    this.permits = RecoveryPermits.of(system);
     HarmfulSettings.of(system.settings().config(), settings).forEach(LOG::warn);
-    Monitor.get(system).watchJournal(() -> counters.sample(recoveries.waiting()));
+    Monitor.get(system)
+        .watchJournal(() -> counters.sample(recoveries.waiting() + permits.waiting()));
   }
 
   /** Gives the id of the extension, with which a test can set up another connection. */
@@ -111,6 +114,17 @@ public final class Connection implements Extension {
   }
 
   /**
+   * Begins a recovery, which holds no permit while it waits for a busy partition. Call this before
+   * taking any turn, because the holders of the permits may wait for that turn.
+   */
+  public <T> CompletionStage<T> beginning(String id, Supplier<? extends CompletionStage<T>> call) {
+    // One further recovery stands by, so that no turn to read stays unused.
+    return isOfSharding(id)
+        ? call.get()
+        : permits.firstRead(partitionOf(id), RECOVERIES_OF_A_PARTITION + 1, call);
+  }
+
+  /**
    * Runs a step of a recovery in its turn. Only a few steps run at once for each partition, so that
    * a large start neither overloads the cluster nor waits for one partition without a leader.
    */
@@ -148,7 +162,11 @@ public final class Connection implements Extension {
   // A shard stops if the store of its remembered entities has not recovered within two seconds. So
   // the stores of Cluster Sharding must not wait after the entities of other shards.
   private Object queueOf(String id) {
-    return List.of(partitionOf(id), id.startsWith("/sharding/"));
+    return List.of(partitionOf(id), isOfSharding(id));
+  }
+
+  private static boolean isOfSharding(String id) {
+    return id.startsWith("/sharding/");
   }
 
   private Object partitionOf(String id) {

@@ -9,7 +9,7 @@ import java.util.List;
 final class HarmfulSettings {
 
   private static final String JOURNAL = JournalSettings.PATH + ".journal.";
-  private static final String PERMITS = "pekko.persistence.max-concurrent-recoveries";
+  private static final String MAILBOX = "pekko.actor.deployment.\"/recoveryPermitter\".mailbox";
   private static final int MANY = 1_000_000;
   private static final String COUNTS_THE_WAIT =
       "It also counts the time in which a recovery waits for its turn, so a start of many entities"
@@ -27,11 +27,7 @@ final class HarmfulSettings {
   /** Gives a warning for each harmful value. */
   static List<String> of(Config config, JournalSettings settings) {
     HarmfulSettings found = new HarmfulSettings(config);
-    found.warnIf(
-        !settings.isClient() && config.getInt(PERMITS) < MANY,
-        PERMITS,
-        "Entities that wait for a partition can hold all permits, while that partition needs a"
-            + " permit to start. Set it to 1000000, as raft-persistence.conf does");
+    found.checkPermits(settings);
     for (String timeout :
         List.of(
             JOURNAL + "recovery-event-timeout", JournalSettings.PATH + ".state.recovery-timeout")) {
@@ -45,6 +41,19 @@ final class HarmfulSettings {
         "One partition in an election holds up the answers of all partitions. Set it to off");
     found.checkDefaultPlugins();
     return found.warnings;
+  }
+
+  private void checkPermits(JournalSettings settings) {
+    boolean isLimited = config.getInt(RecoveryPermits.LIMIT) < MANY;
+    warnIf(
+        !isLimited,
+        RecoveryPermits.LIMIT,
+        "The replayed events of a large start can fill the heap. Remove the setting");
+    warnIf(
+        isLimited && !settings.isClient() && !config.hasPath(MAILBOX),
+        RecoveryPermits.LIMIT,
+        "Entities that wait for a partition can hold all permits, while that partition needs a"
+            + " permit to start. Include raft-persistence.conf, which exempts the partitions");
   }
 
   // A line for the old plugins that is left after the include overrides the include.

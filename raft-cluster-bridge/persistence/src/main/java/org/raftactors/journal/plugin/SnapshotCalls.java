@@ -98,8 +98,11 @@ public final class SnapshotCalls {
   public CompletionStage<Optional<SelectedSnapshot>> load(
       String id, SnapshotSelectionCriteria criteria) {
     return connection
-        .inTurnOfSnapshots(
-            id, () -> connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS)))
+        .beginning(
+            id,
+            () ->
+                connection.inTurnOfSnapshots(
+                    id, () -> connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS))))
         .whenComplete(
             (found, failure) -> {
               // With snapshot-is-optional, Pekko goes on after a failure as if there were none.

@@ -47,6 +47,10 @@ final class StateCalls {
   }
 
   CompletionStage<GetObjectResult<Object>> get(String id) {
+    return connection.beginning(id, () -> getInTurn(id));
+  }
+
+  private CompletionStage<GetObjectResult<Object>> getInTurn(String id) {
     return connection.recovering(
         id,
         () ->

@@ -55,7 +55,7 @@ class SettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "pekko.persistence.max-concurrent-recoveries, 50",
+    "pekko.persistence.max-concurrent-recoveries, 1000000",
     "~.journal.recovery-event-timeout, 30s",
     "~.state.recovery-timeout, 30s",
     "~.journal.circuit-breaker.call-timeout, 10s",

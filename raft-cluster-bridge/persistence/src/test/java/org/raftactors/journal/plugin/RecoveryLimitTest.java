@@ -1,0 +1,119 @@
+package org.raftactors.journal.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.journal.testing.JournalNodes.await;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.reading.ModelPartitions;
+import org.raftactors.journal.testing.Entity;
+import org.raftactors.journal.testing.JournalNodes;
+import org.raftactors.journal.testing.TypedEntities;
+
+/** Pekko's limit on concurrent recoveries holds for entities, but not for the node's actors. */
+class RecoveryLimitTest {
+
+  private static final String LIMIT = "pekko.persistence.max-concurrent-recoveries = ";
+
+  private final CompletableFuture<Done> handlersGoOn = new CompletableFuture<>();
+  private final AtomicInteger begun = new AtomicInteger();
+  private final AtomicInteger recovered = new AtomicInteger();
+
+  @Test
+  void entitiesWithUnhandledEvents_areBoundedByPekkosDefault() {
+    try (var journal = new ScriptedJournal()) {
+      IntStream.range(0, 80).forEach(i -> journal.entity("cart" + i, "event").stop());
+      try {
+        IntStream.range(0, 80).forEach(i -> start(journal, "cart" + i));
+
+        until(() -> begun.get() >= 50 && begun.get() + journal.sample().waitingRecoveries() == 80);
+        assertThat(begun).hasValue(50);
+      } finally {
+        handlersGoOn.complete(Done.done());
+      }
+      until(() -> recovered.get() == 80);
+    }
+  }
+
+  @Test
+  void actorsOfTheNodeAndOfSharding_recover_whileEntitiesWaitForAPermit() {
+    try (var journal = new ScriptedJournal(LIMIT + 1)) {
+      var read = journal.cluster.hold(Query.class);
+      ActorRef holder = start(journal, "holder");
+      read.request();
+      var waiting = new Entity(journal.system, "waiting").state();
+      until(() -> journal.sample().waitingRecoveries() == 1);
+
+      start(journal, "raft-replica");
+      start(journal, "RememberEntitiesStore");
+      until(() -> recovered.get() == 2);
+      assertThat(waiting).isNotDone();
+
+      holder.tell(PoisonPill.getInstance(), ActorRef.noSender());
+      assertThat(await(waiting)).isEmpty();
+    }
+  }
+
+  @Test
+  void durableStatesOfASilentPartition_leavePermitsForOtherPartitions() {
+    try (var journal = new ScriptedJournal(LIMIT + 10)) {
+      var reads = IntStream.range(0, 8).mapToObj(i -> journal.cluster.hold(Query.class)).toList();
+      var entities =
+          IntStream.range(0, 30)
+              .mapToObj(i -> TypedEntities.durable(journal.system, ModelPartitions.idIn("a", i, 0)))
+              .toList();
+      reads.forEach(ScriptedCluster.Held::request);
+      until(() -> journal.sample().waitingRecoveries() == 22);
+
+      assertThat(journal.recover(ModelPartitions.idIn("other", 1000, 0))).isEmpty();
+
+      reads.forEach(ScriptedCluster.Held::deliver);
+      entities.forEach(each -> assertThat(TypedEntities.add(journal.system, each, "")).isEmpty());
+    }
+  }
+
+  private ActorRef start(ScriptedJournal journal, String name) {
+    Props props = Props.create(Slow.class, Slow::new).withDispatcher("pekko.io.pinned-dispatcher");
+    return ((ExtendedActorSystem) journal.system.classicSystem()).systemActorOf(props, name);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    Awaitility.await().atMost(JournalNodes.PATIENCE).until(condition);
+  }
+
+  private final class Slow extends AbstractPersistentActor {
+    @Override
+    public String persistenceId() {
+      return getSelf().path().name();
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+      return receiveBuilder()
+          .match(RecoveryCompleted.class, done -> recovered.incrementAndGet())
+          .matchAny(
+              event -> {
+                begun.incrementAndGet();
+                await(handlersGoOn);
+              })
+          .build();
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().build();
+    }
+  }
+}
