@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -25,7 +26,10 @@ import org.raftactors.core.hosted.HybridClock;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the requests of sessions, ids, tickets and timers into hosted entries, and the answers into
@@ -33,6 +37,8 @@ import org.raftactors.process.ProcessEnvironment;
  */
 final class HostedRequests<C, R> {
 
+  private static final ThrottledLog FLOW_LOG =
+      new ThrottledLog(LoggerFactory.getLogger(RaftFlow.class));
   private static final Duration LONGEST_TICKET = Duration.ofDays(365);
   private static final Instant LATEST_TIMER = Instant.parse("9999-12-31T23:59:59Z");
 
@@ -139,6 +145,42 @@ final class HostedRequests<C, R> {
 
   CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
     return propose(inOrder, key, command, within);
+  }
+
+  /**
+   * Proposes a command of a flow. An applied command counts as committed even without its result. A
+   * stream that failed at it would fail at each restart, and apply it again once its id expired.
+   */
+  CompletionStage<ProposalResult<R>> proposeInFlow(
+      String key, C command, @Nullable RequestId id, Duration within) {
+    Body body = body(key, command);
+    return (id == null ? plain(inOrder, key, body, within) : once(key, body, id, within))
+        .thenApply(this::outcomeInFlow);
+  }
+
+  @SuppressWarnings("NullAway") // RaftFlow documents the result null.
+  private ProposalResult<R> outcomeInFlow(HostedEnd end) {
+    if (!(end instanceof HostedEnd.Answered answer)) {
+      return outcome(end, this::result);
+    } else if (answer.outcome().kind() == Outcome.Kind.LOST) {
+      FLOW_LOG.warn(
+          "a flow emits null for the lost result of the applied command {}", answer.token());
+      return new ProposalResult.Committed<>(null, answer.token());
+    }
+    return outcome(end, this::resultIfReadable);
+  }
+
+  private @Nullable R resultIfReadable(HostedEnd.Answered answer) {
+    byte[] bytes = Objects.requireNonNull(answer.outcome().result());
+    try {
+      return decoded(bytes);
+    } catch (Exception e) { // Codecs written in Scala throw checked exceptions, too.
+      FLOW_LOG.error(
+          "a flow emits null for the applied command {}, because it cannot decode the result",
+          answer.token(),
+          LogText.redact(e));
+      return null;
+    }
   }
 
   CompletionStage<ProposalResult<Ticket>> prepare(

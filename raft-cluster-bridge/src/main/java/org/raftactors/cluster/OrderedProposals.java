@@ -8,19 +8,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
+import org.raftactors.RejectCause;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
 
 /**
  * The proposals of one run of a {@link RaftFlow}. A command is sent only after the command before
  * it for the same key was committed, so the applied commands of a key never have a gap. The stream
  * bounds the number of open commands.
+ *
+ * <p>A full table of request ids has room again only when ids expire, which takes far longer than a
+ * deadline. So each such rejection starts the deadline anew. That cannot double a command, because
+ * the table has just said that it does not know the command.
  */
 final class OrderedProposals<R> {
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
 
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(RaftFlow.class));
   private final Duration within;
+  private final boolean hasIds;
   private final LongSupplier nanoTime;
   private final BiConsumer<Duration, Runnable> scheduler;
 
@@ -29,10 +39,15 @@ final class OrderedProposals<R> {
 
   private boolean takesMore = true;
   private volatile boolean stopped;
+  private volatile boolean hasMetAFullTable;
 
   OrderedProposals(
-      Duration within, LongSupplier nanoTime, BiConsumer<Duration, Runnable> scheduler) {
+      Duration within,
+      boolean hasIds,
+      LongSupplier nanoTime,
+      BiConsumer<Duration, Runnable> scheduler) {
     this.within = within;
+    this.hasIds = hasIds;
     this.nanoTime = nanoTime;
     this.scheduler = scheduler;
   }
@@ -51,7 +66,7 @@ final class OrderedProposals<R> {
       return turn;
     }
     CompletableFuture<Committed<R>> before = newest.put(key, turn);
-    Runnable begin = () -> send(attempt, nanoTime.getAsLong() + within.toNanos(), within, turn);
+    Runnable begin = new Sending(attempt, turn)::begin;
     if (before == null) {
       begin.run();
     } else {
@@ -76,45 +91,87 @@ final class OrderedProposals<R> {
     stopped = true;
   }
 
-  private void send(
-      Function<Duration, CompletionStage<ProposalResult<R>>> attempt,
-      long deadline,
-      Duration left,
-      CompletableFuture<Committed<R>> turn) {
-    if (stopped) {
-      return;
-    }
-    var unused =
-        CompletableFuture.completedFuture(left)
-            .thenCompose(attempt) // also catches what a codec throws
-            .thenAccept(outcome -> ended(outcome, attempt, deadline, turn))
-            .exceptionally(
-                failure -> {
-                  turn.completeExceptionally(failure);
-                  return null;
-                });
+  private static boolean isFullTable(RejectCause cause) {
+    return cause.equals(RejectCause.TABLE_FULL) || cause.equals(RejectCause.TABLE_BUDGET_FULL);
   }
 
-  private void ended(
-      ProposalResult<R> outcome,
-      Function<Duration, CompletionStage<ProposalResult<R>>> attempt,
-      long deadline,
-      CompletableFuture<Committed<R>> turn) {
-    if (outcome instanceof Committed<R> committed) {
-      turn.complete(committed);
-      return;
+  /** One command. Its attempts follow each other, so its fields need no lock. */
+  private final class Sending {
+    private final Function<Duration, CompletionStage<ProposalResult<R>>> attempt;
+    private final CompletableFuture<Committed<R>> turn;
+    private long deadline;
+    private boolean isOvertime;
+
+    /** An unknown outcome of an earlier attempt, which no later rejection takes back. */
+    private @Nullable ProposalResult<R> doubt;
+
+    Sending(
+        Function<Duration, CompletionStage<ProposalResult<R>>> attempt,
+        CompletableFuture<Committed<R>> turn) {
+      this.attempt = attempt;
+      this.turn = turn;
     }
-    if (outcome instanceof ProposalResult.Rejected<R> rejected && rejected.retryCanHelp()) {
+
+    void begin() {
+      isOvertime = false;
+      sendFor(within);
+    }
+
+    private void sendFor(Duration time) {
+      deadline = nanoTime.getAsLong() + time.toNanos();
+      send(time);
+    }
+
+    private void send(Duration left) {
+      if (stopped) {
+        return;
+      }
+      var unused =
+          CompletableFuture.completedFuture(left)
+              .thenCompose(attempt) // also catches what a codec throws
+              .thenAccept(outcome -> ended(outcome, left))
+              .exceptionally(
+                  failure -> {
+                    turn.completeExceptionally(failure);
+                    return null;
+                  });
+    }
+
+    private void ended(ProposalResult<R> outcome, Duration allowed) {
+      if (outcome instanceof Committed<R> committed) {
+        turn.complete(committed);
+      } else if (outcome instanceof ProposalResult.Rejected<R> rejected) {
+        rejected(rejected);
+      } else if (hasIds && hasMetAFullTable && !isOvertime) {
+        // After a lost copy, the client reports a full table as an unknown outcome. A new call gets
+        // the table's answer. An id is kept for twice the time of its call, so it outlives both.
+        doubt = outcome;
+        isOvertime = true;
+        sendFor(allowed.dividedBy(2));
+      } else {
+        fail(outcome);
+      }
+    }
+
+    private void rejected(ProposalResult.Rejected<R> rejected) {
       Duration pause =
           rejected.retryAfter().compareTo(SHORTEST_PAUSE) > 0
               ? rejected.retryAfter()
               : SHORTEST_PAUSE;
       Duration left = Duration.ofNanos(deadline - nanoTime.getAsLong()).minus(pause);
-      if (left.compareTo(SHORTEST_PAUSE) >= 0) {
-        scheduler.accept(pause, () -> send(attempt, deadline, left, turn));
-        return;
+      if (isFullTable(rejected.cause())) {
+        hasMetAFullTable = true;
+        log.warn("a flow waits until request ids or sessions expire: {}", rejected.detail());
+        scheduler.accept(pause, this::begin);
+      } else if (rejected.retryCanHelp() && left.compareTo(SHORTEST_PAUSE) >= 0) {
+        scheduler.accept(pause, () -> send(left));
+      } else {
+        fail(rejected);
       }
     }
-    turn.completeExceptionally(new ProposalFailedException(outcome));
+
+    private void fail(ProposalResult<R> outcome) {
+      turn.completeExceptionally(new ProposalFailedException(doubt != null ? doubt : outcome));
+    }
   }
 }

@@ -33,12 +33,18 @@ import org.raftactors.process.Stages;
  * A command is sent only when the command before it for that key is committed, so one key gets one
  * command for each round trip. Commands for different keys are in flight together. The flow retries
  * a command across changes of the leader, splits and overload, and slows its source meanwhile.
+ * While the cluster has no room for another request id or session, the flow waits without a
+ * deadline.
+ *
+ * <p><b>Lost results.</b> A command that is known to be applied never fails the stream. If its
+ * result is no longer kept, or cannot be encoded or decoded, its outcome has the result {@code
+ * null}.
  *
  * <p><b>Failure.</b> The stream fails with a {@link ProposalFailedException} at the first command
- * that is rejected for good, or is not known to be committed by its deadline. An exception of a
- * codec or a key function fails it in the same way. The outcomes of all earlier commands are
- * emitted first, and no later command for that key is sent. Later commands for other keys may have
- * been applied, so a stream that resumes from its last outcome needs {@link #commandsWithIds}.
+ * that is rejected for good, or is not known to be committed by its deadline. An exception of the
+ * command codec or a key function fails it in the same way. The outcomes of all earlier commands
+ * are emitted first, and no later command for that key is sent. Later commands for other keys may
+ * have been applied, so a stream that resumes from its last outcome needs {@link #commandsWithIds}.
  *
  * @param <C> commands
  * @param <R> results
@@ -113,8 +119,8 @@ public final class RaftFlow<C, R> {
 
   /**
    * {@return a flow with contexts that gives each command a request id} A command that an earlier
-   * stream has applied is not applied again, and gets its first result. That holds for {@code
-   * raft-actors.node.client.exactly-once.id-time-to-live}.
+   * stream has applied is not applied again, and gets its first result if that is still kept. That
+   * holds for {@code raft-actors.node.client.exactly-once.id-time-to-live}.
    *
    * @param idOf gives the same id whenever an element is read from its source again
    * @param <X> contexts, such as the offsets of a message queue
@@ -135,6 +141,7 @@ public final class RaftFlow<C, R> {
     OrderedProposals<R> proposals =
         new OrderedProposals<>(
             within,
+            idOf != null,
             client.hosted().process()::nanoTime,
             (pause, retry) ->
                 materializer
@@ -185,10 +192,10 @@ public final class RaftFlow<C, R> {
   private <X> Function<Duration, CompletionStage<ProposalResult<R>>> attempt(
       String key, Pair<C, X> pair, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
     C command = pair.first();
-    if (idOf == null) {
-      return left -> client.hosted().proposeTyped(key, command, left);
-    }
-    RequestId id = Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
-    return left -> client.propose(key, command, id, left);
+    RequestId id =
+        idOf == null
+            ? null
+            : Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
+    return left -> client.hosted().proposeInFlow(key, command, id, left);
   }
 }

@@ -32,7 +32,7 @@ class OrderedProposalsTest {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long now;
   private final OrderedProposals<String> proposals =
-      new OrderedProposals<>(DEADLINE, () -> now, (pause, retry) -> timers.add(retry));
+      new OrderedProposals<>(DEADLINE, true, () -> now, (pause, retry) -> timers.add(retry));
 
   private CompletableFuture<?> propose(String command) {
     return proposals
@@ -101,5 +101,35 @@ class OrderedProposalsTest {
 
     assertThat(sent).containsExactly("a1", "b1");
     assertThat(outcomes.get(1)).isNotDone();
+  }
+
+  private void waitForRoom(RejectCause cause) {
+    now += DEADLINE.toNanos();
+    answer("a1", ProposalResult.Rejected.of(cause, Duration.ofSeconds(1)));
+    assertThat(timers).hasSize(1);
+    timers.remove().run();
+  }
+
+  @Test
+  void fullTable_isAwaitedBeyondTheDeadline_despiteALostCopy() {
+    CompletableFuture<?> outcome = propose("a1");
+    for (RejectCause cause : List.of(RejectCause.TABLE_FULL, RejectCause.TABLE_BUDGET_FULL)) {
+      waitForRoom(cause);
+      answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
+      waitForRoom(cause);
+    }
+    answer("a1", COMMITTED);
+    assertThat(outcome).isCompleted();
+  }
+
+  @Test
+  void outageAfterAFullTable_endsWithTheUnknownOutcome() {
+    CompletableFuture<?> outcome = propose("a1");
+    waitForRoom(RejectCause.TABLE_FULL);
+    answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
+    now += DEADLINE.toNanos() / 2;
+    answer("a1", FULL);
+    assertThat(timers).isEmpty();
+    assertThatThrownBy(outcome::join).hasMessageContaining("TIMED_OUT");
   }
 }

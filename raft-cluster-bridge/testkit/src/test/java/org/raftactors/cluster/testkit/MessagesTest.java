@@ -292,6 +292,29 @@ class MessagesTest {
   }
 
   @Test
+  void flow_passesAppliedCommands_withoutTheirResults() {
+    Codec<String> text = PlainCodecs.TEXT;
+    var unreadable = new Codecs<>(text, text, BROKEN).withKeys(command -> "lost", query -> query);
+    var unwritable = RaftApplication.of(unreadable, Notes.APPLICATION.factory());
+    try (TestCluster losing = TestCluster.builder(unwritable).nodes(1).start()) {
+      assertThat(resultsOfAFlow(losing.client(N1, unwritable))).containsExactly(null, null);
+    }
+    for (int run = 0; run < 2; run++) {
+      assertThat(resultsOfAFlow(client(unreadable))).containsExactly(null, null);
+    }
+    assertThat(read("lost")).isEqualTo("a b");
+  }
+
+  private List<String> resultsOfAFlow(RaftClient<String, String, String> client) {
+    var flow = RaftFlow.of(client).<Long>commandsWithIds((command, at) -> RequestId.of("at" + at));
+    var run =
+        numbered(List.of("lost:a", "lost:b"))
+            .via(flow.asFlow())
+            .runWith(Sink.seq(), cluster.system(N1));
+    return cluster.await(run).stream().map(pair -> pair.first().result()).toList();
+  }
+
+  @Test
   void flow_sendsNothingAfterACommandWithoutAKey() {
     CompletionStage<Done> failed =
         Source.from(List.of("keyless:a", "no colon", "keyless:c"))
