@@ -19,6 +19,7 @@ final class MemoryOffsets implements OffsetStore<List<String>> {
   final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
   final AtomicInteger conflicts = new AtomicInteger();
+  volatile boolean down;
   private List<String> data = List.of();
   private String offset = "";
 
@@ -45,6 +46,9 @@ final class MemoryOffsets implements OffsetStore<List<String>> {
   }
 
   private void suffer(Fault fault) {
+    if (down) {
+      throw new IllegalStateException("the store is down");
+    }
     if (faults.peek() == fault) {
       throw new IllegalStateException("the store fails at " + faults.remove());
     }

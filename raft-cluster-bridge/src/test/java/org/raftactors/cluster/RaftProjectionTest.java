@@ -102,6 +102,24 @@ class RaftProjectionTest {
   }
 
   @Test
+  void runner_holdsAllLogs_untilItHasLoadedItsOffset() {
+    up();
+    String key = keyOf(P2);
+    write(key, 3);
+    store.down = true;
+    RaftProjection.Running runner = start();
+    await().atMost(LONG).until(() -> runner.lastFailure().isPresent());
+    PartitionChange merge = granted(() -> partitions.merge(P1, P2));
+    await().atMost(LONG).until(() -> at.node().partitionFor(key).equals(P1));
+    write(key, 3);
+    assertThat(cluster.status("a", P2).readersBehind()).isTrue();
+
+    store.down = false;
+    awaitAllInOrder();
+    assertThat(done(partitions.whenDone(merge))).isInstanceOf(PartitionChange.Done.class);
+  }
+
+  @Test
   void laggingProjection_getsAllOfAChildThatIsMergedAway_acrossARestart() {
     up();
     String key = keyOf(P1);

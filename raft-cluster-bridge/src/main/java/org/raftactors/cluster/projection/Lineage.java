@@ -33,7 +33,9 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
       return offset;
     }
     Stream<PartitionId> present =
-        covered().filter(each -> each.genesis().origin().isEmpty()).map(MappedPartition::id);
+        unknownTo(offset)
+            .filter(each -> isRoot(each) && !(each.isRetired() && offset.equals(Offset.NONE)))
+            .map(MappedPartition::id);
     SortedMap<PartitionId, Token> tokens = new TreeMap<>(offset.tokens());
     Stream.concat(present, isMain ? formerRoots(offset) : Stream.empty())
         .filter(id -> id.value() > offset.lastPartition())
@@ -74,10 +76,14 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
 
   /**
    * Returns the position from which each log is still needed. That includes the logs of children
-   * whose split the projection has yet to reach.
+   * whose split the projection has yet to reach, and of partitions that are newer than the offset.
+   * A runner that could not load its offset yet has the empty offset, and may need every log.
    */
   SortedMap<PartitionId, Token> needed(Offset offset) {
     SortedMap<PartitionId, Token> needed = new TreeMap<>(offset.tokens());
+    unknownTo(offset)
+        .filter(each -> isRoot(each) || offset.equals(Offset.NONE))
+        .forEach(each -> needed.putIfAbsent(each.id(), LogFeed.start(each.id())));
     // A child has a higher id than its parent, so one pass in the order of ids finds all.
     for (MappedPartition partition : map.partitions().all()) {
       Genesis.Origin origin = partition.genesis().origin().orElse(null);
@@ -98,6 +104,17 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
     return plan.kind() != Plan.Kind.SPLIT
         && plan.source().equals(token.partition())
         && plan.fencedGeneration() == token.generation();
+  }
+
+  /** Includes the retired partitions, whose logs are kept while a reader holds them. */
+  private Stream<MappedPartition> unknownTo(Offset offset) {
+    return map.partitions().all().stream()
+        .filter(each -> each.id().value() > offset.lastPartition())
+        .filter(covers);
+  }
+
+  private static boolean isRoot(MappedPartition partition) {
+    return partition.genesis().origin().isEmpty();
   }
 
   private Stream<MappedPartition> covered() {
