@@ -36,8 +36,14 @@ public final class FrozenMap<K, V> {
   private static final int MOVED_AT_ONCE = 8;
   private static final int SNAPSHOT_VERSION = 1;
 
-  /** The new value of a key, or null if the key was removed. */
-  private record Change<V>(@Nullable V value) {}
+  /**
+   * A change that the base does not have yet.
+   *
+   * @param added the key object, if the key was absent before it got this value or an earlier
+   *     pending value; null if the key object of the base stays
+   * @param value the new value, or null if the key was removed
+   */
+  private record Change<K, V>(@Nullable K added, @Nullable V value) {}
 
   /**
    * The entries that a map had when it was frozen. Any thread may read them until {@link #close}.
@@ -76,7 +82,7 @@ public final class FrozenMap<K, V> {
 
   private final Comparator<? super K> order;
   private final TreeMap<K, V> base;
-  private final TreeMap<K, Change<V>> changes;
+  private final TreeMap<K, Change<K, V>> changes;
   private @Nullable Frozen<K, V> frozen;
   private int size;
 
@@ -99,7 +105,8 @@ public final class FrozenMap<K, V> {
   /**
    * {@return an empty map}
    *
-   * @param order sorts the keys, and decides which keys are equal
+   * @param order sorts the keys, and decides which keys are equal. As in a {@link TreeMap}, an
+   *     entry keeps the key object with which it was added
    * @param <K> keys
    * @param <V> values
    */
@@ -113,7 +120,7 @@ public final class FrozenMap<K, V> {
    * @param key the key
    */
   public @Nullable V get(K key) {
-    Change<V> change = changes.isEmpty() ? null : changes.get(key);
+    Change<K, V> change = changes.isEmpty() ? null : changes.get(key);
     return change != null ? change.value() : base.get(key);
   }
 
@@ -169,12 +176,16 @@ public final class FrozenMap<K, V> {
       if (value == null && !base.containsKey(key)) {
         changes.remove(key); // Keys that come and go must not pile up during a long snapshot.
       } else {
-        changes.put(key, new Change<>(value));
+        Change<K, V> pending = changes.get(key);
+        K added = pending == null ? null : pending.added();
+        changes.put(key, new Change<>(before == null ? key : added, value));
       }
     } else {
-      Change<V> pending = changes.remove(key);
-      V inBase = changeBase(key, value);
-      before = pending != null ? pending.value() : inBase;
+      Change<K, V> pending = changes.remove(key);
+      if (pending != null) {
+        moveBack(key, pending);
+      }
+      before = changeBase(key, value);
       moveBack(MOVED_AT_ONCE);
     }
     size += (value == null ? 0 : 1) - (before == null ? 0 : 1);
@@ -194,9 +205,17 @@ public final class FrozenMap<K, V> {
 
   private void moveBack(int most) {
     for (int i = 0; i < most && !changes.isEmpty(); i++) {
-      Map.Entry<K, Change<V>> first = changes.pollFirstEntry();
-      changeBase(first.getKey(), first.getValue().value());
+      Map.Entry<K, Change<K, V>> first = changes.pollFirstEntry();
+      moveBack(first.getKey(), first.getValue());
     }
+  }
+
+  private void moveBack(K key, Change<K, V> change) {
+    K added = change.added();
+    if (added != null) {
+      base.remove(key); // A put would keep the object of an equal key that was removed meanwhile.
+    }
+    changeBase(added != null ? added : key, change.value());
   }
 
   /**
@@ -362,13 +381,13 @@ public final class FrozenMap<K, V> {
 
   private void visit(
       SortedMap<K, V> old,
-      SortedMap<K, Change<V>> recent,
+      SortedMap<K, Change<K, V>> recent,
       int most,
       BiConsumer<? super K, ? super V> action) {
     Iterator<Map.Entry<K, V>> olds = old.entrySet().iterator();
-    Iterator<Map.Entry<K, Change<V>>> recents = recent.entrySet().iterator();
+    Iterator<Map.Entry<K, Change<K, V>>> recents = recent.entrySet().iterator();
     Map.Entry<K, V> next = nextOf(olds);
-    Map.Entry<K, Change<V>> change = nextOf(recents);
+    Map.Entry<K, Change<K, V>> change = nextOf(recents);
     int left = most;
     while (left > 0) {
       if (next != null && (change == null || order.compare(next.getKey(), change.getKey()) < 0)) {
@@ -378,12 +397,14 @@ public final class FrozenMap<K, V> {
       } else if (change == null) {
         return;
       } else {
+        K key = change.getValue().added();
         if (next != null && order.compare(next.getKey(), change.getKey()) == 0) {
+          key = key != null ? key : next.getKey();
           next = nextOf(olds);
         }
         V value = change.getValue().value();
         if (value != null) {
-          action.accept(change.getKey(), value);
+          action.accept(Objects.requireNonNull(key), value);
           left--;
         }
         change = nextOf(recents);

@@ -111,8 +111,10 @@ class FrozenMapTest {
   void map_agreesWithItsModel_whileFrozenEntriesStay() {
     for (long seed = 1; seed <= 10; seed++) {
       Random random = new Random(seed);
-      List<Modelled> maps =
-          List.of(new Modelled(Comparator.naturalOrder()), new Modelled(Comparator.reverseOrder()));
+      // With every other seed, three different keys count as equal.
+      int equal = seed % 2 == 0 ? 3 : 1;
+      Comparator<Integer> order = Comparator.comparingInt(key -> key / equal);
+      List<Modelled> maps = List.of(new Modelled(order), new Modelled(order.reversed()));
       for (int step = 0; step < 1_500; step++) {
         int chosen = random.nextInt(2);
         maps.get(chosen).act(random, step, maps.get(1 - chosen));
