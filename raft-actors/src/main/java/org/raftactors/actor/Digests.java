@@ -4,6 +4,7 @@ import org.raftactors.core.CoreStatus;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.StateDigest;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.snapshot.Outvoted;
 
 /**
  * Tells the other replicas what this one has applied, hears the same of them, and stops it when
@@ -63,7 +64,8 @@ final class Digests {
         throw new StateDiverged(
             blueprint.label()
                 + " has applied something else than most replicas "
-                + comparison.detail());
+                + comparison.detail(),
+            new Outvoted(false, 0, message.index()));
       }
       default -> throw new IllegalStateException("no such verdict");
     }

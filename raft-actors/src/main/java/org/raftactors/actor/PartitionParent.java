@@ -1,11 +1,15 @@
 package org.raftactors.actor;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -34,6 +38,8 @@ import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.remoting.LargeMessages;
 import org.raftactors.reshape.Birth;
+import org.raftactors.snapshot.Outvoted;
+import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.util.BackOff;
 
@@ -43,8 +49,9 @@ import org.raftactors.util.BackOff;
  * peers say.
  *
  * <p>States: deferred, see {@link StartGate}; waiting for its turn to start it; replica running;
- * waiting to start it again; failed for good. Nothing here is durable: an actor system that stops
- * and starts begins with a fresh parent and a fresh replica.
+ * waiting to start it again; failed for good. An actor system that stops and starts begins with a
+ * fresh parent and a fresh replica, which finds most failures again by itself. That it is {@link
+ * Outvoted} it could learn only from a majority, so the parent stores this verdict.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -84,6 +91,9 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
 
   /** Null unless the start was deferred and is not over. */
   private @Nullable StartGate gate;
+
+  /** Keeps the status from saying FAILED, on which an operator may restart the node at once. */
+  private boolean storesVerdict;
 
   private long hosts;
   private @Nullable Long recoveredAt;
@@ -244,6 +254,11 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       return onTurn(turn);
     } else if (message instanceof ShellMessage.Dying dying) {
       return onDying(dying);
+    } else if (message instanceof ShellMessage.VerdictStored stored) {
+      return onVerdictStored(stored);
+    } else if (message instanceof ShellMessage.StoreVerdict retry) {
+      store(retry.verdict());
+      return this;
     } else if (message instanceof StartGate.Stage stage) {
       return onStage(stage);
     } else if (message instanceof StartGate.Overdue) {
@@ -360,7 +375,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     }
     return Statuses.notRunning(
         blueprint.spec(),
-        stateWithout,
+        storesVerdict ? PartitionStatus.State.RESTARTING : stateWithout,
         stateWithout == PartitionStatus.State.RESTORING
             ? "waits until others have read their logs"
             : detail);
@@ -433,8 +448,52 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       stateWithout = PartitionStatus.State.RESTARTING;
       detail = "crashed: " + (cause == null ? "stopped by itself" : cause.toString());
     }
+    Outvoted verdict = whole instanceof StateDiverged diverged ? diverged.unstored() : null;
+    if (verdict != null) {
+      storesVerdict = true;
+      store(verdict);
+    }
     publish(statusWithout());
     reach(StartGate.Stage.OVER);
+  }
+
+  private void store(Outvoted verdict) {
+    ActorSystem<?> system = getContext().getSystem();
+    Runnable write =
+        () -> {
+          try {
+            Snapshots.storeVerdict(system, blueprint.settings(), blueprint.spec(), verdict);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.runAsync(write, blueprint.limits(system).blocking()),
+            (none, failure) -> new ShellMessage.VerdictStored(verdict, failure));
+  }
+
+  /** Reports FAILED also if the disk has failed, because only a failed replica is replaced. */
+  private Behavior<RaftPartition.Command> onVerdictStored(ShellMessage.VerdictStored stored) {
+    storesVerdict = false;
+    publish(statusWithout());
+    if (stored.failure() != null) {
+      monitor
+          .failures()
+          .error(
+              "{} cannot store among its snapshots that it is outvoted, and retries. Do not restart"
+                  + " the node before that succeeds or the replica is replaced, because the replica"
+                  + " would serve its wrong state",
+              blueprint.label(),
+              stored.failure());
+      getContext()
+          .scheduleOnce(
+              TimerLimit.cut(backoff.duration()),
+              getContext().getSelf(),
+              new ShellMessage.StoreVerdict(stored.verdict()));
+      backoff = backoff.doubled();
+    }
+    return this;
   }
 
   private void respawnLater() {

@@ -11,6 +11,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.reshape.MergeSource;
+import org.raftactors.snapshot.Outvoted;
 
 /** Message between the parts of a replica. It never leaves the process. */
 sealed interface ShellMessage extends RaftPartition.Command {
@@ -183,6 +184,12 @@ sealed interface ShellMessage extends RaftPartition.Command {
   enum Respawn implements ShellMessage {
     INSTANCE
   }
+
+  /** Tells the parent that an attempt to store a verdict has ended, with a failure or with null. */
+  record VerdictStored(Outvoted verdict, @Nullable Throwable failure) implements ShellMessage {}
+
+  /** Tells the parent to retry storing a verdict. */
+  record StoreVerdict(Outvoted verdict) implements ShellMessage {}
 
   /**
    * From the state machine's host: a commit is ready for the log.

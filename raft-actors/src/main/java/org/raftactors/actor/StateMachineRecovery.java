@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -20,6 +21,7 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
+import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.util.BackOff;
@@ -213,8 +215,21 @@ final class StateMachineRecovery<C, Q, R> {
       close(snapshots, blueprint.label());
       failIf(true);
     }
+    failIfOutvoted(snapshots);
     self.tell(Opened.INSTANCE);
     return snapshots;
+  }
+
+  /** Neither the state nor a snapshot of an outvoted replica may reach a client or a peer. */
+  private void failIfOutvoted(Snapshots snapshots) {
+    try {
+      Optional<Outvoted> verdict = snapshots.verdict();
+      if (verdict.isPresent()) {
+        throw new StateDiverged(verdict.get());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
+    }
   }
 
   /** On a thread that may block, and not if the replica has ended. */

@@ -11,10 +11,12 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.message.WriteDigests.Kind;
+import org.raftactors.snapshot.Outvoted;
 
 /**
  * Compares what the commands have written at this replica and at the other members, and finds the
- * first entry that differs. Belongs to one incarnation; nothing is durable.
+ * first entry that differs. Belongs to one incarnation. The {@link PartitionParent} stores a
+ * verdict against this replica; nothing else is durable.
  *
  * <p>The leader begins a <em>check</em> with its digest at an index, and each member reports its
  * digest at that index to all others. A replica that sees another digest asks that member for
@@ -232,7 +234,8 @@ final class WriteComparison {
           });
       throw new StateDiverged(
           "it has computed other writes than most replicas from the same entries (%s). %s"
-              .formatted(outvoted, found.describe()));
+              .formatted(outvoted, found.describe()),
+          new Outvoted(true, found.equalAt(), found.differsAt()));
     }
   }
 

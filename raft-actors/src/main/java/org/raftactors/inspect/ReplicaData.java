@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
@@ -20,6 +21,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.SnapshotInfo;
 
@@ -157,6 +159,16 @@ public final class ReplicaData {
   /** {@return damage that ended the reading of its journal; all figures are those before it} */
   public Optional<Finding> damage() {
     return log.damage();
+  }
+
+  /**
+   * {@return the verdict in words, if a majority has found that its state differs}
+   *
+   * @throws IOException if its snapshots cannot be listed
+   */
+  @InternalApi
+  public Optional<String> outvoted() throws IOException {
+    return files.verdict().map(Outvoted::describe);
   }
 
   /** {@return its current term} */

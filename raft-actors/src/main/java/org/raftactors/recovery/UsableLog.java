@@ -75,6 +75,10 @@ public final class UsableLog {
     } else if (terms.contains(log.start())) {
       log.readToEnd();
     }
+    replica
+        .outvoted()
+        .ifPresent(
+            verdict -> log.damage = log.damage.isEmpty() ? verdict : verdict + "; " + log.damage);
     return log;
   }
 
@@ -144,7 +148,7 @@ public final class UsableLog {
     return Math.max(start().index(), Math.min(replica.commitIndex(), last.index()));
   }
 
-  /** {@return the reason why the replica had more; empty if it had not} */
+  /** {@return the reason why the replica had more, or cannot serve; empty if it is sound} */
   public String damage() {
     return damage;
   }

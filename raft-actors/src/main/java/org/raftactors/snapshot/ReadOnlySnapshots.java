@@ -60,6 +60,15 @@ public final class ReadOnlySnapshots {
   }
 
   /**
+   * {@return the stored verdict, if the replica is outvoted}
+   *
+   * @throws IOException if the directory cannot be read
+   */
+  public Optional<Outvoted> verdict() throws IOException {
+    return Files.notExists(directory()) ? Optional.empty() : snapshots.verdict();
+  }
+
+  /**
    * Reads all of a snapshot. A damaged one is listed as such from then on.
    *
    * @param info the snapshot

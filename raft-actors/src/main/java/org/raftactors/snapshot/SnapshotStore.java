@@ -12,7 +12,8 @@ import java.util.List;
  *
  * <p>A snapshot comes into being as a draft and is published once it is whole. Nothing that was
  * published ever changes. A crash at any moment leaves each name with all of its bytes or without
- * any.
+ * any. The library may also publish an empty draft, whose name records that a majority has outvoted
+ * the replica.
  */
 public interface SnapshotStore extends Closeable {
 

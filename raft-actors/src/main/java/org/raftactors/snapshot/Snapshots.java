@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -129,6 +130,35 @@ public final class Snapshots implements Closeable {
     }
   }
 
+  /**
+   * Durably stores that a replica is outvoted. May be retried.
+   *
+   * @throws IOException if the store fails
+   */
+  public static void storeVerdict(
+      ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec, Outvoted verdict)
+      throws IOException {
+    try (SnapshotStore store =
+        StoreFactories.create(settings.snapshots().store()).open(system, settings, spec)) {
+      SnapshotStore.Draft draft = store.draft(verdict.name() + WRITING);
+      try {
+        draft.publish(verdict.name());
+      } catch (Throwable e) {
+        discard(draft, e);
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * {@return the stored verdict, if the replica is outvoted}
+   *
+   * @throws IOException if the store fails
+   */
+  public Optional<Outvoted> verdict() throws IOException {
+    return Outvoted.among(store.names());
+  }
+
   /** Belongs to a store that is open for it alone. */
   private record OnlyContent(SnapshotStore store, SnapshotStore.Content content)
       implements SnapshotStore.Content {
@@ -170,7 +200,7 @@ public final class Snapshots implements Closeable {
   }
 
   /**
-   * Looks at all snapshots.
+   * Looks at all snapshots. A snapshot that may hold an {@link Outvoted} state counts as damaged.
    *
    * @return usable and damaged snapshots
    * @throws IOException if the store fails
@@ -178,7 +208,14 @@ public final class Snapshots implements Closeable {
   public Listing list() throws IOException {
     List<SnapshotInfo> usable = new ArrayList<>();
     List<UnusableSnapshotException> damaged = new ArrayList<>();
-    for (String name : store.names()) {
+    List<String> names = store.names();
+    Outvoted verdict = Outvoted.among(names).orElse(null);
+    for (String name : names) {
+      if (verdict != null
+          && name.compareTo(nameOf(new LogPosition(verdict.equalAt() + 1, 0))) >= 0) {
+        damaged.add(new UnusableSnapshotException(name, verdict.describe()));
+        continue;
+      }
       UnusableSnapshotException known = foundDamaged.get(name);
       if (known != null) {
         damaged.add(known);

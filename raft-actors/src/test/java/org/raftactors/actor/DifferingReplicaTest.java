@@ -41,6 +41,11 @@ class DifferingReplicaTest {
     assertThat(partition.describe(odd).detail()).contains("its state is not that of the others");
     assertThat(Alarms.of(kit.system()).stateDifferences()).isPositive();
     partition.commit("b"); // the others go on
+
+    partition.stop(odd);
+    partition.start(odd);
+    partition.awaitState(odd, PartitionStatus.State.FAILED);
+    assertThat(partition.describe(odd).detail()).contains("before this start");
     partition.stopAll();
   }
 }

@@ -59,6 +59,12 @@ final class FailureRemedies {
       "Keep its files. Restart the node with the kind of state machine that wrote its snapshots,"
           + " which is either a DiskMachine or a StateMachine. A cluster cannot change its kind.";
 
+  private static final String OUTVOTED =
+      "Run the majority's version of the state machine on this node, and keep the other voters"
+          + " running. The cluster then replaces the replica after raft-actors.node.repair-after,"
+          + " also without a spare node. A restart does not start this replica again. Copy its"
+          + " files before the replacement if you need them for an analysis.";
+
   private static final String OTHERWISE =
       "Keep its files, and read the node's log. While a majority works, the replica is replaced"
           + " after raft-actors.node.repair-after.";
@@ -70,6 +76,8 @@ final class FailureRemedies {
     if (detail.startsWith("the state machine failed")
         && detail.contains("cannot change its kind")) {
       return OTHER_KIND;
+    } else if (detail.startsWith("its state is not that of the others")) {
+      return OUTVOTED;
     }
     return OF_THE_APPLICATION.stream()
         .filter(remedy -> detail.startsWith("the state machine failed"))

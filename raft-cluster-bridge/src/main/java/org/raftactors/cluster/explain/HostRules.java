@@ -102,8 +102,10 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
           .figure("differences", life.stateDifferences())
           .remedy(
               "Keep the files, and look at the command in that entry. The state machine is not"
-                  + " deterministic, or the nodes run different versions of it. Correct that, and"
-                  + " then replace the replicas that differ.");
+                  + " deterministic, or the nodes run different versions of it. Correct that. The"
+                  + " cluster replaces an outvoted replica after raft-actors.node.repair-after."
+                  + " Without a majority for one state, replace the replicas that differ yourself."
+                  + " Afterwards, a restart of this node ends this finding.");
     } else if (life.stateDifferences() > 0) {
       found(
               Severity.CRITICAL,

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.state;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -23,12 +24,18 @@ import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.simulation.SimulatedStore;
 
-/** The {@link Ledger} with its state on disk. Each entry of a key is a row. */
-public record DiskLedger(PartitionId partition, Ledger.Observer observer)
+/**
+ * The {@link Ledger} with its state on disk. Each entry of a key is a row. If it is {@code
+ * changed}, it is a bad release that writes the entries in capitals.
+ */
+public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolean changed)
     implements DiskMachine<String, String, String> {
 
   /** The first four bytes of a snapshot of rows, which are the letters "RAFT". */
   public static final int SNAPSHOT_BEGINNING = 0x52414654;
+
+  /** Gives a machine the bad release at its next start. */
+  public static final String CHANGED = "simulation.changed-apply";
 
   private record Snapshot(long index, long term, InputStream state) implements SnapshotReader {}
 
@@ -38,12 +45,16 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer)
     Rows rows = state.of(key);
     List<Row> last = rows.scan(RowRange.all().descending(), 1);
     int number = last.isEmpty() ? 100_000 : Integer.parseInt(last.get(0).name()) + 1;
-    rows.put(String.valueOf(number), PlainCodecs.TEXT, command.substring(key.length() + 1));
+    String entry = command.substring(key.length() + 1);
+    rows.put(
+        String.valueOf(number), PlainCodecs.TEXT, changed ? entry.toUpperCase(Locale.ROOT) : entry);
     if (command.endsWith(Ledger.STRAYS)) {
       query(Ledger.STRAY_KEY, state); // A refusal must undo the row above.
     }
     String value = query(key, state);
-    observer.applied(partition, context, key, value);
+    if (!changed) {
+      observer.applied(partition, context, key, value);
+    }
     return value;
   }
 
@@ -65,7 +76,7 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer)
     PartitionId any = new PartitionId(1);
     ReplicaSpec spec = new ReplicaSpec("judge", any, new ReplicaId(1), List.of(new ReplicaId(1)));
     StateMachine<String, String, String> machine =
-        new SimulatedStore<>(new DiskLedger(any, null), 0)
+        new SimulatedStore<>(new DiskLedger(any, null, false), 0)
             .start(() -> 0)
             .create(ReplicaContext.of(spec, new KeySpace(1)));
     machine.restore(new Snapshot(1, 1, state));

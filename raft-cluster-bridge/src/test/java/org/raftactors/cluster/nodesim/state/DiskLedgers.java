@@ -27,8 +27,9 @@ public record DiskLedgers(
 
   private StateMachineFactory<String, String, String> real(
       PartitionId partition, OpenBatches batches) {
+    boolean changed = system.get().settings().config().hasPath(DiskLedger.CHANGED);
     return StateStore.get(system.get())
-        .factory(batches.around(new DiskLedger(partition, observer)));
+        .factory(batches.around(new DiskLedger(partition, observer, changed)));
   }
 
   @Override
