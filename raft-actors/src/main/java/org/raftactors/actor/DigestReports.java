@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.WriteDigest;
 
@@ -78,7 +78,7 @@ final class DigestReports {
   }
 
   /** Tells the shell what the batch has written. Returns the digest for the state machine. */
-  byte[] endBatch(LogPosition last, HostedState hosted) {
+  byte[] endBatch(LogEntry last, HostedState hosted) {
     if (count > 0) {
       long origin = hosted.writes().origin();
       shell.tell(new ShellMessage.Wrote(origin, last.index(), Arrays.copyOf(values, count), due));
@@ -86,6 +86,6 @@ final class DigestReports {
       count = 0;
     }
     due = false;
-    return ownStorage ? hosted.toStore(last.term(), entries).encode() : NOTHING;
+    return ownStorage ? hosted.toStore(last, entries).encode() : NOTHING;
   }
 }

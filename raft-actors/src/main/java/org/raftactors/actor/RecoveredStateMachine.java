@@ -154,10 +154,10 @@ record RecoveredStateMachine<C, Q, R>(
       return born;
     }
     RecoveredStateMachine<C, Q, R> own = withOwnState(blueprint, tenancy, durable);
-    if (StateFit.isContradicted(own, snapshots)) {
-      own = own.discarded(durable, "was restored from a snapshot that the log has lost");
-    }
     long base = durable.base().position().index();
+    if (StateFit.isContradicted(own, base, snapshots)) {
+      own = own.discarded(durable, "comes from entries that the log does not have");
+    }
     if (own.position().index() > 0 && own.position().index() >= base) {
       Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
       if (kept != null && !(kept.mustReshapeAgain() && own.canBeRebuilt(durable, snapshots))) {
@@ -225,6 +225,31 @@ record RecoveredStateMachine<C, Q, R>(
     logger.info("{} discards its state, which {}, and rebuilds it", blueprint.label(), reason);
     discard(blueprint, tenancy);
     return withOwnState(blueprint, tenancy, durable);
+  }
+
+  /**
+   * Deletes a state whose last entry is not the entry of the log. Blocks.
+   *
+   * @throws StateMachineFailure if that state cannot be rebuilt
+   */
+  void discardForeignState(DurableState durable) {
+    String misfit =
+        "the state machine claims to have applied index "
+            + position.index()
+            + ", but the log has another entry there";
+    if (traits.rebuildable()) {
+      logger.warn("{} discards its state and rebuilds it: {}", blueprint.label(), misfit);
+      RecoveredStateMachine<C, Q, R> fresh =
+          tenancy.start(
+              () -> {
+                discard(blueprint, tenancy);
+                return withOwnState(blueprint, tenancy, durable);
+              });
+      if (fresh.position.index() == 0) {
+        return;
+      }
+    }
+    throw StateFit.failure(blueprint.label(), misfit);
   }
 
   private RecoveredStateMachine<C, Q, R> withoutState() {

@@ -135,7 +135,7 @@ final class RunningReplica<C, Q, R> {
             watch,
             recovered.durable());
     // Last: it must be abandoned.
-    this.recovery = StateMachineRecovery.begin(context, incarnation, recovered.durable());
+    this.recovery = StateMachineRecovery.begin(context, incarnation, recovered);
   }
 
   private static RaftCore core(

@@ -407,7 +407,7 @@ final class StateMachineHost<C, Q, R> {
     }
     long bytes = count == batch.entries().size() ? batch.sizeBytes() : 0;
     position = batch.entries().get(count - 1).position();
-    byte[] digest = digests.endBatch(position, hosted.state());
+    byte[] digest = digests.endBatch(batch.entries().get(count - 1), hosted.state());
     try {
       machine.endBatch(position.index(), digest);
     } catch (Throwable e) {

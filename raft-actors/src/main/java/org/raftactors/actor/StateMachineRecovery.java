@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -17,10 +18,13 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.StorageFailure;
+import org.raftactors.core.Effect;
+import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
+import org.raftactors.snapshot.EntryMark;
 import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.TimerLimit;
@@ -49,8 +53,8 @@ final class StateMachineRecovery<C, Q, R> {
    * Told to the replica when it is done.
    *
    * @param outcome the state machine, or null if none could be made
-   * @param failure null after a success. With an outcome, it is a failure of the {@link
-   *     HostedReplay}
+   * @param failure null after a success. With an outcome, it is a failure to read or to replay the
+   *     log
    */
   record Done<C, Q, R>(
       RecoveredStateMachine.@Nullable Outcome<C, Q, R> outcome, @Nullable Throwable failure)
@@ -71,6 +75,10 @@ final class StateMachineRecovery<C, Q, R> {
   private final ActorSystem<?> system;
   private final ReplicaMonitor monitor;
   private final long baseAtStart;
+
+  /** Of the last entry of the log, if that is in memory. It spares most starts a read. */
+  private final OptionalLong lastMark;
+
   private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> made =
       new CompletableFuture<>();
   private volatile boolean restoring;
@@ -85,7 +93,9 @@ final class StateMachineRecovery<C, Q, R> {
   private StateMachineRecovery(
       ActorContext<RaftPartition.Command> context,
       Incarnation<C, Q, R> incarnation,
-      DurableState durable) {
+      ShellMessage.Recovered recovered) {
+    DurableState durable = recovered.durable();
+    this.lastMark = lastMark(recovered.log());
     this.blueprint = incarnation.blueprint();
     this.tenancy = incarnation.tenancy();
     this.start = incarnation.start();
@@ -109,14 +119,9 @@ final class StateMachineRecovery<C, Q, R> {
             .thenCompose(
                 snapshots -> {
                   firstAttempt(() -> restore(durable, snapshots), incarnation.pause());
-                  return made;
-                })
-            .thenCompose(
-                outcome ->
-                    HostedReplay.run(incarnation, durable, outcome, blocking)
-                        .handle(
-                            (replayed, failure) ->
-                                new Done<>(failure == null ? replayed : outcome, failure)));
+                  return made.thenCompose(
+                      outcome -> checkAndReplay(incarnation, durable, snapshots, outcome));
+                });
     context.pipeToSelf(
         prepared, (done, failure) -> done != null ? done : new Done<C, Q, R>(null, failure));
   }
@@ -124,8 +129,53 @@ final class StateMachineRecovery<C, Q, R> {
   static <C, Q, R> StateMachineRecovery<C, Q, R> begin(
       ActorContext<RaftPartition.Command> context,
       Incarnation<C, Q, R> incarnation,
-      DurableState durable) {
-    return new StateMachineRecovery<>(context, incarnation, durable);
+      ShellMessage.Recovered recovered) {
+    return new StateMachineRecovery<>(context, incarnation, recovered);
+  }
+
+  private static OptionalLong lastMark(RaftLog log) {
+    long last = log.lastIndex();
+    return log.firstInMemory() > last
+        ? OptionalLong.empty()
+        : OptionalLong.of(EntryMark.of(log.slice(last, last, Long.MAX_VALUE).get(0)));
+  }
+
+  /** Rebuilds a state in storage of its own if the log has another entry than its last entry. */
+  private CompletionStage<Done<C, Q, R>> checkAndReplay(
+      Incarnation<C, Q, R> incarnation,
+      DurableState durable,
+      Snapshots snapshots,
+      RecoveredStateMachine.Outcome<C, Q, R> outcome) {
+    OptionalLong mark = StateFit.markOf(outcome.start(), durable);
+    if (mark.isEmpty() || mark.equals(lastMark)) {
+      return replay(incarnation, durable, outcome);
+    }
+    long index = outcome.start().position().index();
+    return incarnation
+        .journalReader()
+        .read(new Effect.Fetch(null, index, index, Integer.MAX_VALUE), durable)
+        .<CompletionStage<Done<C, Q, R>>>handleAsync(
+            (entries, failure) -> {
+              if (failure != null || entries.isEmpty()) {
+                String problem = blueprint.label() + " cannot read entry " + index + " back";
+                return CompletableFuture.completedStage(
+                    new Done<>(outcome, new IllegalStateException(problem, failure)));
+              } else if (EntryMark.of(entries.get(0)) == mark.getAsLong()) {
+                return replay(incarnation, durable, outcome);
+              }
+              outcome.start().discardForeignState(durable);
+              return replay(incarnation, durable, restore(durable, snapshots));
+            },
+            blueprint.limits(system).blocking())
+        .thenCompose(done -> done);
+  }
+
+  private CompletionStage<Done<C, Q, R>> replay(
+      Incarnation<C, Q, R> incarnation,
+      DurableState durable,
+      RecoveredStateMachine.Outcome<C, Q, R> outcome) {
+    return HostedReplay.run(incarnation, durable, outcome, blueprint.limits(system).blocking())
+        .handle((replayed, failure) -> new Done<>(failure == null ? replayed : outcome, failure));
   }
 
   /** Describes the present step. */

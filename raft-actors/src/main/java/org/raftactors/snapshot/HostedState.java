@@ -46,6 +46,7 @@ public final class HostedState {
   private @Nullable Span range;
   private WriteDigest writes = WriteDigest.NONE;
   private RefusedEntries refused = new RefusedEntries(0);
+  private OptionalLong storedMark = OptionalLong.empty();
 
   HostedState(PartitionId partition, HostedTable table, long knownAfter, long lastIndex) {
     this.partition = partition;
@@ -134,20 +135,28 @@ public final class HostedState {
   }
 
   /** Returns what a state machine with storage of its own keeps. It shares the refused entries. */
-  public StoredDigest toStore(long term, OptionalLong entries) {
-    return new StoredDigest(term, entries, writes, refused);
+  public StoredDigest toStore(LogEntry last, OptionalLong entries) {
+    return new StoredDigest(
+        last.term(), entries, writes, refused, OptionalLong.of(EntryMark.of(last)));
   }
 
   /** Takes over the digest of a state machine that is ahead, before its entries are replayed. */
   public void adopt(StoredDigest stored) {
     writes = stored.writes();
     refused = stored.refused();
+    storedMark = stored.mark();
   }
 
   /** Takes over the digest and the refused entries of another state of the same replica. */
   public void adopt(HostedState other) {
     writes = other.writes;
     refused = other.refused;
+    storedMark = other.storedMark;
+  }
+
+  /** Returns the {@link EntryMark} of the digest that was adopted at the start. */
+  public OptionalLong storedMark() {
+    return storedMark;
   }
 
   /**

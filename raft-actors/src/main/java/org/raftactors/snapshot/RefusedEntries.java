@@ -59,11 +59,10 @@ public final class RefusedEntries {
   }
 
   int bytes() {
-    return Long.BYTES + (positions == null ? 0 : 2 * Long.BYTES * positions.size());
+    return positions == null ? 0 : 2 * Long.BYTES * positions.size();
   }
 
   void writeTo(ByteBuffer out) {
-    out.putLong(completeAfter);
     if (positions != null) {
       for (Map.Entry<Long, Long> each : positions.entrySet()) {
         out.putLong(each.getKey()).putLong(each.getValue());
@@ -72,8 +71,8 @@ public final class RefusedEntries {
   }
 
   /** Reads up to the end of the buffer. */
-  static RefusedEntries read(ByteBuffer in) {
-    RefusedEntries read = new RefusedEntries(in.getLong());
+  static RefusedEntries read(long completeAfter, ByteBuffer in) {
+    RefusedEntries read = new RefusedEntries(completeAfter);
     while (in.hasRemaining()) {
       read.add(in.getLong(), in.getLong());
     }

@@ -8,28 +8,46 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * The digest that a state machine with storage of its own keeps beside its index. Its bytes are
  * big-endian: the version (byte), the term (long), flag and value of the digest of the entries
- * (byte, long), the {@link WriteDigest} (three longs), and the {@link RefusedEntries} up to the
- * end.
+ * (byte, long), the {@link WriteDigest} (three longs), the index above which the {@link
+ * RefusedEntries} are complete (long), and their pairs of index and position (longs) up to the end.
+ *
+ * <p>The first pair may repeat that index, and then holds the {@link EntryMark}. Release 0.3.0
+ * reads this pair as a refusal at an index that it does not replay. So the mark needs no new
+ * version, which would keep a node from going back. The mark is left out if the digest would exceed
+ * 1 KiB.
  *
  * @param term the term of the entry at that index
  * @param entries the {@link AppliedDigest}, empty if it is not known
  * @param writes the digest of what the commands have written
  * @param refused the newest entries that the state machine has refused
+ * @param mark of the entry at that index, empty if it is not known
  */
 @InternalApi
 public record StoredDigest(
-    long term, OptionalLong entries, WriteDigest writes, RefusedEntries refused) {
+    long term,
+    OptionalLong entries,
+    WriteDigest writes,
+    RefusedEntries refused,
+    OptionalLong mark) {
 
   private static final byte VERSION = 1;
+  private static final int MAX_BYTES = 1024;
+  private static final int PAIR_BYTES = 2 * Long.BYTES;
 
   /** Returns the bytes for the state machine. */
   public byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(2 + 2 * Long.BYTES + WriteDigest.BYTES + refused.bytes());
+    int bytes = 2 + 3 * Long.BYTES + WriteDigest.BYTES + refused.bytes();
+    boolean isMarked = mark.isPresent() && bytes + PAIR_BYTES <= MAX_BYTES;
+    ByteBuffer out = ByteBuffer.allocate(bytes + (isMarked ? PAIR_BYTES : 0));
     out.put(VERSION)
         .putLong(term)
         .put((byte) (entries.isPresent() ? 1 : 0))
         .putLong(entries.orElse(0));
     writes.writeTo(out);
+    out.putLong(refused.completeAfter());
+    if (isMarked) {
+      out.putLong(refused.completeAfter()).putLong(mark.getAsLong());
+    }
     refused.writeTo(out);
     return out.array();
   }
@@ -49,11 +67,18 @@ public record StoredDigest(
       long term = in.getLong();
       boolean known = in.get() == 1;
       long value = in.getLong();
+      WriteDigest writes = WriteDigest.read(in);
+      long completeAfter = in.getLong();
+      OptionalLong mark = OptionalLong.empty();
+      if (in.remaining() >= PAIR_BYTES && in.getLong(in.position()) == completeAfter) {
+        mark = OptionalLong.of(in.position(in.position() + Long.BYTES).getLong());
+      }
       return new StoredDigest(
           term,
           known ? OptionalLong.of(value) : OptionalLong.empty(),
-          WriteDigest.read(in),
-          RefusedEntries.read(in));
+          writes,
+          RefusedEntries.read(completeAfter, in),
+          mark);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException(
           "a stored digest cannot have " + stored.length + " bytes", e);

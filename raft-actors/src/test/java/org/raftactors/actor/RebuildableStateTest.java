@@ -376,6 +376,26 @@ class RebuildableStateTest {
   }
 
   @Test
+  void stateThatIsNoCache_stopsTheReplica_whenTheLogHasAnotherEntryOfTheSameTerm() {
+    try (ReshapingCluster cluster = filled(1)) {
+      ReshapingNode node = cluster.node(1);
+      node.machines.rebuildable = false;
+      node.machines.readDigest =
+          stored -> {
+            byte[] other = stored.clone();
+            other[other.length - 1]++; // the hash of the last entry
+            return other;
+          };
+
+      node.restart();
+
+      await(() -> node.status(1).state() != PartitionStatus.State.RESTORING);
+      assertThat(node.status(1).state()).isEqualTo(PartitionStatus.State.FAILED);
+      assertThat(node.status(1).detail()).contains("but the log has another entry there");
+    }
+  }
+
+  @Test
   void state_isKeptOnlyIfThisReleaseReadsItsDigest() {
     try (ReshapingCluster cluster = filled(1)) {
       ReshapingNode node = cluster.node(1);

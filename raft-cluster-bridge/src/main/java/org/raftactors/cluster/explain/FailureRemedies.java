@@ -53,7 +53,8 @@ final class FailureRemedies {
                   + " start the node. Do not restart it with that storage. After a power cut, keep"
                   + " the storage: unless another replica has the log's last write, it holds the"
                   + " only copy. Otherwise an earlier replica has left the storage: implement"
-                  + " StateMachineFactory.discard, which deletes such storage."));
+                  + " StateMachineFactory.discard, which deletes such storage. Storage from"
+                  + " another copy of the node's files has the same effect."));
 
   private static final String OTHER_KIND =
       "Keep its files. Restart the node with the kind of state machine that wrote its snapshots,"

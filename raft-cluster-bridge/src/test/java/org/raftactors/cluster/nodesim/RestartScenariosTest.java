@@ -90,7 +90,7 @@ class RestartScenariosTest {
   }
 
   @Test
-  void recovery_usesNoWrongSnapshot_ofAnOutvotedSurvivor() throws IOException {
+  void recovery_usesNoWrongSnapshot_whenTheSurvivorIsOutvoted() throws IOException {
     Machine odd = outvoteFirstNode();
     cluster.site.machines().forEach(this::stop);
 
@@ -101,6 +101,35 @@ class RestartScenariosTest {
 
     assertThat(plan.describe()).anyMatch(line -> line.contains("a majority has outvoted"));
     assertThat(read(odd).resultOrThrow()).isEqualTo("a ");
+  }
+
+  @Test
+  void rowsOfAnotherHistory_areRebuilt_whenTheirTermFits() {
+    cluster = new SteeredCluster(1, Map.of(StateDisk.SETTING, true), false);
+    Machine only = cluster.node(1);
+    only.settings().put(DiskLedger.CHANGED, true); // The judges know only one history.
+    cluster.start();
+    write(only, "a").resultOrThrow();
+    stop(only);
+    var copy = only.state().addTo(only.disk().copy());
+    runWith(only, "b", "c");
+    var otherRows = only.state().addTo(only.disk().copy());
+    only.putBack(copy);
+    runWith(only, "x", "y", "z");
+    assertThat(cluster.warnings("discards its state")).isZero();
+
+    only.state().putBack(otherRows);
+    only.start();
+    cluster.pass(10);
+
+    assertThat(read(only).resultOrThrow()).isEqualTo("A X Y Z ");
+  }
+
+  private void runWith(Machine machine, String... entries) {
+    machine.start();
+    cluster.pass(10);
+    List.of(entries).forEach(entry -> write(machine, entry).resultOrThrow());
+    stop(machine);
   }
 
   private Machine outvoteFirstNode() {
@@ -159,7 +188,8 @@ class RestartScenariosTest {
 
   private void stop(Machine machine) {
     machine.stop();
-    assertThat(cluster.world.runUntil(() -> machine.process() == null, Duration.ofMinutes(2))).isTrue();
+    assertThat(cluster.world.runUntil(() -> machine.process() == null, Duration.ofMinutes(2)))
+        .isTrue();
   }
 
   private void restart(Machine machine) {

@@ -38,12 +38,24 @@ final class SteeredCluster implements AutoCloseable {
 
   /** Prepares nodes that are in the zones z1, z2, z0, z1 and so on, without starting them. */
   SteeredCluster(int nodes, Map<String, Object> settings) {
+    this(nodes, settings, true);
+  }
+
+  /**
+   * A test that gives the cluster a second history must keep the clients away, which would notice.
+   */
+  SteeredCluster(int nodes, Map<String, Object> settings, boolean withClients) {
     Map<String, Object> all = new TreeMap<>(settings);
     all.put("raft-actors.node.partitions", PARTITIONS.size());
     all.put("raft-actors.sleep.after", "2s");
     Chronicle chronicle = new Chronicle(world, "a");
     site = new Site(world, new Shape(nodes, 3, 1_000_000, all), chronicle::observer);
-    clients = new Clients(site, chronicle, new Linearizability(world, chronicle), site::serving);
+    clients =
+        new Clients(
+            site,
+            chronicle,
+            new Linearizability(world, chronicle),
+            withClients ? site::serving : List::of);
     site.addFounders();
     world.every(Duration.ofMillis(400), this::write);
   }
