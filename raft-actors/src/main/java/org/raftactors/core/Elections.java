@@ -37,6 +37,9 @@ final class Elections {
   /** The latest term that this replica has led since it started; 0 if there is none. */
   private long ledTerm;
 
+  /** The term whose candidacy the next timeout continues instead of ending; 0 if there is none. */
+  private long retriedTerm;
+
   Elections(ReplicaState state, Runnable won) {
     this.state = state;
     this.won = won;
@@ -45,6 +48,13 @@ final class Elections {
   /** The election time-out has passed without a leader. */
   void onTimeout() {
     state.drawElectionTimeout();
+    if (state.role() == Role.CANDIDATE && retriedTerm == state.term()) {
+      retriedTerm = 0;
+      if (state.pipeline.durableState().equals(state.hardState())) { // else none has left yet
+        requestVotes(false);
+      }
+      return;
+    }
     showLog();
     if (!state.mayCampaign()) {
       if (state.role() == Role.FOLLOWER && !state.isStorageSlow()) {
@@ -112,6 +122,16 @@ final class Elections {
     state.enterTerm(state.term() + 1, state.self);
     state.become(Role.CANDIDATE, null, false);
     state.drawElectionTimeout();
+    requestVotes(leadershipTransfer);
+  }
+
+  /** Makes this candidate send its vote requests again, in the same term, unless it has won. */
+  void retryVoteRequestsBy(long time) {
+    retriedTerm = state.term();
+    state.campaignAt(Math.min(state.electionDeadline(), time));
+  }
+
+  private void requestVotes(boolean leadershipTransfer) {
     HardState promised = state.hardState();
     RaftMessage request = new VoteRequest(state.term(), state.log.last(), leadershipTransfer);
     toOtherVoters(voter -> state.outbox.sendAfterVote(voter, request, promised));

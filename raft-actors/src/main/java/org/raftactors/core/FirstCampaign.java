@@ -4,7 +4,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Shortcut to the first election of a new partition. Its replicas appear one by one, so the
- * candidate asks for pre-votes at short intervals, for one election timeout. Nothing is durable.
+ * candidate asks for pre-votes at short intervals, for one election timeout. It retries its vote requests in the same way, because a node that is busy starting may drop them. Nothing is durable.
  */
 @InternalApi
 public final class FirstCampaign {
@@ -60,10 +60,13 @@ public final class FirstCampaign {
       state.campaignAt(now);
       core.tick(now);
     }
-    if (state.term() != firstTerm || now >= until) {
+    boolean awaitsVotes = until != ReplicaState.NEVER && state.role() == Role.CANDIDATE && state.term() == firstTerm + 1;
+    if ((state.term() != firstTerm && !awaitsVotes) || now >= until) {
       return true;
     }
-    if (state.role() == Role.PRE_CANDIDATE) {
+    if (awaitsVotes) {
+      core.replica.elections.retryVoteRequestsBy(now + repeatNanos);
+    } else if (state.role() == Role.PRE_CANDIDATE) {
       state.campaignAt(Math.min(state.electionDeadline(), now + repeatNanos));
     }
     return false;

@@ -1,5 +1,8 @@
 package org.raftactors.core;
 
+import java.util.Objects;
+import org.raftactors.core.message.VoteRequest;
+import org.raftactors.core.message.VoteResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -77,6 +80,51 @@ class FirstCampaignTest {
     assertThat(sent(fresh, new PreVoteRequest(1, LogPosition.ZERO))).isOne();
     assertThat(new FirstCampaign(restarted).hurry(0)).isTrue();
     assertThat(sent(restarted, new PreVoteRequest(2, LogPosition.ZERO))).isZero();
+  }
+
+  @Test
+  void candidate_winsItsFirstTerm_whenItsVoteRequestWasLost() {
+    RaftCore core = core(DurableState.initial(BASE));
+    FirstCampaign campaign = new FirstCampaign(core, 1, 0);
+    VoteRequest request = new VoteRequest(2, Birth.SEED, false);
+    campaign.hurry(0);
+    core.receive(OTHER, new PreVoteResponse(2, true), 0);
+    long write = Objects.requireNonNull(core.nextWrite(0, 0)).number();
+
+    long now = nextTick(core, campaign, 0);
+    assertThat(sent(core, request)).as("before its own vote is durable").isZero();
+    core.written(write, now);
+    assertThat(sent(core, request)).isOne();
+    now = nextTick(core, campaign, now);
+
+    assertThat(now).isEqualTo(40_000_000);
+    assertThat(sent(core, request)).isOne();
+    core.receive(OTHER, new VoteResponse(2, true), now);
+    assertThat(core.status().role()).isEqualTo(Role.LEADER);
+    assertThat(campaign.hurry(now)).isTrue();
+  }
+
+  @Test
+  void candidate_triesTheNextTerm_whenItsRetriesGetNoVote() {
+    RaftCore core = core(DurableState.initial(BASE));
+    FirstCampaign campaign = new FirstCampaign(core, 1, 0);
+    campaign.hurry(0);
+    core.receive(OTHER, new PreVoteResponse(2, true), 0);
+    core.written(Objects.requireNonNull(core.nextWrite(0, 0)).number(), 0);
+
+    long now = 0;
+    while (now <= SETTINGS.electionTimeoutMin()) {
+      now = nextTick(core, campaign, now);
+    }
+
+    assertThat(sent(core, new PreVoteRequest(3, Birth.SEED))).isOne();
+  }
+
+  private static long nextTick(RaftCore core, FirstCampaign campaign, long now) {
+    campaign.hurry(now);
+    long next = core.nextDeadline();
+    core.tick(next);
+    return next;
   }
 
   @Test
