@@ -4,7 +4,8 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Shortcut to the first election of a new partition. Its replicas appear one by one, so the
- * candidate asks for pre-votes at short intervals, for one election timeout. It retries its vote requests in the same way, because a node that is busy starting may drop them. Nothing is durable.
+ * candidate asks for pre-votes at short intervals, for one election timeout. It retries its vote
+ * requests in the same way, because a node that is busy starting may drop them. Nothing is durable.
  */
 @InternalApi
 public final class FirstCampaign {
@@ -60,7 +61,10 @@ public final class FirstCampaign {
       state.campaignAt(now);
       core.tick(now);
     }
-    boolean awaitsVotes = until != ReplicaState.NEVER && state.role() == Role.CANDIDATE && state.term() == firstTerm + 1;
+    boolean awaitsVotes =
+        until != ReplicaState.NEVER
+            && state.role() == Role.CANDIDATE
+            && state.term() == firstTerm + 1;
     if ((state.term() != firstTerm && !awaitsVotes) || now >= until) {
       return true;
     }

@@ -1,14 +1,12 @@
 package org.raftactors.core;
 
-import java.util.Objects;
-import org.raftactors.core.message.VoteRequest;
-import org.raftactors.core.message.VoteResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionSettings;
@@ -20,6 +18,8 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.core.message.RaftMessage;
+import org.raftactors.core.message.VoteRequest;
+import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;

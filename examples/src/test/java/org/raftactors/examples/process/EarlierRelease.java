@@ -23,17 +23,24 @@ enum EarlierRelease {
   /** Release 0.1.0. */
   FIRST("906509b", 0),
   /** Release 0.2.0. */
-  SECOND("c94e696", 3);
+  SECOND("c94e696", 3),
+
+  /** Release 0.3.0. */
+  THIRD("51f82619", 4);
 
   private static final List<String> MODULES =
       List.of(
           "raft-actors",
           "raft-persistence-rocksdb",
+          "raft-cluster-bridge/state",
           "raft-cluster-bridge",
+          "raft-cluster-bridge/persistence",
           "raft-cluster-bridge/admin",
           "raft-cluster-bridge/metrics");
   private static final Pattern NOT_OF_A_NODE =
-      Pattern.compile("/(testkit|benchmark|chaos|simulation|embedding|process|demo)/|/ThrowAwayCa");
+      Pattern.compile(
+          "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"
+              + "|/ThrowAwayCa|/DiskSimulation");
 
   private final String commit;
   private final int level;
@@ -74,6 +81,12 @@ enum EarlierRelease {
       Files.writeString(built, libraries.toString());
     }
     return root().resolve("examples/bin/kv-node");
+  }
+
+  /** Returns the class path of its modules and their libraries. */
+  String classPath() throws IOException, InterruptedException {
+    script();
+    return lib() + "/*";
   }
 
   private List<Path> libraries() throws IOException {

@@ -21,12 +21,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.Restore;
 
 /**
- * Opens the data and the backup of a cluster of release 0.2.0. That cluster has been through two
+ * Opens the data and the backup of a cluster of each release. That cluster has been through two
  * splits, a merge, and the join and leave of a fourth node. It has a named partition and 48 request
  * ids.
  */
@@ -40,20 +41,22 @@ class ReleasedClusterIT {
 
   private final HttpClient http = HttpClient.newHttpClient();
 
-  @Test
-  void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease(String release) throws Exception {
     Programs.require("tar");
     Path data = Files.createDirectories(cluster.file("data"));
-    String archive = RELEASED.resolve("kv-cluster-0.2.0.tar.gz").toString();
+    String archive = RELEASED.resolve("kv-cluster-" + release + ".tar.gz").toString();
     assertThat(Programs.run("tar", "-xzf", archive, "-C", data.toString()).status()).isZero();
-    assertContents(start(data, 3));
+    assertContents(release, start(data, 3));
   }
 
-  @Test
-  void newCluster_hasAllKeysAndRequestIds_withTheBackupOfARelease() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void newCluster_hasAllKeysAndRequestIds_withTheBackupOfARelease(String release) throws Exception {
     Path data = cluster.file("data");
-    Restore.restore(RELEASED.resolve("kv-backup-0.2.0"), data.resolve("n1"));
-    assertContents(start(data, 1));
+    Restore.restore(RELEASED.resolve("kv-backup-" + release), data.resolve("n1"));
+    assertContents(release, start(data, 1));
   }
 
   private List<NodeProcess> start(Path data, int count) throws IOException {
@@ -87,8 +90,9 @@ class ReleasedClusterIT {
     return nodes;
   }
 
-  private void assertContents(List<NodeProcess> nodes) throws IOException {
-    JsonNode expected = JSON.readTree(RELEASED.resolve("kv-contents-0.2.0.json").toFile());
+  private void assertContents(String release, List<NodeProcess> nodes) throws IOException {
+    JsonNode expected =
+        JSON.readTree(RELEASED.resolve("kv-contents-" + release + ".json").toFile());
     int turn = 0;
     for (Map.Entry<String, JsonNode> add : expected.get("adds").properties()) {
       NodeProcess node = nodes.get(turn++ % nodes.size());

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.process.TestCluster.awaiting;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,10 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
@@ -35,6 +40,7 @@ import org.raftactors.cluster.RequestId;
 class UpgradeIT {
 
   private static final Path NEW = Path.of("bin", "kv-node");
+  private static final int NEW_LEVEL = 5;
 
   /** Between two writes through a node. The test is long, and each write is read back. */
   private static final Duration PAUSE = Duration.ofMillis(150);
@@ -43,6 +49,7 @@ class UpgradeIT {
 
   private final Set<NodeProcess> upgraded = new HashSet<>();
   private int adds;
+  private boolean isOnDisk;
 
   @Test
   @DisplayName("L-10: nodes of the first release work beside new ones")
@@ -53,6 +60,77 @@ class UpgradeIT {
   @Test
   void clusterOfTheSecondRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded() throws Exception {
     upgradeFrom(EarlierRelease.SECOND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "disk"})
+  void clusterOfTheThirdRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded(String kind)
+      throws Exception {
+    cluster.nodes().forEach(node -> node.javaOptions("-Draft-actors.node.cluster-kind=" + kind));
+    isOnDisk = !kind.isEmpty();
+    upgradeFrom(EarlierRelease.THIRD);
+  }
+
+  /**
+   * A member goes back before the last upgrade, because a deletion may raise the level after it.
+   */
+  @Test
+  void journalOfTheThirdRelease_losesNoEvent_whileItIsUpgraded() throws Exception {
+    Path old = shopScript("old", "target/test-classes:" + EarlierRelease.THIRD.classPath());
+    Path current = shopScript("current", System.getProperty("java.class.path"));
+    List<NodeProcess> members = Stream.of(1, 2, 3).map(this::shopMember).toList();
+    for (NodeProcess member : members) {
+      member.install(old);
+      member.start();
+    }
+    members.forEach(cluster::awaitReady);
+    try (CartLoad load = new CartLoad(members)) {
+      load.awaitProgress(members);
+      for (int number : List.of(1, 2, 1, 3, 1)) {
+        NodeProcess member = members.get(number - 1);
+        member.terminate();
+        load.awaitProgress(members.stream().filter(NodeProcess::isAlive).toList());
+        if (!upgraded.add(member)) {
+          upgraded.remove(member);
+        }
+        member.install(upgraded.contains(member) ? current : old);
+        member.start();
+        members.forEach(cluster::awaitReady);
+        load.awaitProgress(members);
+      }
+      load.stopAndCheck();
+    }
+    for (NodeProcess member : members) {
+      cluster.awaitReady(member);
+      assertThat(member.output()).doesNotContain("FAILED");
+    }
+  }
+
+  private NodeProcess shopMember(int number) {
+    int http = cluster.node(number).httpPort();
+    List<String> arguments =
+        Stream.<Object>of(
+                number,
+                cluster.dataDir(number),
+                http,
+                cluster.port(1),
+                cluster.port(2),
+                cluster.port(3))
+            .map(Object::toString)
+            .toList();
+    return cluster.process("n" + number, TestCluster.HOST, http, arguments, "shop-" + number);
+  }
+
+  private Path shopScript(String name, String classPath) throws IOException {
+    Path script = Files.createDirectories(cluster.file("bin")).resolve(name);
+    Files.writeString(
+        script,
+        """
+        #!/bin/sh
+        exec "$JAVA_HOME/bin/java" $JAVA_OPTS -cp '%s' %s "$@"
+        """
+            .formatted(classPath, ShopMember.class.getName()));
+    return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }
 
   @Test
@@ -70,7 +148,7 @@ class UpgradeIT {
           .until(
               () ->
                   view.nodes().toCompletableFuture().join().stream()
-                          .filter(each -> each.level() == 4)
+                          .filter(each -> each.level() == NEW_LEVEL)
                           .count()
                       == 2);
       var client = third.node.client(EmbeddedNode.NAMED);
@@ -108,13 +186,13 @@ class UpgradeIT {
       load.awaitProgress(cluster.nodes(), 10);
       for (int number : steps()) {
         // A request id raises the level once all nodes are upgraded, which ends the way back.
-        if (release == EarlierRelease.SECOND && upgraded.size() < 3) {
+        if (release != EarlierRelease.FIRST && upgraded.size() < 3) {
           assertAddsApplyOnce();
         }
         exchange(number, release, load);
         assertLevels(release);
       }
-      if (release == EarlierRelease.SECOND) {
+      if (release != EarlierRelease.FIRST) {
         assertAddsApplyOnce();
         assertAddsApplyOnce();
       } else {
@@ -185,14 +263,16 @@ class UpgradeIT {
     for (NodeProcess node : cluster.nodes()) {
       for (int i = 1; i <= adds; i++) {
         Map<String, String> id = Map.of("Idempotency-Key", "add-" + i);
-        assertThat(
-                awaiting("an answer to " + id)
-                    .until(
-                        () -> cluster.client.post(node, "/kv/total/add", "{\"by\":1}", id),
-                        reply -> reply.status() == 200)
-                    .body())
-            .as("%s through %s", id, node)
-            .contains("\"value\":" + i + ",");
+        Reply reply =
+            awaiting("an answer to " + id)
+                .until(
+                    () -> cluster.client.post(node, "/kv/total/add", "{\"by\":1}", id),
+                    each -> each.status() == 200 || each.status() == 410);
+        // On disk, release 0.3.0 forgets results at a restart. The next sum still shows a doubled
+        // add.
+        if (!isOnDisk || reply.status() == 200) {
+          assertThat(reply.body()).as("%s through %s", id, node).contains("\"value\":" + i + ",");
+        }
       }
     }
   }
@@ -204,7 +284,8 @@ class UpgradeIT {
     }
     for (NodeProcess node : cluster.nodes()) {
       String row =
-          "%s +\\S+ +up +%d ".formatted(node, upgraded.contains(node) ? 4 : release.level());
+          "%s +\\S+ +up +%d "
+              .formatted(node, upgraded.contains(node) ? NEW_LEVEL : release.level());
       awaiting("the level of " + node)
           .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
     }

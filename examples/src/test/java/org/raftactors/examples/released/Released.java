@@ -3,6 +3,7 @@ package org.raftactors.examples.released;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +12,11 @@ import java.util.Objects;
 public final class Released {
 
   private Released() {}
+
+  /** Returns the place of a file in the sources, for reading and for recording a release. */
+  static Path file(String name) {
+    return Path.of("src/test/resources/released", name);
+  }
 
   static String text(String file) throws IOException {
     try (InputStream stream =
@@ -40,7 +46,7 @@ public final class Released {
    */
   public static List<String> ofAllReleases(String list) throws IOException {
     List<String> all = new ArrayList<>();
-    for (String release : List.of("0.1.0", "0.2.0")) {
+    for (String release : List.of("0.1.0", "0.2.0", "0.3.0")) {
       all.addAll(lines(list + "-" + release + ".txt"));
     }
     return all;

@@ -8,24 +8,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.StateMachineFactory;
+import org.raftactors.UnknownReason;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.examples.process.FreePorts;
 
 /** A cluster of one node that hands out tickets, and keeps them below a directory. */
 final class TicketNode implements AutoCloseable {
-
-  private static final RaftApplication<Tickets.Take, Tickets.Last, Long> APPLICATION =
-      RaftApplication.of(Tickets.CODECS, partition -> new Tickets());
 
   /** A busy machine takes its time until a partition has a leader. */
   private static final Duration PATIENCE = Duration.ofSeconds(50);
@@ -35,6 +36,13 @@ final class TicketNode implements AutoCloseable {
   private final RaftClient<Tickets.Take, Tickets.Last, Long> client;
 
   TicketNode(Path directory) throws Exception {
+    this(directory, any -> partition -> new Tickets());
+  }
+
+  TicketNode(
+      Path directory,
+      Function<ActorSystem<?>, StateMachineFactory<Tickets.Take, Tickets.Last, Long>> machines)
+      throws Exception {
     int port = FreePorts.find(1).get(0);
     Config config =
         ConfigFactory.parseString(
@@ -47,8 +55,9 @@ final class TicketNode implements AutoCloseable {
             .withFallback(ConfigFactory.load());
     system = ActorSystem.create(Behaviors.empty(), "tickets", config.resolve());
     node = RaftNode.get(system);
-    get(node.start(APPLICATION));
-    client = node.client(APPLICATION);
+    var application = RaftApplication.of(Tickets.CODECS, machines.apply(system));
+    get(node.start(application));
+    client = node.client(application);
   }
 
   static Path store(Path directory) {
@@ -61,6 +70,18 @@ final class TicketNode implements AutoCloseable {
       return committed.result();
     }
     throw new AssertionError(outcome);
+  }
+
+  /** Returns when the request is known to be applied, even if its result has been lost. */
+  void takeOnce(String desk, String id) throws Exception {
+    ProposalResult<Long> outcome =
+        get(client.propose(desk, new Tickets.Take(desk), RequestId.of(id), PATIENCE));
+    boolean lost =
+        outcome instanceof ProposalResult.Unknown<Long> unknown
+            && unknown.reason() == UnknownReason.RESULT_LOST;
+    if (!lost && !(outcome instanceof ProposalResult.Committed)) {
+      throw new AssertionError(outcome);
+    }
   }
 
   long last(String desk) throws Exception {
