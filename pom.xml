@@ -37,6 +37,9 @@
     <!-- JVMs with tests are short-lived and share few processors: the second compiler and the verifier cost more than they gain. Huge pages exist on Linux only. -->
     <test.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
 
+    <!-- Tests provoke many errors on purpose. Their logs go to target/surefire-reports and target/failsafe-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+
     <!-- What the quick tier leaves out. The profile "long" adds all of it. -->
     <surefire.excluded.tag>long</surefire.excluded.tag>
     <failsafe.excluded.tag>long</failsafe.excluded.tag>
