@@ -65,6 +65,11 @@ public final class ClientOfCluster implements JournalCluster {
   }
 
   @Override
+  public CompletionStage<Boolean> requestLevel(int level, Duration within) {
+    return client.requestLevel(level, within);
+  }
+
+  @Override
   public List<Owner> owners() {
     if (owners.isEmpty() || setup.nanoTime() - listedAt >= LIST_AGAIN_NANOS) {
       listAgain();

@@ -26,7 +26,22 @@ public final class Modes {
   /** Gives the journal as a named application of this node. */
   public static NamedApplication<Command, Query, Answer> named(
       ActorSystem<?> system, JournalSettings settings) {
-    return NamedApplication.of(NAME, settings.partitions(), application(system));
+    var named = NamedApplication.of(NAME, settings.partitions(), application(system));
+    Sweepers.of(system)
+        .start(
+            () -> beside(system, named),
+            (name, work) -> RaftNode.get(system).leaders().run(name, named, work));
+    return named;
+  }
+
+  private static JournalCluster beside(
+      ActorSystem<?> system, NamedApplication<Command, Query, Answer> named) {
+    RaftNode node = RaftNode.get(system);
+    return new ClientOfCluster(
+        node.client(named),
+        () -> node.cluster().partitions().list(named),
+        true,
+        JournalSetup.of(system));
   }
 
   static JournalCluster connect(ActorSystem<?> system, JournalSettings settings) {
@@ -36,22 +51,23 @@ public final class Modes {
     }
     RaftNode node = RaftNode.get(system);
     if (settings.isNamed()) {
-      var named = named(system, settings);
-      return new ClientOfCluster(
-          node.client(named), () -> node.cluster().partitions().list(named), true, setup);
+      return beside(system, named(system, settings));
     }
     var application = application(system);
     // The node logs a failure of its start, and ends the actor system.
     var unused =
         node.start(application, List.of(LeaseMachine.APPLICATION))
             .thenRun(() -> SecondJournals.watch(system, node));
-    return new ClientOfCluster(
-        node.client(application), () -> node.cluster().partitions().list(), false, setup);
+    var journal =
+        new ClientOfCluster(
+            node.client(application), () -> node.cluster().partitions().list(), false, setup);
+    Sweepers.of(system).start(() -> journal, node.leaders()::run);
+    return journal;
   }
 
   private static RaftApplication<Command, Query, Answer> application(ActorSystem<?> system) {
     return RaftApplication.of(
-        JournalMachine.CODECS, StateStore.get(system).factory(new JournalMachine()));
+        JournalMachine.CODECS, StateStore.get(system).factory(Sweepers.of(system).machine()));
   }
 
   private static JournalCluster remote(

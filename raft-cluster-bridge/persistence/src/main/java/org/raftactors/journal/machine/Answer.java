@@ -25,6 +25,7 @@ public sealed interface Answer {
       case 7 -> new Clock(in.number(), in.slices());
       case 8 -> new Page(in.list(Stored::read), in.number(), in.flag());
       case 9 -> new Advanced(in.number());
+      case 10 -> new Leftovers(in.list(In::text), in.list(Command.DropSave::read));
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -121,12 +122,25 @@ public sealed interface Answer {
    * @param changes all that the slices have, or will ever have, up to {@code completeTo}
    * @param completeTo an offset, which a lagging replica may give below the offset of the query
    * @param full true if a limit has ended the page. If it is also empty, a change that is too large
-   *     for it has the next offset
+   *     for it has the next offset. A page that has met only deleted events is therefore not full
    */
   record Page(List<Stored> changes, long completeTo, boolean full) implements Answer {
     @Override
     public void writeTo(Out out) {
       out.number(8).list(changes, Stored::write).number(completeTo).flag(full);
+    }
+  }
+
+  /**
+   * Rows that no read shows.
+   *
+   * @param hidden the ids of entities that need a sweep
+   * @param saves the unfinished saves, as the commands that would remove them
+   */
+  record Leftovers(List<String> hidden, List<Command.DropSave> saves) implements Answer {
+    @Override
+    public void writeTo(Out out) {
+      out.number(10).list(hidden, Out::text).list(saves, Command.DropSave::write);
     }
   }
 }

@@ -12,6 +12,9 @@ import org.raftactors.Codec;
  */
 public sealed interface Command {
 
+  /** The format level that the cluster must have before a command of kind 8 to 11 is sent. */
+  int LEVEL_OF_SWEEPS = 5;
+
   /** The format of commands in the log. */
   Codec<Command> CODEC = In.codec("a command of the journal", Command::writeTo, Command::read);
 
@@ -31,6 +34,10 @@ public sealed interface Command {
       case 6 ->
           new PutState(in.text(), in.id(), in.number(), in.number(), in.flag(), Change.read(in));
       case 7 -> new Advance(in.upTo(Slices.COUNT - 1), in.number());
+      case 8 -> new HideEvents(in.text(), in.number());
+      case 9 -> new HideSnapshots(in.text(), Snapshot.read(in), SnapshotRange.read(in));
+      case 10 -> new Sweep(in.text(), in.count());
+      case 11 -> DropSave.read(in);
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -72,10 +79,15 @@ public sealed interface Command {
   }
 
   /**
-   * Deletes events up to a number that the sender has read before. The answer is {@code Done}, or
-   * {@code More} if the command must be sent again for the remaining events.
+   * Deletes at most {@link #MOST} events, up to a number that the sender has read before. The
+   * answer is {@code Done}, or {@code More} if the command must be sent again for the remaining
+   * events.
    */
   record DeleteEvents(String id, long to) implements OfEntity {
+
+    /** This bound decides how stored commands are applied, so it must never change. */
+    public static final int MOST = 1000;
+
     @Override
     public void writeTo(Out out) {
       out.number(2).text(id).number(to);
@@ -148,6 +160,57 @@ public sealed interface Command {
     @Override
     public void writeTo(Out out) {
       out.number(7).number(slice).number(stamp);
+    }
+  }
+
+  /**
+   * Deletes any number of events at once, up to a number that the sender has read before, and
+   * leaves their rows to {@link Sweep}. The answer is {@code Done}.
+   */
+  record HideEvents(String id, long to) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      out.number(8).text(id).number(to);
+    }
+  }
+
+  /**
+   * Deletes any number of snapshots at once, and leaves their rows to {@link Sweep}. The answer is
+   * {@code Done}. It is {@code Missing}, and nothing changes, if the newest snapshot that the
+   * sender has found in the range is gone. So a second copy has no effect.
+   */
+  record HideSnapshots(String id, Snapshot newest, SnapshotRange range) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      SnapshotRange.write(Snapshot.write(out.number(9).text(id), newest), range);
+    }
+  }
+
+  /**
+   * Removes the rows of about {@code limit} hidden events or parts of snapshots, which changes
+   * nothing that an entity or a query sees. The answer is {@code Done}, or {@code More} if rows may
+   * be left.
+   */
+  record Sweep(String id, int limit) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      out.number(10).text(id).number(limit);
+    }
+  }
+
+  /** Removes the parts of a save, unless its snapshot is published. The save then fails. */
+  record DropSave(String id, UUID writeId) implements OfEntity {
+    @Override
+    public void writeTo(Out out) {
+      write(out.number(11), this);
+    }
+
+    static void write(Out out, DropSave save) {
+      out.text(save.id).id(save.writeId);
+    }
+
+    static DropSave read(In in) {
+      return new DropSave(in.text(), in.id());
     }
   }
 }

@@ -1,6 +1,5 @@
 package org.raftactors.journal.machine;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.Codec;
@@ -9,7 +8,8 @@ import org.raftactors.state.Rows;
 /** Appends, deletes and replays the events of an entity. */
 final class EventRows {
 
-  private static final int DELETIONS_IN_A_COMMAND = 1000;
+  // A sweep reads each event to learn its tags. This bound decides how commands are applied.
+  private static final long BYTES_IN_A_SWEEP = 4 << 20;
 
   private record Head(long highest, long deletedTo) {
     static final Codec<Head> CODEC =
@@ -61,19 +61,54 @@ final class EventRows {
     if (to <= head.deletedTo) {
       return Answer.Plain.DONE;
     }
-    List<Long> deleted = new ArrayList<>();
-    rows.scan(
-        Names.events(id, head.deletedTo + 1, to),
-        row -> {
-          Stored event = row.value(Stored.CODEC);
-          rows.delete(row.nameBytes());
-          IndexRows.remove(rows, Index.EVENTS_BY_TYPE, Index.EVENTS_BY_TAG, event);
-          deleted.add(event.number());
-          return deleted.size() < DELETIONS_IN_A_COMMAND;
-        });
-    long reached = deleted.size() < DELETIONS_IN_A_COMMAND ? to : deleted.get(deleted.size() - 1);
+    long reached =
+        remove(id, head.deletedTo + 1, to, Command.DeleteEvents.MOST, Long.MAX_VALUE, rows);
     rows.put(Names.head(id), Head.CODEC, new Head(head.highest, reached));
     return reached == to ? Answer.Plain.DONE : Answer.Plain.MORE;
+  }
+
+  static Answer hide(Command.HideEvents deletion, Rows rows) {
+    String id = deletion.id();
+    Head head = head(id, rows);
+    long to = Math.min(deletion.to(), head.highest);
+    if (to > head.deletedTo) {
+      Hidden hidden = Hidden.of(id, rows);
+      long first = hidden.hasEvents() ? hidden.firstEvent() : head.deletedTo + 1;
+      hidden.withEvents(first, to).store(rows);
+      rows.put(Names.head(id), Head.CODEC, new Head(head.highest, to));
+    }
+    return Answer.Plain.DONE;
+  }
+
+  /** Removes the first hidden events, and gives what is left. */
+  static Hidden sweep(Hidden hidden, int limit, Rows rows) {
+    long last = hidden.lastEvent();
+    long reached = remove(hidden.id(), hidden.firstEvent(), last, limit, BYTES_IN_A_SWEEP, rows);
+    return reached == last ? hidden.withEvents(0, 0) : hidden.withEvents(reached + 1, last);
+  }
+
+  /** Removes the first events of a range, and gives the number up to which none is left. */
+  private static long remove(String id, long from, long to, int limit, long maxBytes, Rows rows) {
+    var step =
+        new Object() {
+          int events;
+          long bytes;
+          long reached = to;
+        };
+    rows.scan(
+        Names.events(id, from, to),
+        row -> {
+          Stored event = row.value(Stored.CODEC);
+          step.bytes += row.valueSize();
+          rows.delete(row.nameBytes());
+          IndexRows.remove(rows, Index.EVENTS_BY_TYPE, Index.EVENTS_BY_TAG, event);
+          if (++step.events < limit && step.bytes < maxBytes) {
+            return true;
+          }
+          step.reached = event.number();
+          return false;
+        });
+    return step.reached;
   }
 
   static Answer replay(Query.Replay replay, Rows rows) {

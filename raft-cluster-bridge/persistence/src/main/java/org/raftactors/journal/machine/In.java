@@ -18,7 +18,7 @@ public final class In {
 
   private final ByteBuffer buffer;
 
-  private In(ByteBuffer buffer) {
+  In(ByteBuffer buffer) {
     this.buffer = buffer;
   }
 

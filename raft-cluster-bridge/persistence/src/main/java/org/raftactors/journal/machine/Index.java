@@ -21,6 +21,15 @@ public enum Index {
     this.code = code;
   }
 
+  boolean isOfEvents() {
+    return this == EVENTS_BY_TAG || this == EVENTS_BY_TYPE;
+  }
+
+  /** Tells whether each write of an entity moves its one entry to the end of this index. */
+  public boolean isOfStates() {
+    return this == STATES_BY_TAG || this == STATES_BY_TYPE;
+  }
+
   static Index read(In in) {
     long code = in.number();
     for (Index index : values()) {

@@ -2,7 +2,9 @@ package org.raftactors.journal.machine;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -68,18 +70,26 @@ final class IndexRows {
     NavigableMap<Long, Pointer> lowest = new TreeMap<>();
     query.slices().stream().forEach(slice -> keepLowest(query, state, slice, limit, lowest));
     List<Stored> changes = new ArrayList<>();
+    Map<String, Long> hiddenTo = new HashMap<>();
     long bytes = 0;
     for (var entry : lowest.entrySet()) {
       long offset = entry.getKey();
-      Stored change = follow(query.index(), entry.getValue(), rows(state, Stamps.sliceOf(offset)));
+      Pointer pointer = entry.getValue();
+      Rows rows = rows(state, Stamps.sliceOf(offset));
+      if (query.index().isOfEvents()
+          && pointer.number
+              <= hiddenTo.computeIfAbsent(pointer.id, id -> Hidden.of(id, rows).lastEvent())) {
+        continue;
+      }
+      Stored change = follow(query.index(), pointer, rows);
       bytes += change.size();
       if (bytes > maxBytes && !(changes.isEmpty() && query.atLeastOne())) {
         return new Answer.Page(changes, offset - 1, true);
       }
       changes.add(change);
-      if (changes.size() == limit) {
-        return new Answer.Page(changes, offset, true);
-      }
+    }
+    if (lowest.size() == limit) {
+      return new Answer.Page(changes, lowest.lastKey(), !changes.isEmpty());
     }
     long completeTo = Math.min(query.toOffset(), Stamps.lastOffset(Stamps.clock(state)));
     return new Answer.Page(changes, completeTo, false);

@@ -32,6 +32,14 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
       return SnapshotRows.delete(deletion, rows);
     } else if (command instanceof Command.PutState put) {
       return StateRows.put(put, rows, new Stamper(context, state, rows));
+    } else if (command instanceof Command.HideEvents deletion) {
+      return EventRows.hide(deletion, rows);
+    } else if (command instanceof Command.HideSnapshots deletion) {
+      return SnapshotRows.hide(deletion, rows);
+    } else if (command instanceof Command.Sweep sweep) {
+      return LeftoverRows.sweep(sweep, rows);
+    } else if (command instanceof Command.DropSave save) {
+      return SnapshotRows.drop(save, rows);
     }
     return Stamps.advance(state, ((Command.Advance) command).stamp());
   }
@@ -41,6 +49,8 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
     if (query instanceof Query.OfSlices ofSlices) {
       if (!ofSlices.slices().stream().allMatch(slice -> state.owns(Slices.key(slice)))) {
         return Answer.Plain.MOVED;
+      } else if (query instanceof Query.FindLeftovers find) {
+        return LeftoverRows.find(find, state);
       }
       return query instanceof Query.Poll poll
           ? IndexRows.poll(poll, state)

@@ -1,5 +1,6 @@
 package org.raftactors.journal.machine;
 
+import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.raftactors.state.RowRange;
 
@@ -48,6 +49,23 @@ final class Names {
 
   static RowRange unfinishedSaves(String id) {
     return RowRange.withPrefix(begin('u', id).toArray());
+  }
+
+  static RowRange allUnfinishedSaves() {
+    return RowRange.withPrefix(new byte[] {'u'});
+  }
+
+  /** Reads the name that {@link #unfinishedSave} has made. */
+  static Command.DropSave saveOf(byte[] name) {
+    return Command.DropSave.read(new In(ByteBuffer.wrap(name, 1, name.length - 1)));
+  }
+
+  static byte[] hidden(String id) {
+    return begin('x', id).toArray();
+  }
+
+  static RowRange allHidden() {
+    return RowRange.withPrefix(new byte[] {'x'});
   }
 
   static byte[] state(String id) {

@@ -35,6 +35,7 @@ public sealed interface Query {
               in.count(),
               in.count(),
               in.flag());
+      case 7 -> new FindLeftovers(in.slices());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -81,6 +82,13 @@ public sealed interface Query {
       int limit,
       boolean withFirstPart)
       implements OfEntity {
+
+    /**
+     * With this limit, the answer is {@code Leftovers} if the entity has unfinished saves. Release
+     * 0.3.0 never sends this limit, and answers it as any other, so it needs no format level.
+     */
+    public static final int BEFORE_A_DELETION = Integer.MAX_VALUE;
+
     @Override
     public void writeTo(Out out) {
       out.number(2).text(id).number(minSequenceNr).number(maxSequenceNr);
@@ -146,6 +154,14 @@ public sealed interface Query {
     public void writeTo(Out out) {
       out.number(6).number(index.code).text(name).slices(slices);
       out.number(afterOffset).number(toOffset).number(limit).number(maxBytes).flag(atLeastOne);
+    }
+  }
+
+  /** Asks for the first {@code Leftovers}. Release 0.3.0 rejects this query as unreadable. */
+  record FindLeftovers(BitSet slices) implements OfSlices {
+    @Override
+    public void writeTo(Out out) {
+      out.number(7).slices(slices);
     }
   }
 }

@@ -64,6 +64,10 @@ final class SnapshotRows {
         });
     rows.put(Names.part(id, writeId, last), PART, publication.lastPart());
     rows.put(name, SNAPSHOT, snapshot);
+    Hidden hidden = Hidden.of(id, rows);
+    if (hidden.hides(snapshot)) {
+      hidden.except(snapshot).store(rows);
+    }
     return Answer.Plain.DONE;
   }
 
@@ -78,18 +82,61 @@ final class SnapshotRows {
     return Answer.Plain.DONE;
   }
 
+  static Answer hide(Command.HideSnapshots deletion, Rows rows) {
+    Snapshot newest = deletion.newest();
+    Hidden hidden = Hidden.of(deletion.id(), rows);
+    byte[] name = Names.snapshot(deletion.id(), newest.sequenceNr());
+    if (hidden.hides(newest) || rows.get(name, SNAPSHOT).filter(newest::equals).isEmpty()) {
+      return Answer.Plain.MISSING;
+    }
+    List<SnapshotRange> ranges = new ArrayList<>(hidden.snapshots());
+    ranges.add(deletion.range().between(deletion.range().from(), newest.sequenceNr()));
+    hidden.withSnapshots(ranges).store(rows);
+    return Answer.Plain.DONE;
+  }
+
+  /** Removes the newest snapshots of the first hidden range, and gives what is left. */
+  static Hidden sweep(Hidden hidden, int limit, Rows rows) {
+    List<SnapshotRange> left = new ArrayList<>(hidden.snapshots());
+    SnapshotRange range = left.remove(0);
+    long parts = 0;
+    for (Row row :
+        rows.scan(Names.snapshots(hidden.id(), range.from(), range.to()), Math.max(1, limit))) {
+      Snapshot snapshot = row.value(SNAPSHOT);
+      if (range.contains(snapshot)) {
+        rows.delete(row.nameBytes());
+        deleteParts(hidden.id(), snapshot, rows);
+      }
+      parts += snapshot.parts();
+      if (parts >= limit) {
+        left.add(0, range.between(range.from(), snapshot.sequenceNr() - 1));
+        break;
+      }
+    }
+    return hidden.withSnapshots(left);
+  }
+
+  static Answer drop(Command.DropSave save, Rows rows) {
+    byte[] mark = Names.unfinishedSave(save.id(), save.writeId());
+    if (rows.get(mark, WRITE_ID).isPresent()) {
+      rows.deleteRange(Names.parts(save.id(), save.writeId()));
+      rows.delete(mark);
+    }
+    return Answer.Plain.DONE;
+  }
+
   static Answer find(Query.FindSnapshots find, Rows rows) {
-    List<Snapshot> found = new ArrayList<>();
-    rows.scan(
-        Names.snapshots(find.id(), find.minSequenceNr(), find.maxSequenceNr()),
-        row -> {
-          Snapshot snapshot = row.value(SNAPSHOT);
-          long time = snapshot.timestamp();
-          if (time >= find.minTimestamp() && time <= find.maxTimestamp()) {
-            found.add(snapshot);
-          }
-          return found.size() < Math.min(Math.max(1, find.limit()), MOST_IN_AN_ANSWER);
-        });
+    if (find.limit() == Query.FindSnapshots.BEFORE_A_DELETION) {
+      List<Command.DropSave> saves = LeftoverRows.savesOf(find.id(), rows);
+      if (!saves.isEmpty()) {
+        return new Answer.Leftovers(List.of(), saves);
+      }
+    }
+    var range =
+        new SnapshotRange(
+            find.minSequenceNr(), find.maxSequenceNr(), find.minTimestamp(), find.maxTimestamp());
+    List<Snapshot> found =
+        newest(find.id(), range, Math.min(Math.max(1, find.limit()), MOST_IN_AN_ANSWER), rows);
     return new Answer.Snapshots(
         found,
         find.withFirstPart() && !found.isEmpty()
@@ -104,8 +151,24 @@ final class SnapshotRows {
   }
 
   static long newestNumber(String id, Rows rows) {
-    List<Row> newest = rows.scan(Names.snapshots(id, 0, Long.MAX_VALUE), 1);
-    return newest.isEmpty() ? 0 : newest.get(0).value(SNAPSHOT).sequenceNr();
+    var all = new SnapshotRange(0, Long.MAX_VALUE, Long.MIN_VALUE, Long.MAX_VALUE);
+    List<Snapshot> newest = newest(id, all, 1, rows);
+    return newest.isEmpty() ? 0 : newest.get(0).sequenceNr();
+  }
+
+  private static List<Snapshot> newest(String id, SnapshotRange range, int limit, Rows rows) {
+    Hidden hidden = Hidden.of(id, rows);
+    List<Snapshot> found = new ArrayList<>();
+    rows.scan(
+        Names.snapshots(id, range.from(), range.to()),
+        row -> {
+          Snapshot snapshot = row.value(SNAPSHOT);
+          if (range.contains(snapshot) && !hidden.hides(snapshot)) {
+            found.add(snapshot);
+          }
+          return found.size() < limit;
+        });
+    return found;
   }
 
   private static void deleteParts(String id, Snapshot snapshot, Rows rows) {

@@ -18,6 +18,7 @@ import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Snapshot;
 import org.raftactors.journal.machine.Stored;
+import org.raftactors.journal.plugin.Deletions;
 import org.raftactors.journal.plugin.SnapshotCalls;
 import scala.Option;
 
@@ -83,7 +84,7 @@ final class RaftSide implements Side {
     for (Stored last : replay(id, head.highest(), head.highest(), 1).events()) {
       requireImported(last.writeId(), "event " + last.number());
     }
-    for (Snapshot snapshot : listSnapshots(id, 0, Long.MAX_VALUE)) {
+    for (Snapshot snapshot : newestSnapshots(id)) {
       requireImported(snapshot.writeId(), "the snapshot at event " + snapshot.sequenceNr());
     }
   }
@@ -140,10 +141,7 @@ final class RaftSide implements Side {
 
   @Override
   public void deleteEvents(String id, long to) {
-    Answer answer;
-    do {
-      answer = write(new Command.DeleteEvents(id, to));
-    } while (answer == Answer.Plain.MORE);
+    Waiting.untilItEnds("a deletion", new Deletions(connection).ofEvents(id, to));
   }
 
   // The entity's own retention might never delete the snapshots of earlier runs.
@@ -161,15 +159,15 @@ final class RaftSide implements Side {
   }
 
   private void deleteSnapshots(String id, long from, long to) {
-    List<Snapshot> found = listSnapshots(id, from, to);
-    if (!found.isEmpty()) {
-      write(new Command.DeleteSnapshots(id, found));
+    if (from <= to) {
+      var criteria = new SnapshotSelectionCriteria(to, Long.MAX_VALUE, from, 0);
+      Waiting.untilItEnds("a deletion", new Deletions(connection).ofSnapshots(id, criteria));
     }
   }
 
-  private List<Snapshot> listSnapshots(String id, long from, long to) {
-    var query = new Query.FindSnapshots(id, from, to, 0, Long.MAX_VALUE, 100, false);
-    return from > to ? List.of() : ((Answer.Snapshots) read(query)).snapshots();
+  private List<Snapshot> newestSnapshots(String id) {
+    var query = new Query.FindSnapshots(id, 0, Long.MAX_VALUE, 0, Long.MAX_VALUE, 100, false);
+    return ((Answer.Snapshots) read(query)).snapshots();
   }
 
   @Override

@@ -17,7 +17,6 @@ import org.raftactors.journal.connection.Texts;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Writes and deletes the events of entities. */
@@ -142,20 +141,7 @@ final class EventCalls {
             });
   }
 
-  /** Names a number that exists, so that a late copy of the command deletes no newer event. */
   CompletionStage<Done> delete(String id, long to) {
-    return connection
-        .inTurn(id, () -> connection.requests().read(new Query.Replay(id, 0, 0, 0)))
-        .thenApply(Answer.Events.class::cast)
-        .thenCompose(head -> deleteAll(new Command.DeleteEvents(id, Math.min(to, head.highest()))));
-  }
-
-  private CompletionStage<Done> deleteAll(Command.DeleteEvents deletion) {
-    return connection
-        .inTurn(deletion.id(), () -> connection.requests().write(deletion))
-        .thenComposeAsync(
-            answer ->
-                answer == Answer.Plain.MORE ? deleteAll(deletion) : completedStage(Done.done()),
-            connection.system().executionContext());
+    return new Deletions(connection).ofEvents(id, to);
   }
 }

@@ -2,7 +2,6 @@ package org.raftactors.journal.plugin;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +24,6 @@ public final class SnapshotCalls {
 
   private static final int MAX_BYTES = 64 << 20;
   private static final int MAX_PART_BYTES = 512 << 10;
-  private static final int DELETIONS_IN_A_COMMAND = 100;
   private static final int LOAD_ATTEMPTS = 5;
   private static final int PUBLISH_ATTEMPTS = 3;
 
@@ -87,7 +85,8 @@ public final class SnapshotCalls {
                 return publish(publication.replacing(stored.snapshots().get(0)), attempts - 1);
               } else if (answer != Answer.Plain.DONE) {
                 String text =
-                    "the snapshot of '%s' was not saved, because a later save has overtaken it";
+                    "the snapshot of '%s' was not saved, because a later save has overtaken it,"
+                        + " or because a deletion has removed its parts";
                 throw new JournalException(text.formatted(publication.id()), null);
               }
               return completedStage(Done.done());
@@ -119,7 +118,7 @@ public final class SnapshotCalls {
       String text = "each snapshot of '%s' was deleted while it was loaded; two instances may run";
       throw new JournalException(text.formatted(id), null);
     }
-    return find(id, criteria, 1, true)
+    return findNewest(id, criteria)
         .thenCompose(
             found -> {
               if (found.snapshots().isEmpty()) {
@@ -165,30 +164,12 @@ public final class SnapshotCalls {
         value.value());
   }
 
-  /** Deletes the snapshots that match now. A late copy of a command deletes nothing newer. */
   CompletionStage<Done> delete(String id, SnapshotSelectionCriteria criteria) {
-    return connection.inTurnOfSnapshots(id, () -> deleteAll(id, criteria));
+    return new Deletions(connection).ofSnapshots(id, criteria);
   }
 
-  private CompletionStage<Done> deleteAll(String id, SnapshotSelectionCriteria criteria) {
-    return find(id, criteria, DELETIONS_IN_A_COMMAND, false)
-        .thenCompose(
-            found -> {
-              List<Snapshot> snapshots = found.snapshots();
-              if (snapshots.isEmpty()) {
-                return completedStage(Done.done());
-              }
-              return write(new Command.DeleteSnapshots(id, snapshots))
-                  .thenCompose(
-                      done ->
-                          snapshots.size() < DELETIONS_IN_A_COMMAND
-                              ? completedStage(Done.done())
-                              : deleteAll(id, criteria));
-            });
-  }
-
-  private CompletionStage<Answer.Snapshots> find(
-      String id, SnapshotSelectionCriteria criteria, int limit, boolean withFirstPart) {
+  private CompletionStage<Answer.Snapshots> findNewest(
+      String id, SnapshotSelectionCriteria criteria) {
     var query =
         new Query.FindSnapshots(
             id,
@@ -196,8 +177,8 @@ public final class SnapshotCalls {
             criteria.maxSequenceNr(),
             criteria.minTimestamp(),
             criteria.maxTimestamp(),
-            limit,
-            withFirstPart);
+            1,
+            true);
     return connection.requests().read(query).thenApply(Answer.Snapshots.class::cast);
   }
 

@@ -12,6 +12,11 @@ import org.raftactors.journal.machine.Stored;
 /**
  * The slices of a query that one partition owns. Each of their changes up to the offset {@link
  * #complete} has been emitted or waits here. A group holds at most one page.
+ *
+ * <p>A busy durable state is replaced between a poll and the read of its page, so it never lies
+ * below the polled clock. A live query of states therefore <em>reads ahead</em>, up to the clock of
+ * the replica that answers. The poll does not tell which slices have changed by then, so it reads
+ * all.
  */
 final class Group {
 
@@ -23,13 +28,16 @@ final class Group {
   private final Selection selection;
   private final BitSet slices;
   private final Deque<Stored> waiting = new ArrayDeque<>(0);
+  private final boolean readsAhead;
   private long bytes;
   private long complete;
   private boolean isReading;
   // The change at the next offset exceeds the group's share of the buffer.
   private boolean nextIsLarge;
+  private boolean askedForLarge;
 
-  Group(Cursor cursor, Watch watch, Selection selection, long complete) {
+  Group(SlicesCursor cursor, Watch watch, Selection selection, long complete) {
+    this.readsAhead = cursor.isLive() && selection.index().isOfStates();
     this.cursor = cursor;
     this.watch = watch;
     this.selection = selection;
@@ -87,14 +95,33 @@ final class Group {
     }
     if (changed.isEmpty()) {
       complete = to;
+    } else if (readsAhead) {
+      read(slices, Long.MAX_VALUE, false);
     } else {
       read(changed, to, false);
     }
   }
 
-  /** Reads a large change, which the query calls for when it is the next to be emitted. */
-  void fillWithLarge() {
-    if (nextIsLarge && !isReading) {
+  /** Tells whether the group can go on only with {@link #fillWithLarge}. */
+  boolean isBeforeLarge() {
+    return nextIsLarge && !isReading;
+  }
+
+  /** Tells whether the group reads or holds a page that may exceed its share. */
+  boolean hasLarge() {
+    return askedForLarge && (isReading || !waiting.isEmpty());
+  }
+
+  /**
+   * Reads a large change, which the query calls for when it is the next to be emitted.
+   *
+   * @param mayHoldIt true if the query has room for a newer revision, which has to wait here until
+   *     the other groups have reached its offset
+   */
+  void fillWithLarge(boolean mayHoldIt) {
+    if (readsAhead && mayHoldIt) {
+      read(slices, Long.MAX_VALUE, true);
+    } else {
       BitSet slice = new BitSet();
       slice.set(Stamps.sliceOf(complete + 1));
       read(slice, complete + 1, true);
@@ -104,6 +131,7 @@ final class Group {
   private void read(BitSet changed, long to, boolean atLeastOne) {
     if (watch.hasTurn(cursor)) {
       isReading = true;
+      askedForLarge = atLeastOne;
       int share = cursor.poll.share();
       int limit = Math.min(MOST_CHANGES, 1 + share / BYTES_OF_A_SMALL_CHANGE);
       var query =

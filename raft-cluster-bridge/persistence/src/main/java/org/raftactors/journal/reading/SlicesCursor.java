@@ -71,10 +71,20 @@ public final class SlicesCursor extends Cursor {
         end(end);
         return;
       }
-      groups.stream().filter(group -> group.complete() == covered).forEach(Group::fillWithLarge);
+      groups.stream().filter(group -> group.complete() == covered).forEach(this::fillWithLarge);
     }
     long heldBack = groups.stream().mapToLong(Group::lastOffset).max().orElseThrow();
     advance(extent == Extent.LIVE ? heldBack : end);
+  }
+
+  private void fillWithLarge(Group group) {
+    if (group.isBeforeLarge()) {
+      group.fillWithLarge(groups.stream().noneMatch(Group::hasLarge));
+    }
+  }
+
+  boolean isLive() {
+    return extent == Extent.LIVE;
   }
 
   private boolean begin() {
@@ -142,7 +152,11 @@ public final class SlicesCursor extends Cursor {
 
   private void advance(long offset) {
     long target = highestClock();
-    groups.forEach(group -> group.watch.advance(Stamps.stampOf(offset), target));
+    for (Group group : groups) {
+      if (group.complete() < offset) { // A group that has read ahead knows more than its watch.
+        group.watch.advance(Stamps.stampOf(offset), target);
+      }
+    }
   }
 
   private long highestClock() {

@@ -81,7 +81,7 @@ public final class Queries implements Extension {
 
   /** Emits the selected changes after an offset. The stream fails if the offset is not ours. */
   public Source<Stored, NotUsed> ofSlices(Selection selection, Offset offset, boolean isLive) {
-    long after = offset instanceof Sequence sequence ? sequence.value() : -1;
+    long after = offset instanceof Sequence sequence ? Math.max(0, sequence.value()) : -1;
     if (Offset.noOffset().equals(offset)) {
       after = 0;
     } else if (after != 0 && after < LOWEST_OFFSET) {

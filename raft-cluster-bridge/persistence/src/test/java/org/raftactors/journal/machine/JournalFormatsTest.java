@@ -30,6 +30,7 @@ class JournalFormatsTest {
   private static final ByteString BYTES = ByteString.fromString("b");
   private static final Change CHANGE = new Change(Change.LOG_TIME, List.of("r"), BYTES);
   private static final Snapshot SNAPSHOT = new Snapshot(5, 6, WRITE, 2);
+  private static final SnapshotRange RANGE = new SnapshotRange(1, 9, 2, 8);
   private static final List<Command> WRITES =
       List.of(
           new Command.Append(ID, WRITE, 0, 1, List.of(CHANGE)),
@@ -46,7 +47,11 @@ class JournalFormatsTest {
         Stream.of(
             new Command.DeleteEvents(ID, 7),
             new Command.DeleteSnapshots(ID, List.of(SNAPSHOT)),
-            new Command.Advance(1023, 9));
+            new Command.Advance(1023, 9),
+            new Command.HideEvents(ID, 7),
+            new Command.HideSnapshots(ID, SNAPSHOT, RANGE),
+            new Command.Sweep(ID, 7),
+            new Command.DropSave(ID, WRITE));
     List<Command> commands = Stream.concat(WRITES.stream(), others).toList();
     List<String> bytes =
         List.of(
@@ -56,7 +61,11 @@ class JournalFormatsTest {
             "010603547c6100000000000000010000000000000002000100000101720162",
             "010203547c6107",
             "010503547c610105060000000000000001000000000000000202",
-            "0107ff0709");
+            "0107ff0709",
+            "010803547c6107",
+            "010903547c610506000000000000000100000000000000020201090208",
+            "010a03547c6107",
+            "010b03547c6100000000000000010000000000000002");
 
     assertThat(commands).map(each -> HEX.formatHex(Command.CODEC.encode(each))).isEqualTo(bytes);
     assertThat(bytes).map(each -> decode(Command.CODEC, each)).isEqualTo(commands);
@@ -65,7 +74,7 @@ class JournalFormatsTest {
   @Test
   void command_isRefused_withAnotherVersionOrKind() {
     assertThatThrownBy(() -> decode(Command.CODEC, "0207ff0709")).hasMessageContaining("version");
-    assertThatThrownBy(() -> decode(Command.CODEC, "0108")).hasMessageContaining("kind");
+    assertThatThrownBy(() -> decode(Command.CODEC, "017f")).hasMessageContaining("kind");
   }
 
   @Test
@@ -96,6 +105,13 @@ class JournalFormatsTest {
             """
                 .lines()
                 .toList());
+  }
+
+  @Test
+  void rowOfHiddenRows_keepsItsBytes() {
+    new Hidden(ID, 3, 4, List.of(RANGE)).store(recordingState().of(""));
+
+    assertThat(written).isEqualTo(Map.of("7803547c61", "0103547c6103040101090208"));
   }
 
   @Test

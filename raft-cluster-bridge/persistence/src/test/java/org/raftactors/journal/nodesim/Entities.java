@@ -21,10 +21,13 @@ final class Entities {
   /** The entity type that deletes its events after each snapshot. */
   static final String DELETING = "stock";
 
+  /** The entity type that saves no snapshots, and deletes all its events at times. */
+  static final String CLOSING = "order";
+
   /** The entity type with durable state. */
   static final String DURABLE = "profile";
 
-  private static final List<String> TYPES = List.of(KEEPING, KEEPING, DELETING, DURABLE);
+  private static final List<String> TYPES = List.of(KEEPING, KEEPING, DELETING, DURABLE, CLOSING);
   private static final int MOST = 16;
 
   /** An id, and the places for its usual instance and for a second instance. */
@@ -86,7 +89,7 @@ final class Entities {
   static Instance newInstance(Caller at, History history) {
     return history.id.startsWith(DURABLE)
         ? new StateInstance(at, history)
-        : new EventInstance(at, history, history.id.startsWith(DELETING));
+        : new EventInstance(at, history);
   }
 
   private void add() {

@@ -19,30 +19,32 @@ final class EventInstance extends Instance {
   private static final List<String> TAGS = List.of("", "a", "a", "b", "ab");
 
   private final boolean deletes;
+  private final boolean closes;
   private final List<String> events = new ArrayList<>();
   private Entity entity;
 
-  /** Takes whether the entity deletes the events and snapshots that precede a snapshot. */
-  EventInstance(Caller at, History history, boolean deletes) {
+  EventInstance(Caller at, History history) {
     super(at, history);
-    this.deletes = deletes;
+    this.deletes = history.id.startsWith(Entities.DELETING);
+    this.closes = history.id.startsWith(Entities.CLOSING);
   }
 
   @Override
   CompletableFuture<Boolean> recover() {
     long highest = history.highest();
     long snapshot = history.newestSnapshot();
+    long deletedTo = history.deletedTo();
     return call(
         "recovery",
         () -> {
           entity = new Entity(at.system(), history.id);
           return entity.state();
         },
-        state -> recovered(state, highest, snapshot),
+        state -> recovered(state, highest, snapshot, deletedTo),
         failure -> stop());
   }
 
-  private void recovered(List<Object> state, long highest, long snapshot) {
+  private void recovered(List<Object> state, long highest, long snapshot, long deletedTo) {
     int inSnapshot = 0;
     for (Object each : state) {
       String text = ((String) each).strip();
@@ -53,6 +55,11 @@ final class EventInstance extends Instance {
       } else {
         events.add(text);
       }
+    }
+    if (closes) {
+      number = entity.recoveredNumber() - events.size();
+      last = history.nameOf(number);
+      history.recoveredAfter(number, deletedTo);
     }
     for (String event : events) {
       history.found(++number, event, "a recovery in " + at.process());
@@ -73,7 +80,7 @@ final class EventInstance extends Instance {
     int count = random.nextInt(3) == 0 ? random.nextInt(2, 6) : 1;
     List<String> tags =
         Stream.generate(() -> TAGS.get(random.nextInt(TAGS.size()))).limit(count).toList();
-    boolean savesSnapshot = random.nextInt(6) == 0;
+    boolean tidiesUp = random.nextInt(6) == 0;
     boolean isLarge = random.nextInt(4) == 0;
     // Only the writer of an event saves its snapshot. Otherwise the real time that Pekko gives each
     // snapshot would decide between the snapshots of one number.
@@ -81,7 +88,9 @@ final class EventInstance extends Instance {
         persist(tags, random.nextBoolean(), random.nextInt(60) == 0 ? PADDING : "")
             .thenAccept(
                 done -> {
-                  if (done && savesSnapshot && isAlive()) {
+                  if (done && tidiesUp && isAlive() && closes) {
+                    deleteAll();
+                  } else if (done && tidiesUp && isAlive()) {
                     saveSnapshot(isLarge);
                   }
                 });
@@ -118,13 +127,27 @@ final class EventInstance extends Instance {
             failure -> {});
   }
 
+  private void deleteAll() {
+    long to = number;
+    history.mayRemoveUpTo(to);
+    var unused =
+        call(
+            "deletion without a snapshot",
+            () -> entity.deleteTo(to),
+            state -> history.deleted(to),
+            failure -> {});
+    if (to % 2 == 0) {
+      stop(); // As a closed cart does. The next instance recovers while the deletion runs.
+    }
+  }
+
   private void deleteTheOlder() {
     history.mayRemoveUpTo(number);
     var unused =
         call(
             "deletion",
             () -> entity.deleteTo(number).thenCompose(done -> entity.deleteSnapshotsTo(number - 1)),
-            state -> {},
+            state -> history.deleted(number),
             failure -> {});
   }
 

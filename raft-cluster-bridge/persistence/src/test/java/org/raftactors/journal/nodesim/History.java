@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.process.World;
 
@@ -40,7 +41,8 @@ final class History {
   private final Map<String, Write> writes = new HashMap<>();
   private final TreeMap<Long, String> stored = new TreeMap<>();
   private final Map<Long, Long> offsets = new HashMap<>();
-  private long removableTo;
+  private final TreeSet<Long> endsOfRemovals = new TreeSet<>(List.of(0L));
+  private long deletedTo;
   private long newestSnapshot;
 
   History(World world, String id) {
@@ -86,11 +88,29 @@ final class History {
 
   /** Notes that the changes up to a number may be deleted or overwritten from now on. */
   void mayRemoveUpTo(long number) {
-    removableTo = Math.max(removableTo, number);
+    endsOfRemovals.add(number);
+  }
+
+  /** Notes that an answer or a recovery has shown the events up to a number to be deleted. */
+  void deleted(long to) {
+    deletedTo = Math.max(deletedTo, to);
+  }
+
+  long deletedTo() {
+    return deletedTo;
+  }
+
+  /** Demands that a recovery without a snapshot begins where a whole deletion ends. */
+  void recoveredAfter(long number, long knownToBeDeleted) {
+    if (!endsOfRemovals.contains(number) || number < knownToBeDeleted) {
+      String text = "has recovered the events after %d, but its deletions end at %s";
+      fail("deletions", text.formatted(number, endsOfRemovals.tailSet(knownToBeDeleted)));
+    }
+    deleted(number);
   }
 
   boolean mayBeRemoved(long number) {
-    return number <= removableTo;
+    return number <= endsOfRemovals.last();
   }
 
   /** Returns the name of a stored change. Only the events of an id are known without gaps. */

@@ -1,5 +1,6 @@
 package org.raftactors.journal.nodesim;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,11 @@ final class Hosts {
   /** Less than the setting allows, so that small events fill pages and exceed their share. */
   private static final List<Integer> BUFFER_BYTES = List.of(1 << 10, 8 << 10, 64 << 10, 32 << 20);
 
+  /** Mostly so small that deletions hide their rows, and need several sweeps. */
+  private static final List<Integer> DELETION_STEPS = List.of(1, 1, 3, 1000);
+
+  private static final Duration LONGEST_SAVE = Duration.ofSeconds(5);
+
   private final Site site;
   private final Remotes remotes;
   private final Map<SimulatedProcess, Reads> reads = new HashMap<>();
@@ -57,7 +63,11 @@ final class Hosts {
   private static void prepare(SimulatedProcess process) {
     RandomGenerator random = process.random();
     process.install(
-        new JournalSetup(process::nanoTime, () -> new UUID(random.nextLong(), random.nextLong())));
+        new JournalSetup(
+            process::nanoTime,
+            () -> new UUID(random.nextLong(), random.nextLong()),
+            DELETION_STEPS.get(random.nextInt(DELETION_STEPS.size())),
+            LONGEST_SAVE));
   }
 
   private CompletionStage<Started> start(NodeProcess process) {

@@ -4,10 +4,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ReadLevel;
 import org.raftactors.cluster.nodesim.faults.OldCopies;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
@@ -24,12 +29,19 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
 
 /** One run of the journal on real nodes: founding, storms and calms, and a final healing. */
 final class JournalRun {
 
   /** The end of a run. The violation is null if the judges have found nothing. */
   record Outcome(@Nullable Violation violation, Trace trace, Map<String, Long> counters) {}
+
+  private static final Duration WITHIN = Duration.ofSeconds(10);
+  private static final int BUSY_WRITES = 2000;
 
   private final World world;
   private final Schedule schedule;
@@ -140,6 +152,61 @@ final class JournalRun {
     projections.finish(steadyNode());
     demand("the ids are listed", this::listsTheIds);
     demand("the lease is acquired", this::acquiresTheLease);
+    demand("a live query emits a state that is updated without a pause", this::followsABusyState);
+    demand("a process leaves a deletion and a save unfinished", this::leavesRows);
+    demand("no hidden row and no unfinished save is left", this::hasNoLeftovers);
+  }
+
+  /** Other judges excuse a revision that was overwritten, so the writer must not stop here. */
+  private boolean followsABusyState() {
+    Caller at = steadyNode();
+    if (at == null) {
+      return false;
+    }
+    History history = entities.historyOf(Entities.DURABLE + "|busy");
+    Instance writer = Entities.newInstance(at, history);
+    Projection reader = new Projection(world, hosts, entities, Subject.statesByTag());
+    boolean writes = succeeds(writer.recover()) && succeeds(writer.write());
+    long before = history.highest();
+    var unused = reader.resume(hosts.any(world.random("busy state")).orElse(at), true, 0);
+    for (int left = BUSY_WRITES;
+        left > 0 && writes && reader.numberOf(history.id) <= before;
+        left--) {
+      writes = succeeds(writer.write());
+    }
+    reader.suspend();
+    return writes && reader.numberOf(history.id) > before;
+  }
+
+  /** Sends only the first commands of both calls, as a process does that is then killed. */
+  private boolean leavesRows() {
+    History history = entities.working().get(0);
+    history.mayRemoveUpTo(history.highest());
+    var hide = new Command.HideEvents(history.id, history.highest());
+    var part = new Command.SavePart(history.id, new UUID(0, 1), 0, ByteString.fromString("part"));
+    return holds(it -> it.cluster().requestLevel(Command.LEVEL_OF_SWEEPS, WITHIN))
+        && holds(it -> it.requests().write(hide).thenApply(Answer.Plain.DONE::equals))
+        && holds(it -> it.requests().write(part).thenApply(Answer.Plain.DONE::equals));
+  }
+
+  private boolean hasNoLeftovers() {
+    var none = new Answer.Leftovers(List.of(), List.of());
+    return holds(
+        it ->
+            it.cluster().owners().stream()
+                .map(owner -> new Query.FindLeftovers(owner.slices()))
+                .map(query -> it.cluster().read(query, ReadLevel.LINEARIZABLE, WITHIN))
+                .map(read -> read.thenApply(result -> result.resultOrThrow().equals(none)))
+                .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+                .orElse(CompletableFuture.completedStage(false)));
+  }
+
+  private boolean holds(Function<Connection, CompletionStage<Boolean>> request) {
+    Caller at = steadyNode();
+    return at != null
+        && succeeds(
+            Hosts.in(at, () -> request.apply(Connection.of(at.system())))
+                .exceptionally(failure -> false));
   }
 
   private boolean acquiresTheLease() {

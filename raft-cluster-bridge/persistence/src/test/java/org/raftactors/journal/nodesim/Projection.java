@@ -28,6 +28,8 @@ final class Projection {
   private final Entities entities;
   private final Subject subject;
   private final Map<String, Long> numbers = new HashMap<>();
+  // A current query begins with a linearizable read, so it must see the deletions known by then.
+  private final Map<String, Long> deletedBefore = new HashMap<>();
   private Seen last = Seen.NOTHING;
   private long owedAfter = -1;
   private @Nullable Stream stream;
@@ -58,6 +60,11 @@ final class Projection {
     return known;
   }
 
+  /** Returns the number of the last change of an id that the projection has got, or zero. */
+  long numberOf(String id) {
+    return numbers.getOrDefault(id, 0L);
+  }
+
   /** Returns the process in which a query of this projection runs. */
   Optional<Caller> host() {
     return Optional.ofNullable(stream).map(Stream::at).filter(at -> at.process().isAlive());
@@ -79,6 +86,10 @@ final class Projection {
     Stream mine = new Stream(at, KillSwitches.shared("projection"), isLive);
     stream = mine;
     Map<String, Long> known = known();
+    deletedBefore.clear();
+    if (!isLive) {
+      known.keySet().forEach(id -> deletedBefore.put(id, entities.historyOf(id).deletedTo()));
+    }
     Seen from = last;
     say(at, (isLive ? "live" : "current") + " after " + from);
     world.count(from.offset() == 0 ? "query from the beginning" : "query from a stored offset");
@@ -135,6 +146,8 @@ final class Projection {
       fail("has emitted " + seen + ", which it does not select");
     } else if (seen.number() <= numbers.getOrDefault(seen.id(), 0L)) {
       fail("has repeated " + seen);
+    } else if (seen.number() <= deletedBefore.getOrDefault(seen.id(), 0L)) {
+      fail("has emitted the deleted event " + seen);
     } else if (seen.offset() <= last.offset()) {
       fail("has gone back from " + last + " to " + seen);
     }

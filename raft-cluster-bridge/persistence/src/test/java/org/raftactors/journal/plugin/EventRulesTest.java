@@ -273,7 +273,7 @@ class EventRulesTest {
 
     await(entity.deleteTo(2500));
 
-    assertThat(cluster.sent(Command.DeleteEvents.class)).hasSize(3);
+    assertThat(cluster.sent(Command.Sweep.class)).hasSize(3);
     assertThat(indexed(Index.EVENTS_BY_TAG, "red")).isEmpty();
     assertThat(indexed(Index.EVENTS_BY_TYPE, "")).isEmpty();
     journal.entity(ID, new Tagged("next", Set.of("red")));

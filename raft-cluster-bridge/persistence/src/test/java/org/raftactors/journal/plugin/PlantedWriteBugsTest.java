@@ -78,7 +78,7 @@ class PlantedWriteBugsTest {
         bug(
             tests,
             "lateDeletion_deletesNothingNewer",
-            "plugin/EventCalls",
+            "plugin/Deletions",
             "Math.min(to, head.highest())",
             "to"),
         bug(
@@ -131,8 +131,36 @@ class PlantedWriteBugsTest {
             ""));
   }
 
+  static List<Arguments> rulesOfLargeDeletions() {
+    Class<?> tests = DeletionRulesTest.class;
+    String events = "events_vanishWithTheFirstCommand_whileTheirRowsAreSwept";
+    String snapshots = "snapshots_vanishWithTheFirstCommand_unlessTheyAreSavedLater";
+    return List.of(
+        bug(tests, events, "plugin/Deletions", "last <= head.deletedTo() + step", "true"),
+        bug(tests, events, "machine/IndexRows", "query.index().isOfEvents()", "false"),
+        bug(tests, snapshots, "plugin/Deletions", "(!asksForLevel)", "(true)"),
+        bug(tests, snapshots, "machine/SnapshotRows", "hidden.except(snapshot).store(rows);", ""),
+        bug(
+            tests,
+            "deletion_removesUnfinishedSaves_withoutAPublishedSnapshot",
+            "machine/SnapshotRows",
+            "!saves.isEmpty()",
+            "false"),
+        bug(
+            tests,
+            "save_keepsItsParts_whenItIsPublishedBeforeItIsDropped",
+            "machine/SnapshotRows",
+            "rows.get(mark, WRITE_ID).isPresent()",
+            "true"));
+  }
+
   @ParameterizedTest
-  @MethodSource({"rulesOfEvents", "rulesOfReplaysAndDeletions", "rulesOfSnapshotsAndStates"})
+  @MethodSource({
+    "rulesOfEvents",
+    "rulesOfReplaysAndDeletions",
+    "rulesOfSnapshotsAndStates",
+    "rulesOfLargeDeletions"
+  })
   void test_fails_withoutItsRule(Class<?> tests, Bug bug, @TempDir Path folder) throws Exception {
     Class<?> broken = bug.load(tests, folder);
     Object instance = ReflectionSupport.newInstance(broken);

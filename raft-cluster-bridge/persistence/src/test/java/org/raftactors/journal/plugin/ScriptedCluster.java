@@ -81,6 +81,9 @@ final class ScriptedCluster implements JournalCluster {
   private final List<Object> sent = new ArrayList<>();
   private final AtomicLong nanos = new AtomicLong();
 
+  /** The answer to each request for a format level. */
+  volatile CompletionStage<Boolean> level = completedStage(true);
+
   /** Holds back the next request of a type. */
   Held hold(Class<?> type) {
     return holdIf(type::isInstance);
@@ -106,6 +109,15 @@ final class ScriptedCluster implements JournalCluster {
   /** Reads as another process. */
   synchronized Answer ask(Query query) {
     return partitions.read(query, ReadLevel.LINEARIZABLE, 0, 0).resultOrThrow();
+  }
+
+  synchronized String rowsBeside(String id) {
+    return partitions.rowsBeside(id);
+  }
+
+  @Override
+  public CompletionStage<Boolean> requestLevel(int wanted, Duration within) {
+    return level;
   }
 
   void passDeadline() {

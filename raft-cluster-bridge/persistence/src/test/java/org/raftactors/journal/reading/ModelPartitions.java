@@ -21,6 +21,7 @@ import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Slices;
+import org.raftactors.state.RowRange;
 
 /**
  * The real state machine in partitions without Raft. Each partition keeps all its states, so that a
@@ -145,6 +146,18 @@ public final class ModelPartitions {
     }
     Answer answer = MACHINE.query(copy(Query.CODEC, query), state);
     return new ReadResult.Answered<>(copy(Answer.CODEC, answer), partition.token(index));
+  }
+
+  /** Gives the letter of each row in an entity's slice, in the order of the rows. */
+  public String rowsBeside(String id) {
+    int slice = Slices.of(id);
+    StringBuilder letters = new StringBuilder();
+    partition(route(slice, newestMap()))
+        .newest()
+        .of(Slices.key(slice))
+        .scan(RowRange.all().before("~"), Integer.MAX_VALUE)
+        .forEach(row -> letters.append((char) row.nameBytes()[0]));
+    return letters.toString();
   }
 
   /** Moves the slices from the cut on to a new partition. */

@@ -57,8 +57,12 @@ final class ModelWriter {
   }
 
   void put(String id, boolean isTagged) {
+    put(id, isTagged, 0);
+  }
+
+  void put(String id, boolean isTagged, int bytes) {
     long after = revisions.getOrDefault(id, 0L);
-    var put = new Command.PutState(id, writeId(), after, after + 1, false, change(isTagged, 0));
+    var put = new Command.PutState(id, writeId(), after, after + 1, false, change(isTagged, bytes));
     if (propose(put).isPresent()) {
       revisions.put(id, after + 1);
       written.add(new Written(written.size(), id, after + 1, true, isTagged));
@@ -67,7 +71,8 @@ final class ModelWriter {
 
   void deleteHalf(String id) {
     long to = highest.getOrDefault(id, 0L) / 2;
-    propose(new Command.DeleteEvents(id, to)).ifPresent(token -> deletedTo.put(id, to));
+    propose(to % 2 == 0 ? new Command.DeleteEvents(id, to) : new Command.HideEvents(id, to))
+        .ifPresent(token -> deletedTo.put(id, to));
   }
 
   boolean isStored(Written change) {

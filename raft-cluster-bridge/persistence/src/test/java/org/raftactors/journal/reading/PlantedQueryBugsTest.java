@@ -52,8 +52,8 @@ class PlantedQueryBugsTest {
         new Bug(
             "a full page is complete only up to its last event",
             "machine/IndexRows",
-            "Page(changes, offset, true)",
-            "Page(changes, query.toOffset(), true)"),
+            "Page(changes, lowest.lastKey(),",
+            "Page(changes, query.toOffset(),"),
         new Bug(
             "a page is complete only up to its replica's clock",
             "machine/IndexRows",

@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.journal.machine.Index;
 import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.SlicesCursor.Extent;
 
 /** What the poll costs and how fast it is, in virtual time, on a network without delays. */
@@ -164,6 +167,30 @@ class SharedPollTest {
     run(200);
 
     assertThat(reader.taken).hasSize(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3_000})
+  void liveQuery_emitsStates_whenTheyAreReplacedBetweenAnyTwoMessages(int bytes) {
+    var states = new Selection(Index.STATES_BY_TAG, ModelWriter.TAG);
+    var tight = new ModelProcess(partitions, new SplittableRandom(1), 2_000);
+    tight.isCalm = true;
+    var reader =
+        new ModelReader().open(to -> new SlicesCursor(tight.poll, states, 0, Extent.LIVE, to));
+
+    for (int step = 0; step < 1000; step++) {
+      writer.put(FIRST, true, bytes);
+      writer.put(LAST, true, bytes);
+      partitions.pass(2);
+      tight.pass(2);
+      tight.deliverOne();
+      reader.take(10);
+    }
+
+    for (String id : List.of(FIRST, LAST)) {
+      assertThat(reader.taken).filteredOn(state -> state.id().equals(id)).hasSizeGreaterThan(5);
+    }
+    assertThat(reader.taken).map(Stored::offset).isSorted().doesNotHaveDuplicates();
   }
 
   private ModelReader live() {

@@ -106,6 +106,8 @@ class RaftReadJournalTest {
         .containsExactly("b1", "c1");
     assertThat(events(journal.currentEventsByTag("blue", Offset.sequence(0))))
         .containsExactly("b1");
+    assertThat(events(journal.currentEventsByTag("blue", Offset.sequence(Long.MIN_VALUE))))
+        .containsExactly("b1");
     assertThat(events(journal.currentEventsByTag("green", START))).isEmpty();
     assertThat(events(journal.currentEventsByPersistenceId(A, 0, Long.MAX_VALUE)))
         .containsExactly("a1", "a2");
@@ -200,7 +202,7 @@ class RaftReadJournalTest {
   @Test
   void query_refusesOffsetsThatAreNotOfThisJournal() throws Exception {
     var timeBased = Offset.timeBasedUUID(UUID.fromString("00000000-0000-1000-8000-000000000000"));
-    for (Offset foreign : List.of(Offset.sequence(42), Offset.sequence(-1), timeBased)) {
+    for (Offset foreign : List.of(Offset.sequence(42), Offset.sequence(1), timeBased)) {
       assertThatThrownBy(() -> all(journal.eventsByTag("red", foreign)))
           .hasCauseInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(foreign + " comes from another journal");

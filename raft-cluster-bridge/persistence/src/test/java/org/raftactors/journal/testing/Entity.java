@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -38,12 +39,13 @@ public final class Entity {
       CompletableFuture<List<Object>> result) {}
 
   private final CompletableFuture<List<Object>> end = new CompletableFuture<>();
+  private final AtomicLong recoveredNumber = new AtomicLong();
   private final ActorRef actor;
 
   /** Starts an instance, which begins to recover. */
   public Entity(ClassicActorSystemProvider system, String id) {
     var extended = (ExtendedActorSystem) system.classicSystem();
-    Props props = Props.create(Persistent.class, () -> new Persistent(id, end));
+    Props props = Props.create(Persistent.class, () -> new Persistent(id, end, recoveredNumber));
     actor =
         extended.systemActorOf(
             props, "entity" + extended.provider().tempPath().name().substring(1));
@@ -107,6 +109,11 @@ public final class Entity {
         });
   }
 
+  /** Gives the highest sequence number that the recovery has found, once it has ended. */
+  public long recoveredNumber() {
+    return recoveredNumber.get();
+  }
+
   /** Stops the instance, without waiting. */
   public void stop() {
     actor.tell(PoisonPill.getInstance(), ActorRef.noSender());
@@ -123,10 +130,12 @@ public final class Entity {
   private static final class Persistent extends AbstractPersistentActor {
     private final String id;
     private final CompletableFuture<?> end;
+    private final AtomicLong recoveredNumber;
     private final List<Object> state = new ArrayList<>();
     private final Queue<CompletableFuture<List<Object>>> waiting = new ArrayDeque<>();
 
-    Persistent(String id, CompletableFuture<?> end) {
+    Persistent(String id, CompletableFuture<?> end, AtomicLong recoveredNumber) {
+      this.recoveredNumber = recoveredNumber;
       this.id = id;
       this.end = end;
     }
@@ -140,7 +149,7 @@ public final class Entity {
     public Receive createReceiveRecover() {
       return receiveBuilder()
           .match(SnapshotOffer.class, offer -> state.add(offer.snapshot()))
-          .match(RecoveryCompleted.class, completed -> {})
+          .match(RecoveryCompleted.class, completed -> recoveredNumber.set(lastSequenceNr()))
           .matchAny(this::add)
           .build();
     }
