@@ -17,6 +17,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.Reader;
 
 /**
  * What the replicas of a node share during one opening of the database: which replicas have
@@ -115,6 +116,11 @@ public final class Catalog {
 
   Database database() {
     return database;
+  }
+
+  /** Reads the rows of a replica, on the thread that also writes them. */
+  Reader reader() {
+    return new SkippingReader(database, emptyRanges);
   }
 
   long now() {

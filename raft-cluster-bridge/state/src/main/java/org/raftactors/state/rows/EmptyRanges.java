@@ -1,63 +1,128 @@
 package org.raftactors.state.rows;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers, for a whole node, ranges that commands have deleted and not written to since. A queue
- * that always deletes from its first name would otherwise search all its deleted rows each time.
- * Forgetting a range costs only time, but a range must be cut short by every row written into it.
+ * Remembers, for a whole node, ranges in which scans have found many deleted rows and no living
+ * row. Locks, queues and retention would otherwise pass over all their deleted rows each time,
+ * until RocksDB compacts them. Forgetting a range costs only time, but a range must be cut by every
+ * row that is written into it. Nothing is durable.
  */
 final class EmptyRanges {
 
-  private static final int MOST_RANGES = 4096;
+  /** Passing over fewer deleted rows costs about as much as skipping them with a new cursor. */
+  static final int LEAST_DELETIONS = 32;
+
+  private static final int MOST_RANGES = 8192;
   private static final int LONGEST_ADDRESS = 256;
 
-  /** The end of each range by its start. The ranges do not overlap. */
-  private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
+  /**
+   * A range without rows.
+   *
+   * @param end exclusive
+   * @param deletions estimates the deleted rows that a cursor would pass over
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  record Range(byte[] start, byte[] end, long deletions) {}
 
-  /** Lets the batches of a node without such ranges pass without the lock. */
+  /** The ranges by their starts. They do not overlap. */
+  private final NavigableMap<byte[], Range> ranges = new TreeMap<>(Arrays::compareUnsigned);
+
+  /** Lets the scans and batches of a node without such ranges pass without the lock. */
   private volatile boolean used;
 
-  /** Gives the lowest address, not before the given address, that may have a row. */
-  synchronized byte[] skip(byte[] address) {
-    Map.Entry<byte[], byte[]> range = ranges.floorEntry(address);
-    return range != null && Layout.isBefore(address, range.getValue()) ? range.getValue() : address;
+  /** Finds the first range that a scan between two addresses meets. */
+  @Nullable Range first(byte[] start, byte[] end, boolean descending) {
+    if (!used) {
+      return null;
+    }
+    Map.Entry<byte[], Range> found;
+    synchronized (this) {
+      found = descending ? ranges.lowerEntry(end) : ranges.floorEntry(start);
+      if (!descending && !overlaps(found, start, end)) {
+        found = ranges.higherEntry(start);
+      }
+    }
+    return found != null && overlaps(found, start, end) ? found.getValue() : null;
   }
 
-  /** Follows a write that has deleted ranges, and then written rows. */
-  void written(List<Map.Entry<byte[], byte[]>> deleted, List<byte[]> rows) {
-    if (used || !deleted.isEmpty()) {
+  private static boolean overlaps(Map.@Nullable Entry<byte[], Range> range, byte[] start, byte[] end) {
+    return range != null
+        && Layout.isBefore(start, range.getValue().end)
+        && Layout.isBefore(range.getKey(), end);
+  }
+
+  /** Notes a range without rows, which nobody else may have written to since it was scanned. */
+  synchronized void add(byte[] start, byte[] end, long deletions) {
+    Range joined = new Range(start, end, deletions);
+    for (Range old = first(start, end, false); old != null; old = first(start, end, false)) {
+      ranges.remove(old.start);
+      joined =
+          new Range(
+              Layout.isBefore(old.start, joined.start) ? old.start : joined.start,
+              Layout.isBefore(joined.end, old.end) ? old.end : joined.end,
+              joined.deletions + old.deletions);
+    }
+    keep(joined.start, joined.end, joined.deletions);
+  }
+
+  /** Follows a write of rows. */
+  void written(List<byte[]> rows) {
+    if (used) {
       synchronized (this) {
-        used = true;
-        deleted.forEach(range -> add(range.getKey(), range.getValue()));
         rows.forEach(this::cut);
+        used = !ranges.isEmpty();
       }
     }
   }
 
-  private void add(byte[] start, byte[] end) {
-    if (start.length <= LONGEST_ADDRESS && end.length <= LONGEST_ADDRESS) {
-      if (ranges.size() >= MOST_RANGES) {
-        ranges.clear();
-      }
-      cut(start);
-      ranges.subMap(start, end).clear();
-      ranges.put(start, end);
+  /** Forgets the ranges of an extent that nobody will read again. */
+  synchronized void forget(Extent extent) {
+    ranges.subMap(extent.start(), extent.end()).clear();
+  }
+
+  /** Halving the estimate makes a range vanish when it fills with rows. */
+  private void cut(byte[] row) {
+    Map.Entry<byte[], Range> around = ranges.floorEntry(row);
+    if (around != null && Layout.isBefore(row, around.getValue().end)) {
+      Range range = around.getValue();
+      ranges.remove(range.start);
+      keep(range.start, row, range.deletions / 2);
+      keep(Layout.after(row), range.end, range.deletions - range.deletions / 2);
     }
   }
 
-  private void cut(byte[] address) {
-    Map.Entry<byte[], byte[]> range = ranges.floorEntry(address);
-    if (range != null && Layout.isBefore(address, range.getValue())) {
-      if (address.length <= LONGEST_ADDRESS) {
-        ranges.put(range.getKey(), address);
-      } else {
-        ranges.remove(range.getKey());
-      }
+  /** Keeps the part of a range that short addresses can describe, if the range is worth it. */
+  private void keep(byte[] start, byte[] end, long deletions) {
+    byte[] from = start.length > LONGEST_ADDRESS ? roundUp(start) : start;
+    byte[] to = end.length > LONGEST_ADDRESS ? Arrays.copyOf(end, LONGEST_ADDRESS) : end;
+    if (deletions < LEAST_DELETIONS / 2 || !Layout.isBefore(from, to)) {
+      return;
     }
+    if (ranges.size() >= MOST_RANGES) {
+      ranges.values().stream()
+          .sorted(Comparator.comparingLong(Range::deletions))
+          .limit(MOST_RANGES / 2)
+          .toList()
+          .forEach(cheap -> ranges.remove(cheap.start));
+    }
+    ranges.put(from, new Range(from, to, deletions));
+    used = true;
+  }
+
+  private static byte[] roundUp(byte[] address) {
+    int length = LONGEST_ADDRESS;
+    while (address[length - 1] == -1) { // ends at the first byte, which is never 0xff
+      length--;
+    }
+    byte[] higher = Arrays.copyOf(address, length);
+    higher[length - 1]++;
+    return higher;
   }
 }

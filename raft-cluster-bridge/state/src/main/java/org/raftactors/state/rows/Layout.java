@@ -74,6 +74,11 @@ final class Layout {
     return end;
   }
 
+  /** Gives the lowest address after an address. */
+  static byte[] after(byte[] address) {
+    return Arrays.copyOf(address, address.length + 1);
+  }
+
   static int nameOffset(byte[] address) {
     return KEY + ByteBuffer.wrap(address).getInt(PORTABLE);
   }

@@ -61,6 +61,14 @@ final class Overlay {
     return bytes;
   }
 
+  /**
+   * Notes that a scan has passed over a deleted row. That counts like memory, so that the batch
+   * ends before its scans take quadratic time.
+   */
+  void passedDeletion() {
+    bytes += OVERHEAD;
+  }
+
   void undoEntry() {
     while (!undo.isEmpty()) {
       undo.remove(undo.size() - 1).run();
@@ -151,7 +159,7 @@ final class Overlay {
   /** Visits the start and the exclusive end of each changed row and of each deleted range. */
   void forEachSpan(BiConsumer<byte[], byte[]> visitor) {
     ranges.forEach(visitor);
-    rows.keySet().forEach(row -> visitor.accept(row, Arrays.copyOf(row, row.length + 1)));
+    rows.keySet().forEach(row -> visitor.accept(row, Layout.after(row)));
   }
 
   /** Forgets all changes, which the database has taken over. Call it between two commands. */

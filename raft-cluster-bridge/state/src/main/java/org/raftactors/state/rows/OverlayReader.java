@@ -80,6 +80,7 @@ final class OverlayReader implements Reader {
         if (changedValue != null) {
           return true;
         }
+        overlay.passedDeletion();
       }
     }
 

@@ -87,7 +87,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {
     Reader reader =
-        new OverlayReader(access.catalog().database(), batch == null ? new Overlay() : batch.rows);
+        new OverlayReader(access.catalog().reader(), batch == null ? new Overlay() : batch.rows);
     return new Call(access, reader, keySpace, spaces(), clock(), owns, writes);
   }
 

@@ -2,7 +2,6 @@ package org.raftactors.state.rows;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
 
@@ -20,7 +19,6 @@ final class Write implements AutoCloseable {
   private final Database.Batch batch;
   private final List<Extent> freed = new ArrayList<>(0);
   private final EmptyRanges empty;
-  private final List<Map.Entry<byte[], byte[]>> cleared = new ArrayList<>(0);
   private final List<byte[]> written = new ArrayList<>();
 
   Write(Database database, EmptyRanges empty) {
@@ -40,17 +38,13 @@ final class Write implements AutoCloseable {
 
   /** Deletes the rows that the database has in a range, which nobody else may write meanwhile. */
   void deleteRange(byte[] start, byte[] end) {
-    byte[] from = empty.skip(start);
-    if (Layout.isBefore(from, end)) {
-      deleteRows(from, end);
-      cleared.add(Map.entry(start, end));
-    }
+    deleteRows(start, end);
   }
 
   /** Returns false if the range has no rows. */
   private boolean deleteRows(byte[] start, byte[] end) {
     List<byte[]> found = new ArrayList<>();
-    try (Reader.Cursor rows = database.cursor(start, end, false)) {
+    try (Reader.Cursor rows = new SkippingReader(database, empty).cursor(start, end, false)) {
       while (found.size() <= MOST_SINGLE_DELETIONS && rows.next()) {
         found.add(rows.key());
       }
@@ -70,12 +64,13 @@ final class Write implements AutoCloseable {
       if (deleteRows(extent.start(), extent.end())) {
         freed.add(extent);
       }
+      empty.forget(extent);
     }
   }
 
   void commit() {
     batch.write();
-    empty.written(cleared, written);
+    empty.written(written);
     for (Extent extent : freed) {
       database.reclaim(extent.start(), extent.end());
     }

@@ -25,6 +25,14 @@ public interface Reader {
     /** Gives the value of the current entry, which the caller must not change. */
     byte[] value();
 
+    /**
+     * Reads a counter that grows during {@link #next} by the deleted entries that it passes over.
+     * The counter may also grow at other times. It stays 0 where deleted entries cost nothing.
+     */
+    default long deletionsPassed() {
+      return 0;
+    }
+
     @Override
     void close();
   }

@@ -1,6 +1,8 @@
 package org.raftactors.state.storage;
 
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -17,6 +19,13 @@ final class RocksCursor implements Reader.Cursor {
   private final Slice end;
   private final ReadOptions options;
   private final RocksIterator iterator;
+  private final RocksDB rocks;
+
+  /** The counters of the thread, once they were asked for. They end with that thread. */
+  private @Nullable PerfContext counters;
+
+  private @Nullable Thread counted;
+  private boolean switchedCountersOn;
   private boolean begun;
   private boolean valid;
   private boolean closed;
@@ -24,7 +33,7 @@ final class RocksCursor implements Reader.Cursor {
 
   RocksCursor(
       Opening opening, @Nullable Snapshot snapshot, byte[] start, byte[] end, boolean descending) {
-    RocksDB rocks = opening.enter();
+    this.rocks = opening.enter();
     this.opening = opening;
     this.descending = descending;
     this.start = new Slice(start);
@@ -81,6 +90,21 @@ final class RocksCursor implements Reader.Cursor {
     return iterator.value();
   }
 
+  @Override
+  public long deletionsPassed() {
+    if (counters == null) {
+      switchedCountersOn = rocks.getPerfLevel() == PerfLevel.DISABLE;
+      if (switchedCountersOn) {
+        rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
+      }
+      counters = rocks.getPerfContext();
+      counted = Thread.currentThread();
+    }
+    return Thread.currentThread().equals(counted)
+        ? counters.getInternalDeleteSkippedCount() + counters.getInternalRangeDelReseekCount()
+        : 0;
+  }
+
   private void requireEntry() {
     if (!valid) {
       throw new IllegalStateException("The cursor stands at no entry");
@@ -92,6 +116,9 @@ final class RocksCursor implements Reader.Cursor {
     if (!closed) {
       closed = true;
       valid = false;
+      if (switchedCountersOn && Thread.currentThread().equals(counted)) {
+        rocks.setPerfLevel(PerfLevel.DISABLE);
+      }
       iterator.close();
       options.close();
       start.close();

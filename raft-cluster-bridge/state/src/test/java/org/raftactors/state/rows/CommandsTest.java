@@ -74,16 +74,13 @@ class CommandsTest {
   }
 
   @Test
-  void deleteRange_skipsWhatItHasDeletedBefore_untilARowIsWrittenThere() {
-    replica.put("q", "1", "v").put("q", "2", "v").put("q", "3", "v").end();
-    replica.apply(state -> state.of("q").deleteRange(RowRange.all().before("2"))).end();
-
-    replica.apply(state -> state.of("q").deleteRange(RowRange.all().before("3"))).end();
-    assertThat(node.database.lastStart).endsWith('q', '2');
-
-    replica.put("q", "0", "v").end();
-    replica.apply(state -> state.of("q").deleteRange(RowRange.all().before("3"))).end();
-    assertThat(replica.content()).containsOnlyKeys("q/3");
+  void scan_findsEachNewRow_inARangeThatWasEmpty() {
+    node.database.pretendedDeletions = 1 << 20;
+    String prefix = "n".repeat(300);
+    List<String> names = List.of(prefix + 5, prefix + 6, prefix + 4, "o", "n", "", "o\0");
+    for (int i = 0; i < names.size(); i++) {
+      assertThat(replica.put("q", names.get(i), "v").end().content()).hasSize(i + 1);
+    }
   }
 
   @Test

@@ -15,7 +15,11 @@ final class CountedDatabase implements Database {
   int loaded;
   int flushes;
   int reclaims;
-  byte[] lastStart = {};
+  int cursors;
+  long deletions;
+
+  /** The deleted rows that each step pretends to have passed over. */
+  long pretendedDeletions;
 
   /** The number of rows after which loads find no room. */
   int roomForLoads = Integer.MAX_VALUE;
@@ -31,13 +35,21 @@ final class CountedDatabase implements Database {
 
   @Override
   public Cursor cursor(byte[] start, byte[] end, boolean descending) {
-    lastStart = start;
+    cursors++;
     Cursor cursor = database.cursor(start, end, descending);
     return new Cursor() {
       @Override
       public boolean next() {
         steps++;
-        return cursor.next();
+        long before = cursor.deletionsPassed();
+        boolean found = cursor.next();
+        deletions += cursor.deletionsPassed() - before + pretendedDeletions;
+        return found;
+      }
+
+      @Override
+      public long deletionsPassed() {
+        return deletions;
       }
 
       @Override

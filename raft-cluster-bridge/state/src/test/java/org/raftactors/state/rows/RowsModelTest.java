@@ -69,6 +69,7 @@ class RowsModelTest {
         expected = "refused";
       }
       batched.room = seed % 2 == 0 ? Long.MAX_VALUE : random.nextInt(2000);
+      node.database.pretendedDeletions = random.nextInt(3) * 1000L;
       String where = "seed " + seed + ", entry " + entry;
       assertThat(outcome(batched, commands)).as(where).isEqualTo(expected);
       assertThat(outcome(unbatched, commands)).as(where).isEqualTo(expected);

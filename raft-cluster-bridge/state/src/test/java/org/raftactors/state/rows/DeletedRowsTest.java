@@ -1,0 +1,62 @@
+package org.raftactors.state.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Row;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.storage.RocksStorage;
+
+/** Counts the work that real RocksDB has with deleted rows, which must not grow with their number. */
+class DeletedRowsTest {
+
+  private static final int ROUNDS = 3000;
+
+  static List<Named<BiConsumer<DiskState, String>>> removals() {
+    return List.of(
+        Named.of(
+            "lock that looks for the next key",
+            (state, name) -> {
+              state.of(name).delete("lock");
+              state.of("queue").delete(name);
+              assertThat(state.keysAfter(name, 1)).isEmpty();
+              assertThat(state.keys(1)).isEmpty();
+            }),
+        Named.of("queue", (state, name) -> take(state, RowRange.all(), name)),
+        Named.of("retention", (state, name) -> take(state, RowRange.all().descending(), name)),
+        Named.of("range", (state, name) -> state.of("queue").deleteRange(RowRange.all())));
+  }
+
+  private static void take(DiskState state, RowRange range, String name) {
+    assertThat(state.of("queue").scan(range, 2)).extracting(Row::name).containsExactly(name);
+    state.of("queue").delete(name);
+  }
+
+  @ParameterizedTest
+  @MethodSource("removals")
+  void removal_passesOverFewDeletedRows(BiConsumer<DiskState, String> removal, @TempDir Path folder) {
+    try (RocksStorage storage = RocksStorage.temporary(folder);
+        CountedDatabase database = new CountedDatabase(storage.open())) {
+      TestNode node = new TestNode();
+      node.catalog = Catalog.open(database, () -> 0, new SplittableRandom(1));
+      TestReplica replica = node.start(1);
+      for (int round = 0; round < ROUNDS; round++) {
+        String name = String.valueOf(100_000 + round);
+        replica.put(name, "lock", "v").put("queue", name, "v").end();
+        replica.apply(state -> removal.accept(state, name)).end();
+      }
+
+      assertThat(database.deletions / ROUNDS).isLessThan(100);
+      assertThat(database.deletions).isPositive();
+      assertThat(database.cursors / ROUNDS).isLessThan(10);
+    }
+  }
+}
