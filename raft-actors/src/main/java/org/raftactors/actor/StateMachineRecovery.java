@@ -182,7 +182,7 @@ final class StateMachineRecovery<C, Q, R> {
   String detail() {
     String before = tenancy.waitsFor();
     if (before != null) {
-      return "waiting for its state machine, which " + before + " for the incarnation before";
+      return StuckReplicas.WAITS_FOR_A_CALL + before + " for the incarnation before";
     }
     StorageFailure failure = failed;
     if (failure != null) {

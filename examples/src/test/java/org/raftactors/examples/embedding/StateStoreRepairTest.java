@@ -1,31 +1,48 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
+import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotView;
+import org.raftactors.StorageFailure;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateStoreSample.Condition;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** A real node repairs a damaged state store by itself, and tells its operator. */
@@ -39,6 +56,11 @@ class StateStoreRepairTest {
 
   /** Holds the replay back, so that the test can look at a node that is being repaired. */
   private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+
+  private final Set<String> struck = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Boolean> hang = new CompletableFuture<>();
+  private final CompletableFuture<RuntimeException> endOfScan = new CompletableFuture<>();
+  private volatile @Nullable ActorSystem<?> victim;
 
   /** Appends each key to a row of that key, so that a command applied twice would show. */
   private final class Marks implements DiskMachine<String, String, String> {
@@ -81,6 +103,98 @@ class StateStoreRepairTest {
       await().atMost(PATIENCE).until(() -> condition(cluster, node) == Condition.HEALTHY);
       assertThat(state.resolve("damaged")).doesNotExist();
       cluster.awaitReady();
+    }
+  }
+
+  @Test
+  void node_becomesReadyAfterDamage_whileOtherApplicationsHangAndFail() throws IOException {
+    try (TestCluster cluster =
+        TestCluster.builderPerSystem(this::application)
+            .namedPerSystem(system -> List.of(broken("hangs", system), broken("fails", system)))
+            .settings("raft-actors.node.partitions = 1")
+            .nodes(3)
+            .start()) {
+      NodeId node = cluster.nodes().get(0);
+      cluster.await(client(cluster, node).propose("a", "a")).resultOrThrow();
+      var hanging = broken("hangs", cluster.system(node));
+      cluster.leaderOf(hanging, "hangs");
+      var first = cluster.client(node, hanging).propose("hangs", "hangs", RequestId.of("first"));
+      cluster.await(first).resultOrThrow();
+      try {
+        for (String name : List.of("hangs", "fails")) {
+          var named = broken(name, cluster.system(node));
+          cluster.leaderOf(named, name);
+          victim = cluster.system(node);
+          var unused = cluster.client(node, named).propose(name, name, RequestId.of(name));
+        }
+        await().atMost(PATIENCE).until(() -> struck.size() == 2);
+
+        damageWhileRunning(cluster, node);
+
+        await().atMost(PATIENCE).until(() -> condition(cluster, node) == Condition.HEALTHY);
+        cluster.awaitReady(node);
+        assertThat(cluster.directory(node).resolve("state/damaged")).exists();
+      } finally {
+        hang.complete(true);
+      }
+      assertThat(cluster.await(endOfScan)).isInstanceOf(StorageFailure.class);
+    }
+  }
+
+  /** Lets a further state machine of the store read its record from a damaged file. */
+  private void damageWhileRunning(TestCluster cluster, NodeId node) throws IOException {
+    ActorSystem<?> system = cluster.system(node);
+    ReplicaId self = new ReplicaId(1);
+    String id = Monitor.get(system).cluster().orElseThrow();
+    var spec = new ReplicaSpec(id, new PartitionId(99), self, List.of(self));
+    var factory = StateStore.get(system).factory(new Marks());
+    var probe = factory.create(ReplicaContext.of(spec, new KeySpace(1)));
+    probe.endBatch(1);
+    try (SnapshotView flushing = probe.snapshot()) {
+      flushing.writeTo(OutputStream.nullOutputStream());
+    }
+    damage(cluster.directory(node).resolve("state/current"));
+    assertThatThrownBy(
+            () -> {
+              probe.close();
+              factory.create(ReplicaContext.of(spec, new KeySpace(1)));
+            })
+        .isInstanceOf(StorageFailure.class);
+  }
+
+  private NamedApplication<String, String, String> broken(String name, ActorSystem<?> system) {
+    var factory = StateStore.get(system).factory(new Broken(system));
+    return NamedApplication.of(name, 1, RaftApplication.of(CODECS, factory));
+  }
+
+  /** Throws on one node, or hangs there with an open cursor. */
+  private final class Broken implements DiskMachine<String, String, String> {
+    private final ActorSystem<?> system;
+
+    Broken(ActorSystem<?> system) {
+      this.system = system;
+    }
+
+    @Override
+    public String apply(ApplyContext context, String key, DiskState state) {
+      Rows rows = state.of(key);
+      if (system.equals(victim) && key.equals("fails")) {
+        struck.add(key);
+        throw new IllegalStateException("a bug of this application");
+      } else if (system.equals(victim)) {
+        try {
+          rows.scan(RowRange.all(), row -> struck.add(key) && hang.join());
+        } catch (RuntimeException e) {
+          endOfScan.complete(e);
+        }
+      }
+      rows.put("row", PlainCodecs.TEXT, key);
+      return key;
+    }
+
+    @Override
+    public String query(String key, DiskState state) {
+      return "";
     }
   }
 

@@ -21,6 +21,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.actor.EndedIds;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.SnapshotOwners;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
 public final class EndedReplicas implements ReplicaEnding {
 
   private static final Logger LOG = LoggerFactory.getLogger(EndedReplicas.class);
+
+  /** Keeps a torn line from being taken for the id of another replica. */
+  private static final String LAST_WORD = " ended";
 
   private final ActorSystem<?> system;
   private final PartitionSettings settings;
@@ -63,12 +67,15 @@ public final class EndedReplicas implements ReplicaEnding {
     this.self = self;
     this.file = store.resolve("ended-replicas");
     this.earlier = read(file);
+    earlier.forEach(EndedIds.get(system)::add);
   }
 
   private static Set<String> read(Path file) {
     try {
       return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
           .lines()
+          .filter(line -> line.endsWith(LAST_WORD))
+          .map(line -> line.substring(0, line.length() - LAST_WORD.length()))
           .collect(Collectors.toUnmodifiableSet());
     } catch (NoSuchFileException e) {
       return Set.of();
@@ -81,14 +88,9 @@ public final class EndedReplicas implements ReplicaEnding {
     }
   }
 
-  /** The last word keeps a torn line from being taken for the id of another replica. */
-  private static String line(String persistenceId) {
-    return persistenceId + " ended";
-  }
-
   @Override
   public boolean endedEarlier(String persistenceId) {
-    return earlier.contains(line(persistenceId));
+    return earlier.contains(persistenceId);
   }
 
   /** The system partition's replica is never listed: its mark tells a node that it has left. */
@@ -129,10 +131,11 @@ public final class EndedReplicas implements ReplicaEnding {
   }
 
   private Done note(ReplicaSpec replica) {
+    EndedIds.get(system).add(replica.persistenceId());
     try {
       Files.writeString(
           file,
-          line(replica.persistenceId()) + "\n",
+          replica.persistenceId() + LAST_WORD + "\n",
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
     } catch (IOException e) {

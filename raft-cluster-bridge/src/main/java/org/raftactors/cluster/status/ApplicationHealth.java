@@ -1,12 +1,11 @@
 package org.raftactors.cluster.status;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionStatus;
+import org.raftactors.actor.StuckReplicas;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.core.MachineCondition;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 
@@ -16,9 +15,6 @@ import org.raftactors.monitoring.ReplicaSample;
  * named application counts only while it is catching up after its start.
  */
 public final class ApplicationHealth {
-
-  /** Time for a replica that has started to hear of a leader. */
-  private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
 
   private ApplicationHealth() {}
 
@@ -40,14 +36,7 @@ public final class ApplicationHealth {
     return switch (status.state()) {
       case FAILED, RESTARTING -> false;
       case RESTORING, RUNNING ->
-          !status.caughtUp() && sample.filter(ApplicationHealth::isStuck).isEmpty();
+          !status.caughtUp() && sample.filter(StuckReplicas::isStuck).isEmpty();
     };
-  }
-
-  private static boolean isStuck(ReplicaSample sample) {
-    MachineCondition machine = sample.vitals().machine();
-    return machine == MachineCondition.BLOCKED
-        || machine == MachineCondition.STALLED
-        || sample.leaderlessNanos() > LEADER_WITHIN.toNanos();
   }
 }

@@ -32,6 +32,8 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.operator.Restoring;
+import org.raftactors.cluster.nodesim.state.LeftRows;
+import org.raftactors.cluster.nodesim.state.StateDisk;
 
 /** Named applications, projections and clients without a replica while operators change things. */
 @Tag("long")
@@ -203,6 +205,27 @@ class ApplicationScenariosTest {
       cluster.assertValues(remote, KEYS, "a b c d ");
       cluster.until("the projection has all commands", () -> listing.commands.size() == 16);
       assertThat(listing.commands).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void rowsOfAMovedReplica_areDeleted_whenTheNodeLacksTheApplication() {
+    try (var cluster = new ApplicationCluster(3, Map.of(StateDisk.SETTING, true)).start()) {
+      cluster.write(cluster.any(), KEYS, "a");
+      cluster.pass(70); // The state store flushes once a minute.
+      cluster.restart(cluster.node(1), 0);
+      NodeCall.join(cluster.site, null);
+      cluster.until(
+          "the replicas have left n1",
+          () ->
+              cluster.any().partitions().stream()
+                  .filter(partition -> partition.name().isPresent())
+                  .flatMap(partition -> partition.replicas().stream())
+                  .noneMatch(replica -> replica.node().equals(new NodeId("n1"))));
+      cluster.pass(10);
+
+      LeftRows.demandNone(cluster.site);
+      cluster.assertValues(cluster.any(), KEYS, "a ");
     }
   }
 

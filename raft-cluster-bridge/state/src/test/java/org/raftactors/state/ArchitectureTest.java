@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.BatchContext;
+import org.raftactors.actor.EndedIds;
+import org.raftactors.actor.StuckReplicas;
 
 @AnalyzeClasses(
     packages = "org.raftactors.state",
@@ -29,7 +31,8 @@ class ArchitectureTest {
   private static final Set<String> API = publicFiles();
 
   /** The internal types that exist for storage adapters. */
-  private static final Set<String> HOOKS = Set.of(BatchContext.class.getName());
+  private static final Set<String> HOOKS =
+      Set.of(BatchContext.class.getName(), EndedIds.class.getName(), StuckReplicas.class.getName());
 
   @ArchTest
   static final ArchRule theModuleUsesOnlyPublicTypes =

@@ -52,7 +52,7 @@ final class Access implements AutoCloseable {
 
   /** Throws if the storage has failed, or if the database may be closed already. */
   void check() {
-    StorageFailure earlier = failure;
+    StorageFailure earlier = failure != null ? failure : lease.revocation();
     if (earlier != null) {
       throw earlier;
     }
@@ -62,7 +62,7 @@ final class Access implements AutoCloseable {
   }
 
   boolean isUsable() {
-    return failure == null && !closed;
+    return failure == null && !closed && lease.revocation() == null;
   }
 
   boolean isClosed() {

@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,13 @@ public final class Catalog {
       delete(recorded.stream().filter(other -> !other.startsWith(clusterId + "|")).toList());
       knowsCluster = true;
     }
+  }
+
+  /**
+   * Deletes the records and rows of ended replicas, which needs no factory of their application.
+   */
+  public synchronized void deleteEnded(Predicate<String> hasEnded) {
+    delete(recorded.stream().filter(each -> !inUse.contains(each) && hasEnded.test(each)).toList());
   }
 
   /** Deletes the detached rows that no partition has taken over in time. Call it each minute. */

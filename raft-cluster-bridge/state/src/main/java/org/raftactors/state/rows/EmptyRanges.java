@@ -52,7 +52,8 @@ final class EmptyRanges {
     return found != null && overlaps(found, start, end) ? found.getValue() : null;
   }
 
-  private static boolean overlaps(Map.@Nullable Entry<byte[], Range> range, byte[] start, byte[] end) {
+  private static boolean overlaps(
+      Map.@Nullable Entry<byte[], Range> range, byte[] start, byte[] end) {
     return range != null
         && Layout.isBefore(start, range.getValue().end)
         && Layout.isBefore(range.getKey(), end);

@@ -1,9 +1,13 @@
 package org.raftactors.state.rows;
 
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
 
-/** The right to use one opening of the database, which is not closed before the lease is. */
+/**
+ * The right to use one opening of the database, which stays open until the lease is closed or
+ * revoked.
+ */
 @InternalApi
 public interface Lease extends AutoCloseable {
 
@@ -12,6 +16,11 @@ public interface Lease extends AutoCloseable {
 
   /** Reports that the database has thrown. It is called on any thread, and must not block. */
   void failed(StorageFailure failure);
+
+  /** Gives the failure for which the database was closed in spite of this lease, or null. */
+  default @Nullable StorageFailure revocation() {
+    return null;
+  }
 
   /** Gives the database back. It is called once, after all cursors, views and loads are closed. */
   @Override

@@ -190,6 +190,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
     Access part = new Access(leases.acquire(replica));
     FrozenRows rows;
     try {
+      access.check(); // after a revocation, the new lease is of another opening
       rows = freeze(part, moved);
     } catch (Throwable e) {
       part.close();

@@ -66,7 +66,8 @@ record SkippingReader(Reader database, EmptyRanges empty) implements Reader {
       if (deletions >= EmptyRanges.LEAST_DELETIONS || stretches > 2) {
         byte[] below = descending ? found : row;
         byte[] above = descending ? row : found;
-        empty.add(below == null ? start : Layout.after(below), above == null ? end : above, deletions);
+        empty.add(
+            below == null ? start : Layout.after(below), above == null ? end : above, deletions);
       }
       row = found;
       return found != null;

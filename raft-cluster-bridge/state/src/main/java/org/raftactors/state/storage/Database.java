@@ -45,6 +45,14 @@ public interface Database extends Reader, AutoCloseable {
    */
   default void dropFiles(List<byte[]> bounds) {}
 
+  /**
+   * Closes without a flush, although a user hangs. That user's cursors and views are taken away,
+   * and its further reads and writes throw a {@code StorageFailure}.
+   */
+  default void revoke() {
+    close();
+  }
+
   /** Closes without a flush. All batches, views, loads and cursors must be closed before. */
   @Override
   void close();

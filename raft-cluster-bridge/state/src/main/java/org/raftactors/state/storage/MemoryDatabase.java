@@ -127,6 +127,15 @@ public final class MemoryDatabase implements Database {
     }
   }
 
+  @Override
+  public void revoke() {
+    synchronized (disk) {
+      if (disk.isOpenedBy(this)) {
+        disk.crash();
+      }
+    }
+  }
+
   private void requireOpen() {
     if (closed) {
       throw new IllegalStateException("The database is closed");

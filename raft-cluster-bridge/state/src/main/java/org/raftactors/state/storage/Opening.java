@@ -1,6 +1,8 @@
 package org.raftactors.state.storage;
 
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
@@ -28,6 +30,12 @@ final class Opening {
     void on(RocksDB rocks) throws RocksDBException;
   }
 
+  /** A cursor or a view, which may stay open during a call of the application. */
+  interface Handle {
+    /** Frees the native objects from any thread, unless a call into RocksDB is using them. */
+    void revoke();
+  }
+
   /** Set in {@link #users} once no new user is admitted. */
   private static final long CLOSED = Long.MIN_VALUE;
 
@@ -36,6 +44,8 @@ final class Opening {
   private final SstFileManager files;
   private final RocksDB rocks;
   private final AtomicLong users = new AtomicLong();
+  private final Set<Handle> handles = ConcurrentHashMap.newKeySet();
+  private volatile boolean revoked;
   private volatile boolean freed;
 
   private Opening(Path directory, Options options, SstFileManager files, RocksDB rocks) {
@@ -78,9 +88,34 @@ final class Opening {
   RocksDB enter() {
     long before = users.getAndUpdate(count -> count < 0 ? count : count + 1);
     if (before < 0) {
-      throw Fault.OTHER.failure("The state store in " + directory + " is closed", null);
+      throw closed();
     }
     return rocks;
+  }
+
+  StorageFailure closed() {
+    return Fault.OTHER.failure("The state store in " + directory + " is closed", null);
+  }
+
+  /** Makes a user that has entered revocable, until {@link #leave(Handle)}. */
+  void register(Handle handle) {
+    handles.add(handle);
+  }
+
+  /** Takes the cursors and views away from the users of a closed opening. */
+  void revoke() {
+    revoked = true;
+    handles.forEach(Handle::revoke);
+  }
+
+  /** Gives the exception for the use of a cursor or view that is closed. */
+  RuntimeException misuse(String handle) {
+    return revoked ? closed() : new IllegalStateException("The " + handle + " is closed");
+  }
+
+  void leave(Handle handle) {
+    handles.remove(handle);
+    leave();
   }
 
   void leave() {
@@ -113,7 +148,11 @@ final class Opening {
     return RocksErrors.failure(directory, action, cause);
   }
 
+  /** Also retries the handles that were busy when they were revoked. */
   boolean isFreed() {
+    if (revoked) {
+      revoke();
+    }
     return freed;
   }
 

@@ -1,5 +1,6 @@
 package org.raftactors.state.storage;
 
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
@@ -11,7 +12,7 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /** A cursor over an iterator of RocksDB. One thread uses it at a time. */
-final class RocksCursor implements Reader.Cursor {
+final class RocksCursor implements Reader.Cursor, Opening.Handle {
 
   private final Opening opening;
   private final boolean descending;
@@ -20,6 +21,9 @@ final class RocksCursor implements Reader.Cursor {
   private final ReadOptions options;
   private final RocksIterator iterator;
   private final RocksDB rocks;
+
+  /** Keeps a revocation from freeing the iterator during a call. */
+  private final ReentrantLock inUse = new ReentrantLock();
 
   /** The counters of the thread, once they were asked for. They end with that thread. */
   private @Nullable PerfContext counters;
@@ -48,9 +52,16 @@ final class RocksCursor implements Reader.Cursor {
 
   @Override
   public boolean next() {
-    if (closed) {
-      throw new IllegalStateException("The cursor is closed");
+    inUse.lock();
+    try {
+      requireOpen();
+      return move();
+    } finally {
+      inUse.unlock();
     }
+  }
+
+  private boolean move() {
     if (!begun) {
       begun = true;
       if (descending) {
@@ -77,17 +88,30 @@ final class RocksCursor implements Reader.Cursor {
 
   @Override
   public byte[] key() {
-    requireEntry();
-    if (key == null) {
+    byte[] known = key;
+    return known != null ? known : readKey();
+  }
+
+  private byte[] readKey() {
+    inUse.lock();
+    try {
+      requireEntry();
       key = iterator.key();
+      return key;
+    } finally {
+      inUse.unlock();
     }
-    return key;
   }
 
   @Override
   public byte[] value() {
-    requireEntry();
-    return iterator.value();
+    inUse.lock();
+    try {
+      requireEntry();
+      return iterator.value();
+    } finally {
+      inUse.unlock();
+    }
   }
 
   @Override
@@ -105,25 +129,55 @@ final class RocksCursor implements Reader.Cursor {
         : 0;
   }
 
+  private void requireOpen() {
+    if (closed) {
+      throw opening.misuse("cursor");
+    }
+  }
+
   private void requireEntry() {
+    requireOpen();
     if (!valid) {
       throw new IllegalStateException("The cursor stands at no entry");
     }
   }
 
   @Override
+  public void revoke() {
+    if (inUse.tryLock()) {
+      try {
+        free();
+      } finally {
+        inUse.unlock();
+      }
+    }
+  }
+
+  @Override
   public void close() {
+    key = null;
+    // The level belongs to the thread, and so can be set after the database has been freed.
+    if (switchedCountersOn && Thread.currentThread().equals(counted)) {
+      switchedCountersOn = false;
+      rocks.setPerfLevel(PerfLevel.DISABLE);
+    }
+    inUse.lock();
+    try {
+      free();
+    } finally {
+      inUse.unlock();
+    }
+  }
+
+  private void free() {
     if (!closed) {
       closed = true;
       valid = false;
-      if (switchedCountersOn && Thread.currentThread().equals(counted)) {
-        rocks.setPerfLevel(PerfLevel.DISABLE);
-      }
       iterator.close();
       options.close();
       start.close();
       end.close();
-      opening.leave();
+      opening.leave(this);
     }
   }
 }

@@ -109,7 +109,9 @@ final class RocksDatabase implements Database {
   private Cursor cursor(@Nullable Snapshot at, byte[] start, byte[] end, boolean descending) {
     // RocksDB leaves the result undefined if the bounds are in the wrong order.
     byte[] until = Arrays.compareUnsigned(start, end) < 0 ? end : start;
-    return new RocksCursor(opening, at, start, until, descending);
+    RocksCursor cursor = new RocksCursor(opening, at, start, until, descending);
+    opening.register(cursor);
+    return cursor;
   }
 
   @Override
@@ -119,7 +121,9 @@ final class RocksDatabase implements Database {
 
   @Override
   public View view() {
-    return new RocksView();
+    RocksView view = new RocksView();
+    opening.register(view);
+    return view;
   }
 
   @Override
@@ -187,6 +191,12 @@ final class RocksDatabase implements Database {
     }
   }
 
+  @Override
+  public void revoke() {
+    close();
+    opening.revoke();
+  }
+
   private final class RocksBatch implements Batch {
     private final WriteBatch changes = new WriteBatch();
     private long bytes;
@@ -247,7 +257,7 @@ final class RocksDatabase implements Database {
     }
   }
 
-  private final class RocksView implements View {
+  private final class RocksView implements View, Opening.Handle {
     private final RocksDB rocks = opening.enter();
     private final long number = reclaimer.beginView();
     private final Snapshot snapshot = rocks.getSnapshot();
@@ -271,8 +281,13 @@ final class RocksDatabase implements Database {
 
     private void requireOpen() {
       if (closed) {
-        throw new IllegalStateException("The view is closed");
+        throw opening.misuse("view");
       }
+    }
+
+    @Override
+    public void revoke() {
+      close();
     }
 
     @Override
@@ -281,7 +296,7 @@ final class RocksDatabase implements Database {
         closed = true;
         rocks.releaseSnapshot(snapshot);
         reclaimer.endView(number);
-        opening.leave();
+        opening.leave(this);
       }
     }
   }

@@ -1,8 +1,12 @@
 package org.raftactors.state.store;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.actor.StuckReplicas;
+import org.raftactors.monitoring.ReplicaSample;
 
 /**
  * Tells how far the replicas of a node have rebuilt their rows after damage. The damaged database
@@ -12,19 +16,29 @@ import org.raftactors.PartitionStatus;
 public enum Rebuilding {
   /** Some replica has not yet caught up. */
   UNDER_WAY,
-  /** All replicas have caught up, except those that start only when they are needed. */
+  /** All replicas have caught up, except those that are stuck or start only when needed. */
   DEFERRED,
   /** No replica can need the damaged database any more. */
   DONE;
 
-  /** Judges the replicas of a node. A node without replicas has not yet started them. */
-  public static Rebuilding of(List<PartitionStatus> replicas) {
+  /**
+   * Judges the replicas of a node. A node without replicas has not yet started them.
+   *
+   * @param usesStore tells whether the state machine of a partition has asked for the database
+   */
+  static Rebuilding of(List<ReplicaSample> replicas, Predicate<PartitionId> usesStore) {
     boolean deferred = false;
-    for (PartitionStatus replica : replicas) {
+    for (ReplicaSample sample : replicas) {
+      PartitionStatus replica = sample.status();
+      boolean hasNoRows = replica.appliedIndex() > 0 && !usesStore.test(replica.partition());
       if (replica.deferred()) {
         deferred = true;
       } else if (!replica.removed() && !hasState(replica)) {
-        return UNDER_WAY;
+        // A node starts some replicas only when its replica of the map has caught up.
+        if (!StuckReplicas.isStuck(sample)) {
+          return UNDER_WAY;
+        }
+        deferred |= !hasNoRows;
       }
     }
     return replicas.isEmpty() || deferred ? DEFERRED : DONE;

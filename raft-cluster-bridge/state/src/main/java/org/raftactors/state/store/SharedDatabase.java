@@ -5,11 +5,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StorageFailure;
 import org.raftactors.monitoring.StateStoreSample;
@@ -28,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>Closing after a failure loses the unflushed rows of every replica, also of a sleeping replica
  * that saw no error. So a failure restarts all holders of leases, and the database is opened again
  * only when all leases are closed. Until then, {@link #acquire} fails at once, so that no thread
- * which a closing replica needs ever waits here.
+ * which a closing replica needs ever waits here. A state machine that hangs would never close its
+ * lease, so the remaining leases are revoked after {@link #PATIENCE}.
  *
  * <p>This class has no threads. The first replica that needs the database opens it, and the owner
  * calls {@link #maintain} and {@link #reclaim} on threads that may block.
@@ -41,6 +46,9 @@ public final class SharedDatabase implements Leases {
 
   static final long FLUSH_INTERVAL = Duration.ofMinutes(1).toNanos();
 
+  /** The time that state machines have for closing after a failure. */
+  static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(SharedDatabase.class);
 
   /** One opening. The monitor of the shared database guards its leases and its failure. */
@@ -50,6 +58,8 @@ public final class SharedDatabase implements Leases {
     private final long openedAt;
     private final Set<Holder> holders = new LinkedHashSet<>();
     private boolean failed;
+    private long failedAt;
+    private volatile @Nullable StorageFailure revocation;
 
     // Only maintain() uses these fields after the opening.
     private long flushedAt;
@@ -70,6 +80,9 @@ public final class SharedDatabase implements Leases {
   private final RandomGenerator random;
   private final Supplier<Rebuilding> rebuilding;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  private final Set<PartitionId> users = ConcurrentHashMap.newKeySet();
+  private volatile Predicate<String> ended = replica -> false;
 
   /** The id of the node's cluster, once the node has started. */
   private volatile @Nullable String cluster;
@@ -120,7 +133,18 @@ public final class SharedDatabase implements Leases {
 
   @Override
   public Lease acquire(ReplicaContext replica) {
+    users.add(replica.spec().partition());
     return lease(replica);
+  }
+
+  /** Tells whether a partition has asked for the database since the process began. */
+  boolean isUsedBy(PartitionId partition) {
+    return users.contains(partition);
+  }
+
+  /** Lets {@link #maintain} delete the rows of the replicas whose persistence ids pass a test. */
+  void deleteWhen(Predicate<String> hasEnded) {
+    ended = hasEnded;
   }
 
   private Holder lease(@Nullable ReplicaContext replica) {
@@ -147,7 +171,10 @@ public final class SharedDatabase implements Leases {
       return holder;
     }
     StorageFailure failure = health.failure();
-    int holders = current == null ? 0 : current.holders.size();
+    int holders =
+        current == null || nanoTime.getAsLong() - current.failedAt >= PATIENCE.toNanos()
+            ? 0
+            : current.holders.size();
     if (failure != null && (holders > 0 || !health.mayOpen(nanoTime.getAsLong()))) {
       String when = holders > 0 ? "when " + holders + " state machines have closed" : "shortly";
       throw new StorageFailure(failure.getMessage() + ". It is opened again " + when, failure);
@@ -215,13 +242,32 @@ public final class SharedDatabase implements Leases {
 
   private void closeCurrent() {
     Use last;
+    List<Holder> hung;
     synchronized (this) {
       last = current;
       current = null;
+      if (last == null) {
+        return;
+      }
+      hung = List.copyOf(last.holders);
+      last.holders.clear();
+      last.revocation = health.failure();
     }
-    if (last != null) {
+    if (hung.isEmpty()) {
       last.database.close();
+      return;
     }
+    LOG.warn(
+        "The state store in {} is opened again without {}, whose state machines have not closed"
+            + " within {} s. Each of these replicas continues when its current call returns",
+        storage.location(),
+        hung.stream()
+            .flatMap(holder -> Stream.ofNullable(holder.replica))
+            .map(replica -> replica.spec().partition())
+            .distinct()
+            .toList(),
+        PATIENCE.toSeconds());
+    last.database.revoke();
   }
 
   private void fail(Use use, StorageFailure failure) {
@@ -234,6 +280,7 @@ public final class SharedDatabase implements Leases {
       if (use.failed) {
         health.worsened(failure);
       } else {
+        use.failedAt = nanoTime.getAsLong();
         health.failed(failure, nanoTime.getAsLong());
       }
       holders = use.failed ? List.of() : List.copyOf(use.holders);
@@ -292,6 +339,7 @@ public final class SharedDatabase implements Leases {
     String own = cluster;
     if (own != null) {
       use.catalog.keepOnly(own);
+      use.catalog.deleteEnded(ended);
     }
     if (now - use.flushedAt >= FLUSH_INTERVAL) {
       use.flushedAt = now;
@@ -448,6 +496,11 @@ public final class SharedDatabase implements Leases {
     @Override
     public Catalog catalog() {
       return use.catalog;
+    }
+
+    @Override
+    public @Nullable StorageFailure revocation() {
+      return use.revocation;
     }
 
     @Override

@@ -4,17 +4,19 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.MessageDispatcher;
+import org.raftactors.actor.EndedIds;
 import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
 import org.raftactors.state.storage.RocksStorage;
 import org.raftactors.state.storage.Storage;
@@ -47,12 +49,15 @@ public final class Stores {
     Optional<StateSetup> simulated = system.settings().setup().get(StateSetup.class);
     StateSetup setup = simulated.orElseGet(() -> real(storageOf(system)));
     Monitor monitor = Monitor.get(Adapter.toTyped(system));
+    AtomicReference<SharedDatabase> made = new AtomicReference<>();
     SharedDatabase database =
         new SharedDatabase(
             setup.storage,
             setup.nanoTime,
             setup.random,
-            () -> Rebuilding.of(monitor.replicas().stream().map(ReplicaSample::status).toList()));
+            () -> Rebuilding.of(monitor.replicas(), Objects.requireNonNull(made.get())::isUsedBy));
+    made.set(database);
+    database.deleteWhen(EndedIds.get(Adapter.toTyped(system))::contains);
     Config config = system.settings().config();
     if (!config.hasPath(NODE_ID) || config.getString(NODE_ID).isBlank()) {
       database.serveSeveralClusters();

@@ -15,7 +15,9 @@ import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.storage.RocksStorage;
 
-/** Counts the work that real RocksDB has with deleted rows, which must not grow with their number. */
+/**
+ * Counts the work that real RocksDB has with deleted rows, which must not grow with their number.
+ */
 class DeletedRowsTest {
 
   private static final int ROUNDS = 3000;
@@ -42,7 +44,8 @@ class DeletedRowsTest {
 
   @ParameterizedTest
   @MethodSource("removals")
-  void removal_passesOverFewDeletedRows(BiConsumer<DiskState, String> removal, @TempDir Path folder) {
+  void removal_passesOverFewDeletedRows(
+      BiConsumer<DiskState, String> removal, @TempDir Path folder) {
     try (RocksStorage storage = RocksStorage.temporary(folder);
         CountedDatabase database = new CountedDatabase(storage.open())) {
       TestNode node = new TestNode();

@@ -14,6 +14,7 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
@@ -77,7 +78,7 @@ class SharedDatabaseTest {
     failing.failed(other);
     failing.failed(other);
     failing.close();
-    pass(100);
+    pass(9);
 
     assertThat(first.restarts).containsExactly(other);
     assertThat(sleeping.restarts).containsExactly(other);
@@ -94,6 +95,25 @@ class SharedDatabaseTest {
     assertThat(first.restarts).hasSize(1);
     assertThat(shared.sample().condition()).isEqualTo(Condition.HEALTHY);
     assertThat(shared.sample().failures()).isEqualTo(1);
+  }
+
+  @Test
+  void leaseOfAHungCall_isRevokedAndCannotTouchTheNextOpening() throws Exception {
+    var hung = new DiskMachineFactory<>(shared, new Echo()).create(sleeping);
+    SnapshotView view = hung.snapshot();
+    failWith(other);
+    pass(10);
+
+    Lease next = shared.acquire(first);
+    assertThatThrownBy(() -> hung.endBatch(1)).isSameAs(other);
+    assertThat(disk.rows.entries()).isEmpty();
+
+    CompletableFuture<Void> closed = shared.stop();
+    view.close();
+    hung.close();
+    assertThat(closed).isNotDone();
+    next.close();
+    assertThat(closed).isCompleted();
   }
 
   @Test

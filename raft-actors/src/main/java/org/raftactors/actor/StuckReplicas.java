@@ -1,0 +1,30 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.monitoring.ReplicaSample;
+
+/** Tells the replicas that will catch up by themselves from those that nobody should wait for. */
+public final class StuckReplicas {
+
+  /** Begins the detail of a replica whose earlier state machine has not returned from a call. */
+  static final String WAITS_FOR_A_CALL = "waiting for its state machine, which ";
+
+  /** Time for a replica that has started to hear of a leader. */
+  private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
+
+  private StuckReplicas() {}
+
+  /** Tells whether a replica has failed, hangs, cannot read a command, or finds no leader. */
+  public static boolean isStuck(ReplicaSample sample) {
+    MachineCondition machine = sample.vitals().machine();
+    return switch (sample.status().state()) {
+      case FAILED, RESTARTING -> true;
+      case RESTORING, RUNNING ->
+          machine == MachineCondition.BLOCKED
+              || machine == MachineCondition.STALLED
+              || sample.status().detail().contains(WAITS_FOR_A_CALL)
+              || sample.leaderlessNanos() > LEADER_WITHIN.toNanos();
+    };
+  }
+}
