@@ -8,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,9 +85,43 @@ final class DirectoryCheck {
 
   /** Refuses a directory that must not be opened for what is in it. */
   static void refuseUnusable(StoreSettings settings) {
+    try {
+      refuseEmptyMountPoint(settings.directory(), settings.markDirectory());
+    } catch (IOException e) {
+      throw failure(settings, "cannot be listed", e);
+    }
     DamageFlag.refuseIfRaised(settings.directory());
     refuseHeadless(settings);
     RecycledFragments.refuseInManifest(settings.directory());
+  }
+
+  /**
+   * Refuses the few files that RocksDB writes into the mount point after its volume has gone. They
+   * are no damaged store, and they show that a new store must not begin here.
+   */
+  static void refuseEmptyMountPoint(Path directory, Path markDirectory) throws IOException {
+    if (!Files.exists(directory.resolve("CURRENT"))
+        || Files.exists(directory.resolve("IDENTITY"))) {
+      return;
+    }
+    List<String> names;
+    try (Stream<Path> files = Files.list(directory)) {
+      names = files.map(file -> String.valueOf(file.getFileName())).toList();
+    }
+    // A copy of a store may lack IDENTITY, which RocksDB then writes again.
+    boolean isStore =
+        names.stream()
+                .anyMatch(name -> name.startsWith("OPTIONS-") || name.equals(HighWaterMark.FILE))
+            || (names.stream().anyMatch(DirectoryCheck::isData)
+                && Files.exists(markDirectory.resolve(HighWaterMark.FILE)));
+    if (!isStore) {
+      throw StoreErrors.error(
+          Reason.DIRECTORY,
+          directory,
+          "The data directory %s holds no store, but only files that RocksDB writes when its directory disappears while it is open. Probably the volume is not mounted. Mount it, or put the original directory in place of this directory, and start again. Only if the data is lost for good, empty this directory; a node must then be replaced by a node with a new id."
+              .formatted(directory),
+          null);
+    }
   }
 
   /**

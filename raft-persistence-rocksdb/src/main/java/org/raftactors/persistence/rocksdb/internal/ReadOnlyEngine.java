@@ -97,6 +97,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
     if (!Files.isReadable(directory)) {
       throw new AccessDeniedException(directory.toString());
     }
+    DirectoryCheck.refuseEmptyMountPoint(directory, markDirectory);
     if (!Files.exists(directory.resolve("CURRENT"))) {
       boolean lost = Files.exists(markDirectory.resolve(HighWaterMark.FILE));
       throw StoreErrors.error(

@@ -148,6 +148,12 @@ class WriteFailureTest {
     await().atMost(TestSystems.CEILING).until(() -> store.engine.whyUnavailable().isPresent());
     assertThatThrownBy(store.engine::awaitOpen)
         .hasMessageContainingAll(directory.toString(), "deleted, moved or unmounted");
+
+    store.close();
+    store = new TestStore(directory);
+    assertThatThrownBy(store.engine::awaitOpen)
+        .hasMessageContaining("not mounted")
+        .hasMessageNotContaining("is damaged");
   }
 
   @Test
