@@ -18,7 +18,8 @@ public interface NodeDirectory {
    *
    * @param host as it is configured
    * @param port of remoting
-   * @return their ids; empty if any node may be there
+   * @return their ids, beginning with the id that a refusal should name; empty if any node may be
+   *     there
    */
   Set<String> nodesAt(String host, int port);
 

@@ -38,7 +38,7 @@ final class NodeNames {
       throws RefusedCertificateException {
     Set<String> named = in(certificate);
     if (expected.isEmpty() ? named.isEmpty() : Collections.disjoint(named, expected)) {
-      String id = expected.isEmpty() ? "ID" : Collections.min(expected);
+      String id = expected.isEmpty() ? "ID" : expected.iterator().next();
       throw new RefusedCertificateException(
           RefusalReason.WRONG_NAME,
           certificate,

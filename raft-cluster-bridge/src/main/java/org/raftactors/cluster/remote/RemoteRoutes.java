@@ -2,6 +2,7 @@ package org.raftactors.cluster.remote;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -204,15 +205,23 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     return new Address(system.address().protocol(), system.name(), place.host(), place.port());
   }
 
-  /** With TLS, the certificate at an address must name one of these nodes. */
+  /**
+   * With TLS, the certificate at an address must name one of these nodes. Any known node may have
+   * moved to the address of a silent node.
+   */
   @Override
   public Set<String> nodesAt(String host, int port) {
+    List<RosterNode> all =
+        Stream.concat(addresses().stream(), map().nodes().stream().map(Addresses::mapped)).toList();
+    List<RosterNode> listed =
+        all.stream().filter(at -> at.port() == port && at.host().equalsIgnoreCase(host)).toList();
+    boolean answers =
+        view.ways().values().stream()
+            .anyMatch(way -> way.session() >= 0 && way.place().equals(new Place(host, port)));
     return Stream.concat(
-            addresses().stream(),
-            map().nodes().stream().map(node -> new RosterNode(node.id(), node.host(), node.port())))
-        .filter(at -> at.port() == port && at.host().equalsIgnoreCase(host))
+            listed.stream(), answers || listed.isEmpty() ? Stream.empty() : all.stream())
         .map(at -> at.id().value())
-        .collect(Collectors.toSet());
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   /** Returns the configured addresses, and the address at which each node is used at present. */

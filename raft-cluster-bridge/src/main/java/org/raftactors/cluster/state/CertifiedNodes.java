@@ -1,6 +1,8 @@
 package org.raftactors.cluster.state;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -8,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -41,12 +44,23 @@ public final class CertifiedNodes implements NodeDirectory {
     }
   }
 
+  /**
+   * Another node of the cluster may have moved to the address of a silent node. Its hello would say
+   * so, but remoting delivers nothing from it until this node has connected to that address.
+   */
   @Override
   public Set<String> nodesAt(String host, int port) {
-    return addresses.nodes(state.map()).stream()
-        .filter(node -> node.port() == port && node.host().equalsIgnoreCase(host))
+    List<RosterNode> all = addresses.nodes(state.map());
+    List<RosterNode> listed =
+        all.stream()
+            .filter(node -> node.port() == port && node.host().equalsIgnoreCase(host))
+            .toList();
+    boolean mayBeTaken =
+        !listed.isEmpty()
+            && listed.stream().noneMatch(node -> state.presence().isPresent(node.id()));
+    return Stream.concat(listed.stream(), mayBeTaken ? all.stream() : Stream.empty())
         .map(node -> node.id().value())
-        .collect(Collectors.toSet());
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   @Override
