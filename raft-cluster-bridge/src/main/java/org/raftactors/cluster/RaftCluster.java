@@ -240,7 +240,8 @@ public final class RaftCluster {
 
   /**
    * The same, but each partition has fewer replicas from then on if there are too few other nodes:
-   * their number is the replication factor then.
+   * their number is the replication factor then. A factor that was chosen for a single partition is
+   * not lowered. If such a factor is too high, the refusal names the partition.
    *
    * @param node any node of the cluster but the last one
    * @return the decision

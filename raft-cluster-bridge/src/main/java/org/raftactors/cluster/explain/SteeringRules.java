@@ -119,6 +119,6 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
         .in(group.id())
         .cause(voters)
         .figure("voters", voters)
-        .remedy(EvenVoters.remedy(voters));
+        .remedy(EvenVoters.remedy(group.mapped(), voters));
   }
 }

@@ -42,9 +42,9 @@ public final class EvenVoters {
   }
 
   /** Names the way to an odd number of voters. */
-  public static String remedy(int voters) {
-    return "Choose %d or %d voters with the command `replication-factor`. Each voter needs a node of its own."
-        .formatted(voters - 1, voters + 1);
+  public static String remedy(MappedPartition partition, int voters) {
+    return "Choose %d or %d voters with the command %s. Each voter needs a node of its own."
+        .formatted(voters - 1, voters + 1, partition.factorCommand());
   }
 
   /** Returns a warning for each even number of voters that this object has not reported yet. */
@@ -57,7 +57,7 @@ public final class EvenVoters {
         if (voters > 0 && reported.add(voters)) {
           warnings.add(
               "%s %s. The command `explain` lists all such partitions. %s"
-                  .formatted(partition.id(), drawback(voters), remedy(voters)));
+                  .formatted(partition.id(), drawback(voters), remedy(partition, voters)));
         }
       }
     }

@@ -126,6 +126,11 @@ public record MappedPartition(
         part);
   }
 
+  /** Names the command that changes this partition's number of voters, for use in a remedy. */
+  public String factorCommand() {
+    return factor == 0 ? "`replication-factor`" : "`replication-factor --partition ID`";
+  }
+
   /** The same partition in another generation. */
   MappedPartition reshaped(Optional<PositionRange> held, long next) {
     return new MappedPartition(

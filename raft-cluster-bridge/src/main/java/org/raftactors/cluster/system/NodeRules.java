@@ -1,9 +1,10 @@
 package org.raftactors.cluster.system;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.SystemAnswer.Reason;
 
@@ -192,26 +193,47 @@ final class NodeRules {
         map.nodes().stream()
             .filter(node -> node.standing() == NodeStanding.UP && !node.id().equals(leaving.id()))
             .count();
-    List<PartitionId> lacking =
+    List<MappedPartition> lacking =
         map.partitions().all().stream()
             .filter(partition -> map.factorOf(partition) > others)
-            .map(MappedPartition::id)
             .toList();
-    return lacking.isEmpty()
-        ? ""
-        : "without node %s, %d partitions (%s) would have %d replicas instead of %d: let another node join first, or lower %s to %d"
-            .formatted(
-                leaving.id(),
-                lacking.size(),
-                shown(lacking),
-                others,
-                map.replicationFactor(),
-                SettingRules.REPLICATION_FACTOR,
-                others);
+    if (lacking.isEmpty()) {
+      return "";
+    }
+    String factors =
+        lacking.stream()
+            .map(map::factorOf)
+            .distinct()
+            .sorted()
+            .map(String::valueOf)
+            .collect(Collectors.joining(" or "));
+    return "without node %s, %d partitions (%s) would have %d replicas instead of %s: let another node join first%s"
+        .formatted(
+            leaving.id(),
+            lacking.size(),
+            shown(lacking),
+            others,
+            factors,
+            others == 0 ? "" : ", or " + lowering(lacking, others));
   }
 
-  private static String shown(List<PartitionId> partitions) {
-    List<String> first = partitions.stream().limit(8).map(PartitionId::toString).toList();
+  /** Names every change that these partitions need in order to have a lower factor. */
+  private static String lowering(List<MappedPartition> partitions, long factor) {
+    List<MappedPartition> own = partitions.stream().filter(each -> each.factor() > 0).toList();
+    List<String> steps = new ArrayList<>();
+    if (own.size() < partitions.size()) {
+      steps.add("lower %s to %d".formatted(SettingRules.REPLICATION_FACTOR, factor));
+    }
+    if (!own.isEmpty()) {
+      steps.add(
+          "lower the factor of each partition that has its own (%s), as in `replication-factor %d --partition %d`. Neither the cluster's factor nor --force changes a partition's own factor"
+              .formatted(shown(own), factor, own.get(0).id().value()));
+    }
+    return String.join(" and ", steps);
+  }
+
+  private static String shown(List<MappedPartition> partitions) {
+    List<String> first = partitions.stream().limit(8).map(each -> each.id().toString()).toList();
     return String.join(", ", first) + (partitions.size() > 8 ? ", ..." : "");
   }
 

@@ -3,6 +3,7 @@ package org.raftactors.cluster.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
@@ -277,5 +278,22 @@ class SystemMachineTest {
   void reasonOfALaterRelease_isReadAsOther() {
     assertThat(Reason.of("MOON_PHASE")).isEqualTo(Reason.OTHER);
     assertThat(Reason.of("BUSY")).isEqualTo(Reason.BUSY);
+  }
+
+  @Test
+  void refusedLeave_namesEachFactorThatMustBeLowered() {
+    MappedNode leaving = TestMap.node(3, NodeStanding.LEAVING, 0);
+    map.apply(new SystemCommand.Tune(map.version(), P1, 3, false));
+    assertRefused(
+        put(leaving), Reason.IN_USE, "lower replication-factor to 2 and lower the factor");
+
+    SystemAnswer forced =
+        map.apply(new SystemCommand.PutNode(map.version(), leaving, Optional.of(2)));
+    assertRefused(forced, Reason.IN_USE, "(p1) would have 2 replicas instead of 3");
+    assertRefused(forced, Reason.IN_USE, "`replication-factor 2 --partition 1`");
+
+    map.apply(new SystemCommand.Tune(map.version(), P1, 2, false));
+    assertThat(map.apply(new SystemCommand.PutNode(map.version(), leaving, Optional.of(2))))
+        .isInstanceOf(SystemAnswer.Done.class);
   }
 }
