@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * consequences. Known are the names in the {@code reference.conf} of every module that is there.
  *
  * <p>An application may have sections of its own there for what Pekko or a store reads: plugins,
- * dispatchers, stores, and whatever another setting names by its path. Their content, and that of
- * the plugins and dispatchers of the modules, is not looked at.
+ * dispatchers, stores, and whatever another setting names by its path. Their content is not looked
+ * at. The plugins and dispatchers of the modules may also have the settings that Pekko reads there.
  */
 public final class SettingNames {
 
@@ -40,6 +40,22 @@ public final class SettingNames {
   /** Each of them is in any section of a plugin, a dispatcher or a store. */
   private static final Set<String> MARKS = Set.of("class", "executor", "directory");
 
+  private static final List<String> OF_DISPATCHERS =
+      List.of("pekko.actor.default-dispatcher", "pekko.actor.default-mailbox");
+
+  private static final Map<String, List<String>> OF_PLUGINS =
+      Map.of(
+          "journal",
+          List.of("pekko.persistence.journal-plugin-fallback"),
+          "snapshot",
+          List.of("pekko.persistence.snapshot-store-plugin-fallback"),
+          "state",
+          List.of("pekko.persistence.state-plugin-fallback"));
+
+  /** Pekko reads these in the section of a journal, but has no defaults for them. */
+  private static final List<String> ADAPTERS =
+      List.of(".journal.event-adapters", ".journal.event-adapter-bindings");
+
   private final Config config;
   private final List<String> problems = new ArrayList<>();
 
@@ -52,20 +68,23 @@ public final class SettingNames {
    * since an application may keep settings of its own here. Call it once for each start.
    */
   public static void warn(Config config) {
+    warnings(config).forEach(LOG::warn);
+  }
+
+  /** Returns the warnings that {@link #warn} logs. */
+  public static List<String> warnings(Config config) {
     Config reference = reference();
+    List<String> warnings = new ArrayList<>();
     if (config.isResolved()) {
-      SettingValues.doubts(config, reference).forEach(LOG::warn);
+      warnings.addAll(SettingValues.doubts(config, reference));
     }
     for (String problem : problems(config, reference)) {
-      LOG.warn("{}; it has no effect, unless the application reads it", problem);
+      warnings.add(problem + "; it has no effect, unless the application reads it");
     }
+    return warnings;
   }
 
   /** Names what is no setting, and the settings of that section. */
-  static List<String> problems(Config config) {
-    return problems(config, reference());
-  }
-
   private static List<String> problems(Config config, Config reference) {
     if (!config.isResolved() || !config.hasPath(ROOT) || !reference.hasPath(ROOT)) {
       return List.of();
@@ -82,28 +101,40 @@ public final class SettingNames {
   }
 
   private void compare(String path, ConfigObject found, ConfigObject known) {
-    Set<String> unknown = new TreeSet<>();
-    for (Map.Entry<String, ConfigValue> entry : found.entrySet()) {
+
+    for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(found).entrySet()) {
       String name = entry.getKey();
       ConfigValue value = entry.getValue();
       ConfigValue documented = known.get(name);
       if (documented == null) {
         if (!isAllowed(path + "." + name, value)) {
-          unknown.add(name);
+          problems.add(
+              SettingsReader.noSetting(path, Set.of(name), known.keySet())
+                  + SettingValues.placeOf(value));
         }
-      } else if (value instanceof ConfigObject section
-          && documented instanceof ConfigObject same
-          && (!isMarked(same) || same.containsKey("directory"))) {
-        compare(path + "." + name, section, same);
+      } else if (value instanceof ConfigObject section && documented instanceof ConfigObject same) {
+        compare(path + "." + name, section, withSettingsOfPekko(name, same));
       }
     }
-    if (!unknown.isEmpty()) {
-      problems.add(SettingsReader.noSetting(path, unknown, known.keySet()));
+  }
+
+  /** Adds the settings that Pekko reads in the section of a plugin or a dispatcher. */
+  private ConfigObject withSettingsOfPekko(String name, ConfigObject known) {
+    List<String> fallbacks = List.of();
+    if (known.containsKey("executor")) {
+      fallbacks = OF_DISPATCHERS;
+    } else if (known.containsKey("class")) {
+      fallbacks = OF_PLUGINS.getOrDefault(name, List.of());
     }
+    return fallbacks.stream()
+        .filter(config::hasPath)
+        .map(config::getObject)
+        .reduce(known, ConfigObject::withFallback);
   }
 
   private boolean isAllowed(String path, ConfigValue value) {
     return value.valueType() == ConfigValueType.NULL
+        || ADAPTERS.stream().anyMatch(path::endsWith)
         || (value instanceof ConfigObject section && (isMarked(section) || isNamed(path)));
   }
 

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,14 @@ import java.util.regex.Pattern;
 final class SettingValues {
 
   /** The store can be used without this module, so it checks its own settings. */
-  private static final String OF_THE_STORE = "raft-actors.persistence.";
+  private static final String OF_THE_STORE = "raft-actors.persistence.rocksdb.store.";
+
+  /** The durations whose default is a word, such as auto. */
+  private static final Set<String> OTHER_DURATIONS =
+      Set.of(
+          "raft-actors.node.founding-delay",
+          "raft-actors.node.exit-grace",
+          "raft-actors.node.client.linger");
 
   private static final Pattern DURATION =
       Pattern.compile("[0-9.]+ ?(ns|us|ms|s|m|h|d)|[0-9.]+ [a-z]*(second|minute|hour|day)s?");
@@ -53,7 +61,7 @@ final class SettingValues {
             String given = config.getString(path).strip();
             String doubt = doubt(path, given, reference.getString(path));
             if (!doubt.isEmpty()) {
-              doubts.add(path + " = " + given + " " + doubt);
+              doubts.add(path + " = " + given + " " + doubt + placeOf(config.getValue(path)));
             }
           }
         });
@@ -61,8 +69,14 @@ final class SettingValues {
     return doubts;
   }
 
+  /** Names the file and line of a value, as the end of a warning. */
+  static String placeOf(ConfigValue value) {
+    return " (" + value.origin().description() + ")";
+  }
+
   private static String doubt(String path, String given, String byDefault) {
-    if (DURATION.matcher(byDefault).matches() && WITHOUT_UNIT.matcher(given).matches()) {
+    boolean isDuration = DURATION.matcher(byDefault).matches() || OTHER_DURATIONS.contains(path);
+    if (isDuration && WITHOUT_UNIT.matcher(given).matches()) {
       return "has no unit, so it means milliseconds: add one of the units ms, s, m, h or d";
     } else if (WHOLE.matcher(byDefault).matches() && FRACTION.matcher(given).matches()) {
       return "must be a whole number, so everything after the point is ignored";

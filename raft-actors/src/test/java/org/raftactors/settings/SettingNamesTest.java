@@ -24,7 +24,7 @@ class SettingNamesTest {
     "replication-link.prt, raft-actors.replication-link.prt"
   })
   void unknownName_isReported(String name, String message) {
-    assertThat(SettingNames.problems(with("raft-actors." + name + " = 3")))
+    assertThat(SettingNames.warnings(with("raft-actors." + name + " = 3")))
         .singleElement()
         .asString()
         .contains(message);
@@ -41,6 +41,6 @@ class SettingNamesTest {
         "raft-actors.old = null"
       })
   void applicationSettings_areAccepted(String text) {
-    assertThat(SettingNames.problems(with(text))).isEmpty();
+    assertThat(SettingNames.warnings(with(text))).isEmpty();
   }
 }

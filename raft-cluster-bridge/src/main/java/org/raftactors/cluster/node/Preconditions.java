@@ -30,11 +30,6 @@ public final class Preconditions {
   private static final String LINKS = "raft-actors.replication-link.enabled";
   private static final String MAX_ENTRY = "raft-actors.partition.max-entry-bytes";
 
-  private static final String INCLUDE =
-      "put include classpath(\"raft-node.conf\") at the top of the configuration file (include"
-          + " \"raft-node\" finds nothing in a file that -Dconfig.file names without a folder), or"
-          + " raft-guest.conf if the application forms its Pekko cluster itself";
-
   private Preconditions() {}
 
   public static void check(ActorSystem<?> system, NodeSettings settings) {
@@ -85,8 +80,8 @@ public final class Preconditions {
       if (!encrypted || !config.getString(ENGINES).equals(RemotingTls.class.getName())) {
         String key = encrypted ? ENGINES : TRANSPORT;
         throw new IllegalArgumentException(
-            "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: include classpath(\"raft-node-tls.conf\") instead of raft-node.conf, or raft-guest-tls.conf instead of raft-guest.conf"
-                .formatted(key, config.getString(key)));
+            "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: %s"
+                .formatted(key, config.getString(key), Includes.remedyForTls(config, key)));
       }
     } else if (!encrypted) {
       security.checkPlainText("remoting", host);
@@ -103,7 +98,7 @@ public final class Preconditions {
           "pekko.actor.provider = "
               + system.settings().config().getString("pekko.actor.provider")
               + " must be cluster for a node: "
-              + INCLUDE,
+              + Includes.remedy(system.settings().config(), "pekko.actor.provider"),
           e);
     }
   }
@@ -149,7 +144,7 @@ public final class Preconditions {
               + max
               + " must be off: with it, remoting may drop all messages to this node that were sent"
               + " before its start was done, and all later ones, too: "
-              + INCLUDE);
+              + Includes.remedy(config, COMPRESSION));
     }
   }
 }

@@ -21,7 +21,7 @@ public final class RemotePreconditions {
     Config config = system.settings().config();
     if (!config.getString(NODE_ID).isEmpty()) {
       throw new IllegalArgumentException(
-          "%s = %s makes this process a node, but RaftRemote is for processes without replicas: use RaftNode.client, or remove that setting"
+          "%s = %s makes this process a node, but RaftRemote is for processes without replicas: remove that setting. If the process is meant to be a node, use RaftNode.client, or include raft-persistence.conf instead of raft-persistence-client.conf"
               .formatted(NODE_ID, config.getString(NODE_ID)));
     } else if (!system.address().hasGlobalScope()) {
       throw new IllegalArgumentException(
@@ -33,10 +33,10 @@ public final class RemotePreconditions {
       String key = ARTERY + "advanced.compression." + kind + ".max";
       if (!List.of("off", "0").contains(config.getString(key))) {
         LOG.warn(
-            "{} = {} should be off, or answers may be lost after a restart of this process: include"
-                + " classpath(\"raft-remote.conf\")",
+            "{} = {} should be off, or answers may be lost after a restart of this process: {}",
             key,
-            config.getString(key));
+            config.getString(key),
+            Includes.remedyForClient(config, key, ""));
       }
     }
   }
@@ -48,8 +48,9 @@ public final class RemotePreconditions {
     String key = ARTERY + (encrypted ? "ssl.ssl-engine-provider" : "transport");
     if (security.tls().isPresent() && !config.getString(key).equals(RemotingTls.class.getName())) {
       throw new IllegalArgumentException(
-          "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: include classpath(\"raft-remote-tls.conf\")"
-              .formatted(key, config.getString(key)));
+          "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: %s"
+              .formatted(
+                  key, config.getString(key), Includes.remedyForClient(config, key, "-tls")));
     } else if (!encrypted) {
       String bind = config.getString(ARTERY + "bind.hostname");
       security.checkPlainText(

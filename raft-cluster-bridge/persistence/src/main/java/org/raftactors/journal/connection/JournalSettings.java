@@ -36,6 +36,16 @@ public record JournalSettings(
     boolean inRange = deadline.toSeconds() >= 1 && deadline.compareTo(Duration.ofMinutes(10)) <= 0;
     require(inRange, config, "deadline", "from 1s to 10m");
     boolean isClient = mode.equals("client");
+    boolean hasOnlyRemoteNodes =
+        config.getString("raft-actors.node.node-id").isEmpty()
+            && !config.getStringList("raft-actors.remote.nodes").isEmpty();
+    require(
+        isClient || !hasOnlyRemoteNodes,
+        config,
+        "mode",
+        "client in a process that has raft-actors.remote.nodes and no node id. To say in which mode"
+            + " the nodes run, set mode-of-nodes = "
+            + mode);
     // A node of the other mode would begin an empty journal, or apply another application's log.
     String kind = config.getString("raft-actors.node.cluster-kind");
     String other = mode.equals("alone") ? "beside" : "alone";

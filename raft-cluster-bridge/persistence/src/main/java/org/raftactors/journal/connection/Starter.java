@@ -23,6 +23,7 @@ public final class Starter extends AbstractExtensionId<Starter> implements Exten
   @Override
   public Starter createExtension(ExtendedActorSystem system) {
     Config config = system.settings().config();
+    SettingMistakes.in(config).forEach(LOG::warn);
     if (config.getBoolean(START) && !isTest(config)) {
       JournalSettings settings = JournalSettings.read(config);
       if (settings.isClient() || !settings.isNamed()) {
