@@ -186,7 +186,10 @@ public abstract class CoreQueries {
         replica.proposals.commitWait(),
         replica.applying.backlogBytes(),
         replica.reads.size(),
-        leading == null ? Map.of() : leading.silences(replica.sleep::excuses));
+        leading == null ? Map.of() : leading.silences(replica.sleep::excuses),
+        Optional.of(state.configuration())
+            .filter(
+                members -> !members.equals(state.log.configurations().at(state.commitIndex()))));
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -23,6 +24,7 @@ import org.raftactors.core.membership.ReplicaId;
  * @param pendingReads linearizable reads that wait
  * @param followerSilenceNanos for each follower of a leader, the time since its last answer or,
  *     without any, since the election
+ * @param uncommittedMembers the members that it counts in elections, if they are not committed
  */
 @InternalApi
 public record Vitals(
@@ -38,7 +40,8 @@ public record Vitals(
     long commitWaitNanos,
     long applyBacklogBytes,
     int pendingReads,
-    Map<ReplicaId, Long> followerSilenceNanos) {
+    Map<ReplicaId, Long> followerSilenceNanos,
+    Optional<Configuration> uncommittedMembers) {
 
   /** Vitals of a replica that has not read its log, or has stopped. */
   public static final Vitals NONE =
@@ -55,5 +58,6 @@ public record Vitals(
           0,
           0,
           0,
-          Map.of());
+          Map.of(),
+          Optional.empty());
 }

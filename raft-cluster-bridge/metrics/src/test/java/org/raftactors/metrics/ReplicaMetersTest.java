@@ -38,7 +38,8 @@ class ReplicaMetersTest {
           0,
           0,
           0,
-          Map.of());
+          Map.of(),
+          Optional.empty());
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

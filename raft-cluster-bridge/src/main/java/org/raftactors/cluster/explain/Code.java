@@ -92,6 +92,11 @@ enum Code {
   APPLICATION_DIFFERS,
   /** A named application has not been created, or is incomplete. The finding gives the reason. */
   APPLICATION_WAITS,
+  /**
+   * The nodes have different values of a setting that should be the same on all nodes, such as an
+   * election timeout or {@code hello-interval}.
+   */
+  SETTINGS_DIFFER,
   /** A replica has stopped and does not restart by itself. The finding gives the cause. */
   REPLICA_FAILED,
   /**
@@ -155,7 +160,10 @@ enum Code {
    * replica's progress.
    */
   REPLICA_BEHIND,
-  /** A voter is unavailable, and the loss of one more voter would stop the partition. */
+  /**
+   * A voter is unavailable, and the partition cannot spare another voter. The finding says so if
+   * too few voters are left already.
+   */
   NO_SPARE_VOTER,
   /** The move of a replica cannot continue. The finding gives the reason. */
   MOVE_WAITS,

@@ -63,6 +63,7 @@ public final class Diagnosis {
       }
     }
     new SteeringRules(survey, counted, findings).apply();
+    new AgreementRules(survey, findings).apply();
     return new Explanation(
         survey.self(),
         survey.time(),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
@@ -56,6 +57,9 @@ final class Group {
     }
   }
 
+  /** A count that is no majority of a set of voters, with the noun for a voter of that set. */
+  record Shortfall(long count, int voters, String noun) {}
+
   private static final long START_MILLIS = 5_000;
 
   private final Survey survey;
@@ -105,17 +109,30 @@ final class Group {
     return found;
   }
 
-  /** The log decides who votes; the map stands in if no replica has read a log as new as it. */
+  /**
+   * The log decides who votes; the map stands in if no replica has read a log as new as it. Without
+   * a leader, the log that counts is the log that would win an election.
+   */
   private List<List<ReplicaId>> findQuorums() {
-    return statuses()
-        .filter(status -> status.term() > 0 && !status.voters().isEmpty())
-        .filter(
-            status -> status.role() == Role.LEADER || status.commitIndex() >= mapped.settledIndex())
-        .max(Comparator.comparingLong(PartitionStatus::commitIndex))
-        .map(
-            status ->
-                Stream.concat(Stream.of(status.voters()), status.outgoing().stream()).toList())
+    long committed = statuses().mapToLong(PartitionStatus::commitIndex).max().orElse(0);
+    Function<Member, PartitionStatus> status = member -> member.status().orElseThrow();
+    return members.stream()
+        .filter(member -> member.status().filter(this::knowsTheVoters).isPresent())
+        .max(
+            Comparator.comparing(this::leads)
+                .thenComparing(status.andThen(own -> own.lastIndex() >= committed))
+                .thenComparing(this::canVote)
+                .thenComparing(status.andThen(PartitionStatus::lastIndex))
+                .thenComparing(status.andThen(PartitionStatus::commitIndex)))
+        .flatMap(Member::facts)
+        .map(ReplicaFacts::quorums)
         .orElseGet(() -> List.of(votersByTheMap()));
+  }
+
+  private boolean knowsTheVoters(PartitionStatus status) {
+    return status.term() > 0
+        && !status.voters().isEmpty()
+        && (status.role() == Role.LEADER || status.commitIndex() >= mapped.settledIndex());
   }
 
   /** A move changes the voters only through a leader, so the first voters elect the first one. */
@@ -193,11 +210,25 @@ final class Group {
 
   /** Tells whether some replicas are a majority: of the old voters and of the new ones. */
   boolean isMajority(Predicate<Member> some) {
-    return quorums.stream()
-        .allMatch(
-            quorum ->
-                2 * quorum.stream().flatMap(id -> member(id).stream()).filter(some).count()
-                    > quorum.size());
+    return shortfall(some).isEmpty();
+  }
+
+  /** Returns the first set of voters in which some replicas are no majority. */
+  Optional<Shortfall> shortfall(Predicate<Member> some) {
+    for (int i = 0; i < quorums.size(); i++) {
+      List<ReplicaId> quorum = quorums.get(i);
+      long count = quorum.stream().flatMap(id -> member(id).stream()).filter(some).count();
+      if (2 * count <= quorum.size()) {
+        String kind = i == 0 ? "new voter" : "old voter";
+        return Optional.of(new Shortfall(count, quorum.size(), isJoint() ? kind : "voter"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Tells whether the voters are changing, so that two majorities are needed. */
+  boolean isJoint() {
+    return quorums.size() > 1;
   }
 
   /** The highest index that the leader knows to be durable at a replica. */
@@ -253,9 +284,33 @@ final class Group {
     };
   }
 
-  /** The obstacles of all voters. */
+  boolean canVote(Member member) {
+    return obstacleToVoting(member).isEmpty();
+  }
+
+  /** A vote must be durable before it is sent, so a replica that answers may be unable to vote. */
+  Optional<String> obstacleToVoting(Member member) {
+    return obstacle(member)
+        .or(
+            () ->
+                survey
+                    .facts(member.node())
+                    .disk()
+                    .filter(disk -> disk.verdict().isBroken() || !disk.failure().isEmpty())
+                    .flatMap(disk -> survey.diskTrouble(member.node())));
+  }
+
+  /** The reasons why voters cannot vote. */
   List<String> obstacles() {
-    return voters().stream().flatMap(voter -> obstacle(voter).stream()).toList();
+    Stream<String> unknown =
+        quorums.stream()
+            .flatMap(List::stream)
+            .distinct()
+            .filter(id -> member(id).isEmpty())
+            .map(id -> "the map of %s does not have the voter %s".formatted(survey.self(), id));
+    return Stream.concat(
+            voters().stream().flatMap(voter -> obstacleToVoting(voter).stream()), unknown)
+        .toList();
   }
 
   /** The reason why a replica stores the leader's entries late or never, if one is known. */

@@ -2,6 +2,7 @@ package org.raftactors.cluster.explain;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
@@ -19,13 +20,14 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
   void apply() {
     if (group.leader().isPresent()) {
       noSpareVoter();
-    } else if (!group.isMajority(group::takesPart)) {
+    } else if (!group.isMajority(group::canVote)) {
       noMajority();
-    } else if (group.voters().stream().noneMatch(this::reachesMajority)) {
+    } else if (!canElect(group::canVote)) {
       cutOff();
-    } else if (!group.obstacles().isEmpty()
-        && !group.isMajority(each -> group.takesPart(each) && !isCautious(each))) {
-      group.voters().stream().filter(LeaderRules::isCautious).forEach(this::doubtfulEnd);
+    } else if (!canElect(each -> group.canVote(each) && awaitedBy(each).isEmpty())) {
+      group.voters().stream()
+          .filter(each -> group.canVote(each) && !awaitedBy(each).isEmpty())
+          .forEach(this::doubtfulEnd);
     } else if (group.isDeferred()) {
       noSpareVoter();
     } else {
@@ -68,18 +70,23 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
   }
 
   private void noMajority() {
-    int voters = group.voters().size();
-    int able = voters - group.obstacles().size();
+    Group.Shortfall able = group.shortfall(group::canVote).orElseThrow();
     boolean upgrading =
-        group.isSystem() && group.isMajority(each -> group.takesPart(each) || isOlder(each));
+        group.isSystem() && group.isMajority(each -> group.canVote(each) || isOlder(each));
     noLeader(
             upgrading ? Severity.INFO : group.outage(),
             Code.NO_MAJORITY,
-            "%d of its %s can vote, which is no majority (%s)"
+            "%d of its %s can vote, which is no majority (%s)%s"
                 .formatted(
-                    able, Words.count(voters, "voter"), String.join("; ", group.obstacles())))
-        .figure("voters", voters)
-        .figure("votersAble", able)
+                    able.count(),
+                    Words.count(able.voters(), able.noun()),
+                    String.join("; ", group.obstacles()),
+                    group.isJoint()
+                        ? ". Its voters are changing, so it needs a majority of both the old and"
+                            + " the new voters"
+                        : ""))
+        .figure("voters", able.voters())
+        .figure("votersAble", able.count())
         .remedy(
             upgrading
                 ? "Finish the upgrade."
@@ -94,15 +101,17 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
     return survey.answer(member.node()).kind() == NodeAnswer.Kind.OLDER_RELEASE;
   }
 
-  private boolean reachesMajority(Member candidate) {
-    return group.takesPart(candidate)
-        && group.isMajority(
-            each -> group.takesPart(each) && !survey.areCut(candidate.node(), each.node()));
+  /** Tells whether any of some voters exchanges messages with enough of them for a majority. */
+  private boolean canElect(Predicate<Member> votes) {
+    return group.voters().stream()
+        .filter(votes)
+        .anyMatch(
+            candidate ->
+                group.isMajority(votes.and(each -> !survey.areCut(candidate.node(), each.node()))));
   }
 
   private void cutOff() {
-    List<NodeId> nodes =
-        group.voters().stream().filter(group::takesPart).map(Member::node).toList();
+    List<NodeId> nodes = group.voters().stream().filter(group::canVote).map(Member::node).toList();
     noLeader(
             group.outage(),
             Code.VOTERS_CUT_OFF,
@@ -111,24 +120,35 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
         .remedy("Repair the network between these nodes, in both directions.");
   }
 
-  private static boolean isCautious(Member member) {
-    return member.inner().filter(ReplicaFacts.Inner::cautious).isPresent();
+  /** Returns the voters whose logs a cautious voter must see before it votes, and cannot see. */
+  private List<Member> awaitedBy(Member voter) {
+    if (voter.inner().filter(ReplicaFacts.Inner::cautious).isEmpty()) {
+      return List.of();
+    }
+    return group.voters().stream()
+        .filter(other -> !group.canVote(other) || survey.areCut(voter.node(), other.node()))
+        .toList();
   }
 
   private void doubtfulEnd(Member member) {
     NodeId node = member.node();
-    List<NodeId> missing =
-        group.voters().stream().filter(each -> !group.takesPart(each)).map(Member::node).toList();
+    List<Member> missing = awaitedBy(member);
+    List<String> causes =
+        missing.stream()
+            .map(
+                each ->
+                    group.obstacleToVoting(each).orElse(each.node() + " is cut off from " + node))
+            .toList();
     noLeader(
             group.outage(),
             Code.DOUBTFUL_LOG_END,
             "%s may have lost its last acknowledged write in a power cut, so it votes only once it has seen the logs of all other voters, but %s"
-                .formatted(node, Words.all(group.obstacles())))
+                .formatted(node, Words.all(causes)))
         .at(node)
         .remedy(
             "Bring back %s. If that is impossible, stop %s, delete the file named here and start it again; that write may be lost then. %s"
                 .formatted(
-                    Words.all(missing),
+                    Words.all(missing.stream().map(Member::node).toList()),
                     node,
                     survey.facts(node).disk().map(NodeFacts.Disk::doubtfulEnd).orElse(""))
                 .strip());
@@ -148,7 +168,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
           .ifPresent(delays::add);
     }
     String causes = delays.isEmpty() ? "" : " (" + String.join("; ", delays) + ")";
-    if (group.voters().stream().filter(group::takesPart).allMatch(LeaderRules::cannotLead)) {
+    if (group.voters().stream().filter(group::canVote).allMatch(LeaderRules::cannotLead)) {
       noLeader(
               group.outage(),
               Code.ELECTING,
@@ -189,14 +209,23 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
                         each -> group.blockage(each).isEmpty() && !each.id().equals(next.id())));
     boolean upgrading = group.isSystem() && group.voters().stream().anyMatch(this::isOlder);
     if (!obstacles.isEmpty() && !hasSpare && !upgrading) {
+      boolean stores = group.isMajority(each -> group.blockage(each).isEmpty());
       findings
           .warning(
               Code.NO_SPARE_VOTER,
-              "%s can bear the loss of no further voter, since %s"
-                  .formatted(group.id(), Words.all(obstacles)))
+              "%s %s, since %s"
+                  .formatted(
+                      group.id(),
+                      stores
+                          ? "can bear the loss of no further voter"
+                          : "has no majority of voters that are known to store writes",
+                      Words.all(obstacles)))
           .in(group.id())
           .cause(obstacles)
-          .remedy("Stop no other node until that is repaired.");
+          .remedy(
+              stores
+                  ? "Stop no other node until that is repaired."
+                  : "Repair these nodes, and stop no other node.");
     }
   }
 

@@ -134,7 +134,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                             peer ->
                                 peer.heard()
                                     && !peer.absent()
-                                    && 2 * peer.silenceMillis() < silence)
+                                    && 2 * (peer.silenceMillis() + imprecision(other)) < silence)
                         .isPresent())
             .toList();
     if (own.filter(Peer::absent).isPresent() && !witnesses.isEmpty()) {
@@ -174,6 +174,18 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                 + " its own settings name this address. If it has moved, its"
                 + " raft-actors.node.initial-nodes must name a node at its present address. If its"
                 + " disk is lost or damaged, start a node with a new id that replaces it.");
+  }
+
+  /**
+   * A node counts silence in whole hello intervals, which may be longer than those of this node.
+   */
+  private long imprecision(NodeId witness) {
+    long interval = helloMillis(witness);
+    return interval > helloMillis(survey.self()) ? interval : 0;
+  }
+
+  private long helloMillis(NodeId id) {
+    return survey.facts(id).settings().map(SettingFacts::helloMillis).orElse(0L);
   }
 
   private boolean isRejected(Peer peer) {

@@ -24,6 +24,7 @@ import org.raftactors.cluster.disk.NodeCondition;
  * @param formation empty from release 0.2.0
  * @param steering empty from release 0.2.0, and if the node does not balance leaders
  * @param stateStore empty unless the node has a state store that is in trouble
+ * @param settings empty from releases before 0.4.0
  */
 public record NodeFacts(
     NodeId node,
@@ -38,7 +39,8 @@ public record NodeFacts(
     Optional<Belonging> belonging,
     Optional<Formation> formation,
     Optional<SteeringFacts> steering,
-    Optional<StateStore> stateStore) {
+    Optional<StateStore> stateStore,
+    Optional<SettingFacts> settings) {
 
   /**
    * The trouble of the database that holds the rows of the node's state machines.
@@ -271,6 +273,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -289,6 +292,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

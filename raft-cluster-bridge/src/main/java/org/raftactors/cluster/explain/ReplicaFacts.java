@@ -1,9 +1,11 @@
 package org.raftactors.cluster.explain;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Setbacks;
 
 /**
@@ -36,6 +38,8 @@ public record ReplicaFacts(
    * @param commitWaitMillis age of the oldest write that it has not committed as the leader
    * @param recentTerms number of terms that it has seen within {@link #RECENTLY}
    * @param setbacks empty for a replica of release 0.2.0
+   * @param uncommitted the voters of a change that is in its log, but is not committed; always
+   *     empty from releases before 0.4.0
    */
   public record Inner(
       String machine,
@@ -44,7 +48,29 @@ public record ReplicaFacts(
       long leaderlessMillis,
       long commitWaitMillis,
       long recentTerms,
-      Optional<Setbacks> setbacks) {}
+      Optional<Setbacks> setbacks,
+      Optional<Voters> uncommitted) {}
+
+  /**
+   * The voters of a configuration.
+   *
+   * @param outgoing the old voters during a change, whose majority is needed too; otherwise empty
+   */
+  public record Voters(List<ReplicaId> voters, List<ReplicaId> outgoing) {}
+
+  /**
+   * Returns each set of voters of which this replica needs a majority, the new voters first. A
+   * change counts as soon as it is in the log, but the status shows only committed changes.
+   */
+  List<List<ReplicaId>> quorums() {
+    Voters inForce =
+        inner
+            .flatMap(Inner::uncommitted)
+            .orElseGet(() -> new Voters(status.voters(), status.outgoing().orElse(List.of())));
+    return inForce.outgoing().isEmpty()
+        ? List.of(inForce.voters())
+        : List.of(inForce.voters(), inForce.outgoing());
+  }
 
   /** Of a single look. */
   public static ReplicaFacts of(PartitionStatus status) {

@@ -59,6 +59,7 @@ final class Hellos {
   private final String self;
   private final String replaces;
   private final boolean joins;
+  private final long intervalMillis;
   private final Addresses addresses;
   private final Supplier<ClusterMap> map;
   private final LongSupplier newestVersion;
@@ -98,6 +99,7 @@ final class Hellos {
     this.self = settings.self().value();
     this.replaces = settings.join().replaces();
     this.joins = settings.join().wanted();
+    this.intervalMillis = settings.helloInterval().toMillis();
     this.map = state::map;
     this.newestVersion = state::newestVersion;
     this.presence = state.presence();
@@ -221,10 +223,15 @@ final class Hellos {
                         Optional.empty(),
                         Optional.of(Map.of()),
                         Optional.empty(),
-                        Optional.empty())));
+                        Optional.empty(),
+                        intervalMillis)));
   }
 
-  /** Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. */
+  /**
+   * Tells whether a hello shows that its sender lacks news, or is to be told that it is wrong. Each
+   * node measures silence in its own intervals. So a sender whose interval is shorter, or unknown,
+   * gets an answer to every hello, and hears this node as often as it expects.
+   */
   boolean needsAnswer(Hello hello, ClusterEntry entry, ClusterView view) {
     boolean differs =
         hello.greeting().activated() != entry.isActive()
@@ -234,6 +241,7 @@ final class Hellos {
             && view.standing() == ClusterView.Standing.MEMBER;
     return differs
         || seeks
+        || hello.intervalMillis() < intervalMillis
         || hello.stores().map(StoreNews::asks).orElse(false)
         || isElsewhere(hello);
   }
@@ -284,7 +292,8 @@ final class Hellos {
             sleepers.numberFor(new NodeId(to)),
             Optional.of(following.moved()),
             presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty()),
-            presence.conditions().of(presence.self())));
+            presence.conditions().of(presence.self()),
+            intervalMillis));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */

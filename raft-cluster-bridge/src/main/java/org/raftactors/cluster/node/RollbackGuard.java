@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -33,6 +34,7 @@ import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
@@ -182,6 +184,8 @@ final class RollbackGuard {
 
   /** Takes in a hello of a node that comes with its own store. */
   List<MemoryOutput> heard(NodeCommand.Hello hello, long now) {
+    memory.allowForPresence(
+        TimeUnit.MILLISECONDS.toNanos(hello.intervalMillis() * Presence.MISSED_HELLOS));
     List<MemoryOutput> outputs = new ArrayList<>(doubt(now));
     outputs.addAll(
         memory.heard(

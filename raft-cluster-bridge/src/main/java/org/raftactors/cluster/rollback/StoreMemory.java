@@ -346,6 +346,11 @@ public final class StoreMemory {
     return true;
   }
 
+  /** Notes for how many nanoseconds another node counts a run as present after a hello. */
+  public void allowForPresence(long nanos) {
+    twinReports.allowForPresence(nanos);
+  }
+
   /** Before this run has promised anything, it gives way to another one that speaks. */
   private boolean isAlone(String from, StoreNews news, long now) {
     Optional<OtherRun> other = news.other().filter(each -> each.run() != self.run());

@@ -16,9 +16,9 @@ final class TwinReports {
   /** The reports of one node since their last gap. The times are monotonic nanoseconds. */
   private record Series(long first, long last, boolean askedAgain) {}
 
-  private final long presence;
   private final Inquiry inquiry;
   private final Map<String, Series> byNode = new HashMap<>();
+  private long presence;
 
   /**
    * Begins without any reports.
@@ -29,6 +29,11 @@ final class TwinReports {
   TwinReports(long presence, Inquiry inquiry) {
     this.presence = presence;
     this.inquiry = inquiry;
+  }
+
+  /** A node with a longer hello interval remembers an ended run for longer than this node does. */
+  void allowForPresence(long nanos) {
+    presence = Math.max(presence, nanos);
   }
 
   /** Notes that a node reports no twin. */

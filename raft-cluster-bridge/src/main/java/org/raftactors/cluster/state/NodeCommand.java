@@ -55,6 +55,7 @@ public sealed interface NodeCommand {
    * @param applications the named applications that the sender runs, if there are any, with the
    *     number of partitions that each asks for
    * @param condition of the sender; releases up to 0.3.0 leave it out
+   * @param intervalMillis the sender's {@code hello-interval}; 0 from releases before 0.4.0
    */
   record Hello(
       int version,
@@ -71,7 +72,8 @@ public sealed interface NodeCommand {
       Optional<Long> sleep,
       Optional<Map<String, String>> moved,
       Optional<Map<String, Integer>> applications,
-      Optional<NodeCondition> condition)
+      Optional<NodeCondition> condition,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long intervalMillis)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -99,7 +101,8 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          0);
     }
   }
 

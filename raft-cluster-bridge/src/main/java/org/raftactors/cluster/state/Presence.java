@@ -198,7 +198,8 @@ public final class Presence {
     if (announcements.lacks(node, partition)) {
       damage = announcements.unchangedFor(node);
     }
-    Duration silence = silence(node);
+    // The gap between two hellos is no outage, even if it is longer than repair-after.
+    Duration silence = isPresent(node) ? Duration.ZERO : silence(node);
     return damage.compareTo(silence) > 0 ? damage : silence;
   }
 

@@ -25,6 +25,7 @@ import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.explain.ReplicaFacts;
+import org.raftactors.cluster.explain.SettingFacts;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
@@ -104,7 +105,8 @@ record OwnFacts(
                         .map(
                             each ->
                                 new NodeFacts.StateStore(
-                                    each.directory(), each.condition().name(), each.problem()))));
+                                    each.directory(), each.condition().name(), each.problem())),
+                    Optional.of(SettingFacts.of(system.settings().config()))));
   }
 
   /**
@@ -247,7 +249,10 @@ record OwnFacts(
         sample.leaderlessNanos() / 1_000_000,
         vitals.commitWaitNanos() / 1_000_000,
         terms,
-        Optional.of(Monitor.get(system).setbacks(sample.status().partition())));
+        Optional.of(Monitor.get(system).setbacks(sample.status().partition())),
+        vitals
+            .uncommittedMembers()
+            .map(members -> new ReplicaFacts.Voters(members.voters(), members.outgoing())));
   }
 
   private List<NodeFacts.Event> events(Optional<PartitionId> only) {

@@ -82,7 +82,8 @@ class FitnessTest {
             is.commitWait,
             0,
             0,
-            Map.of(FOLLOWER, is.silence));
+            Map.of(FOLLOWER, is.silence),
+            Optional.empty());
     return new ReplicaSample(status, vitals, is.age, 0, 0, 0, 1, Map.of());
   }
 

@@ -415,4 +415,41 @@ class DiagnosisTest {
             "WARNING connection-refused n1",
             "WARNING plain-text n2");
   }
+
+  @Test
+  void uncommittedChangeOfVoters_countsForTheMajority() {
+    scene.withoutLeader();
+    n3.kind = Kind.SILENT;
+    n2.last++;
+    n2.uncommitted =
+        Optional.of(new ReplicaFacts.Voters(Scene.ids(List.of(2, 3)), Scene.ids(List.of(1, 2, 3))));
+
+    assertThat(text()).contains("1 of its 2 new voters can vote", "n3 does not answer");
+  }
+
+  @Test
+  void cautiousVoters_areNoMajority_whileTheyAreCutOffFromEachOther() {
+    scene.withoutLeader();
+    n2.cautious = true;
+    n3.cautious = true;
+    assertThat(found()).containsExactly("WARNING electing");
+
+    n2.silenceMillis.put(3, 9_000L);
+    n3.silenceMillis.put(2, 9_000L);
+
+    assertThat(found()).contains("CRITICAL doubtful-log-end n2").doesNotContain("WARNING electing");
+    assertThat(text()).contains("n3 is cut off from n2");
+  }
+
+  @Test
+  void voterWithAHangingDisk_cannotVote() {
+    scene.withoutLeader();
+    n2.disk =
+        Optional.of(
+            new NodeFacts.Disk(
+                "/data", Optional.empty(), false, false, 0, 0, 5_000_000, "", "", ""));
+    n3.kind = Kind.SILENT;
+
+    assertThat(text()).contains("1 of its 3 voters can vote", "n2 has a");
+  }
 }

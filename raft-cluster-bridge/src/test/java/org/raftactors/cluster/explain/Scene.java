@@ -42,6 +42,8 @@ final class Scene {
     long applied = 100;
     List<Integer> voters = List.of(1, 2, 3);
     List<Integer> outgoing = List.of();
+    Optional<ReplicaFacts.Voters> uncommitted = Optional.empty();
+    boolean cautious;
     PartitionStatus.Snapshots snapshots = PartitionStatus.Snapshots.UNKNOWN;
     Optional<ReplicaFacts.Earlier> earlier = Optional.empty();
     MachineCondition machine = MachineCondition.SERVING;
@@ -130,7 +132,8 @@ final class Scene {
             Optional.of(new NodeFacts.Belonging("c", node.ignored)),
             node.formation,
             Optional.empty(),
-            node.stateStore),
+            node.stateStore,
+            Optional.empty()),
         node.clockAheadMillis);
   }
 
@@ -174,15 +177,16 @@ final class Scene {
         Optional.of(
             new ReplicaFacts.Inner(
                 node.machine.name(),
-                false,
+                node.cautious,
                 node.hearsLeader,
                 node.leaderlessMillis,
                 0,
                 1,
-                node.setbacks)));
+                node.setbacks,
+                node.uncommitted)));
   }
 
-  private static List<ReplicaId> ids(List<Integer> numbers) {
+  static List<ReplicaId> ids(List<Integer> numbers) {
     return numbers.stream().map(ReplicaId::new).toList();
   }
 

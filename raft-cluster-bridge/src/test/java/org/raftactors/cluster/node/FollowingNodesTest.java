@@ -103,7 +103,8 @@ class FollowingNodesTest {
             Optional.empty(),
             moved,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            0));
   }
 
   private void fallSilent() {

@@ -101,4 +101,14 @@ class PresenceTest {
     presence.heard(NEW, List.of(1L));
     assertThat(sight.isLost(FIRST, on(NEW))).isFalse();
   }
+
+  @Test
+  void node_isNotLostBetweenTwoHellos_howeverShortRepairAfterIs() {
+    presence.heard(NEW, List.of());
+    pass(Presence.MISSED_HELLOS);
+    assertThat(presence.sight(Duration.ofSeconds(1)).isLost(FIRST, on(NEW))).isFalse();
+
+    pass(1);
+    assertThat(presence.sight(Duration.ofSeconds(1)).isLost(FIRST, on(NEW))).isTrue();
+  }
 }
