@@ -2,7 +2,9 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,8 +27,8 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
- * Judges that {@code explain} names each lasting cause in a calm, and that the cluster can do
- * without the nodes for which {@code readiness} says so.
+ * Judges that {@code explain} names each lasting cause in a calm and reports nothing false, and
+ * that the cluster can do without the nodes for which {@code readiness} says so.
  */
 public final class Explanations {
 
@@ -34,6 +36,9 @@ public final class Explanations {
   private static final Duration PATIENCE = Duration.ofSeconds(45);
 
   private static final Duration ANSWER = Duration.ofSeconds(15);
+
+  /** The number of true answers in a row that must follow a false answer. */
+  private static final int TRUE_ANSWERS = 3;
 
   private final Site site;
   private final World world;
@@ -66,16 +71,44 @@ public final class Explanations {
   }
 
   public void demandTheTruth() {
-    demandTrueFindings();
+    if (!site.serving().isEmpty()) {
+      Machine at = site.serving().get(random.nextInt(site.serving().size()));
+      demandAllCauses(at);
+      demandNoFalseFinding(at);
+    }
     tryReadiness();
   }
 
-  /** Asks a node again and again, until each cause has been named or has ended. */
-  private void demandTrueFindings() {
-    if (site.serving().isEmpty()) {
-      return;
+  /**
+   * A false finding may have been true a moment ago, but it must neither last nor keep returning.
+   */
+  private void demandNoFalseFinding(Machine at) {
+    Map<String, Long> firstSeen = new HashMap<>();
+    int answersLeft = 1;
+    while (answersLeft-- > 0 && site.serving().contains(at)) {
+      for (Finding finding : falseFindings(at)) {
+        long since = firstSeen.computeIfAbsent(finding.code() + finding.node(), any -> world.now());
+        if (world.now() - since > PATIENCE.toNanos()) {
+          world.fail("explanations", at + " reports what is not true: " + finding);
+        }
+        answersLeft = TRUE_ANSWERS;
+      }
+      if (answersLeft > 0) {
+        world.runFor(Duration.ofSeconds(2));
+      }
     }
-    Machine at = site.serving().get(random.nextInt(site.serving().size()));
+  }
+
+  private List<Finding> falseFindings(Machine at) {
+    List<Finding> findings =
+        ask(at, RaftCluster::explain).map(Explanation::findings).orElse(List.of());
+    return site.serving().contains(at)
+        ? findings.stream().filter(new Claims(site, at)::refutes).toList()
+        : List.of();
+  }
+
+  /** Asks a node again and again, until each cause has been named or has ended. */
+  private void demandAllCauses(Machine at) {
     List<Causes.Cause> open = new ArrayList<>(Causes.seenFrom(site, at));
     long end = world.now() + PATIENCE.toNanos();
     while (!open.isEmpty() && site.serving().contains(at)) {
