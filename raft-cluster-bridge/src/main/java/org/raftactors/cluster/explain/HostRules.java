@@ -195,17 +195,33 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
     }
     for (String refusal : tls.refusals()) {
       warning(Code.CONNECTION_REFUSED, "saw a connection refused " + refusal)
-          .remedy(
-              refusal.startsWith("(refused-by-peer)")
-                  ? "Read the log of the node that refuses. If the others accept this certificate,"
-                      + " correct that node's CAs, clock or addresses."
-                  : "If the peer is a node of this cluster, give the refused side a valid"
-                      + " certificate for its id. Otherwise find out who connects.");
+          .remedy(remedyOfRefusal(refusal));
     }
     if (!tls.plainText().isEmpty()) {
       warning(Code.PLAIN_TEXT, "listens beyond loopback without TLS: " + Words.all(tls.plainText()))
           .remedy("Switch TLS on, or declare plain text in raft-actors.security.");
     }
+  }
+
+  private static String remedyOfRefusal(String refusal) {
+    if (refusal.startsWith("(refused-by-peer)")) {
+      return "Read the log of the node that refuses. If the others accept this certificate, correct"
+          + " that node's CAs, clock or addresses.";
+    } else if (refusal.startsWith("(wrong-name)")) {
+      return "If nodes have just changed their addresses, ask again in a minute. Give a new node at"
+          + " the address of another node a free address, or a certificate with both ids."
+          + " Otherwise correct the id in the certificate, or the address in"
+          + " raft-actors.node.initial-nodes.";
+    } else if (refusal.startsWith("(plain-text)")) {
+      return "If the peer is a node or client of this cluster, switch its TLS on. Otherwise find"
+          + " out who connects.";
+    } else if (refusal.startsWith("(foreign)")) {
+      return "If the peer is a node or client of this cluster, give it a valid certificate of a CA"
+          + " in raft-actors.security.tls.ca, or add its CA there. Otherwise find out who"
+          + " connects.";
+    }
+    return "If the peer is a node of this cluster, give the refused side a valid certificate for"
+        + " its id, and check the clocks of both sides. Otherwise find out who connects.";
   }
 
   private void formation(NodeFacts.Formation formation) {
