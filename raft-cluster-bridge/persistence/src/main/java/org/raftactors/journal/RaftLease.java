@@ -4,13 +4,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.journal.connection.Leases;
+import org.raftactors.journal.lease.CoordinatorLease;
 import org.raftactors.journal.lease.LeaseHolder;
 import org.raftactors.journal.lease.LeaseMachine;
 
@@ -30,6 +33,9 @@ public final class RaftLease extends Lease {
 
   private final LeaseSettings settings;
   private final LeaseHolder holder;
+  private final Leases leases;
+  private final @Nullable CoordinatorLease ofCoordinator;
+  private final AtomicBoolean wasGranted = new AtomicBoolean();
 
   /**
    * Called by Pekko's {@code LeaseProvider}, which may happen while the Pekko cluster starts. The
@@ -42,7 +48,9 @@ public final class RaftLease extends Lease {
    */
   public RaftLease(LeaseSettings settings, ExtendedActorSystem system) {
     this.settings = settings;
-    this.holder = Leases.of(system).holder(settings);
+    this.leases = Leases.of(system);
+    this.holder = leases.holder(settings);
+    this.ofCoordinator = leases.ofCoordinator(settings.leaseName(), holder).orElse(null);
   }
 
   /**
@@ -74,7 +82,8 @@ public final class RaftLease extends Lease {
 
   /**
    * Acquires the lease as {@link #acquire()} does, and reports its loss. The lease is lost if no
-   * renewal is confirmed until two heartbeat intervals before its expiry.
+   * renewal is confirmed until two heartbeat intervals before its expiry. The lost lease of a shard
+   * coordinator is acquired again instead, because the report would stop a shard region for good.
    *
    * @param leaseLostCallback called once with the reason of a loss; it replaces the callback of an
    *     earlier call, and a release does not call it
@@ -82,7 +91,19 @@ public final class RaftLease extends Lease {
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
-    return holder.acquire(Objects.requireNonNull(leaseLostCallback, "leaseLostCallback"));
+    Objects.requireNonNull(leaseLostCallback, "leaseLostCallback");
+    if (ofCoordinator != null) {
+      return ofCoordinator.acquire(leaseLostCallback);
+    }
+    CompletionStage<Boolean> result = holder.acquire(leaseLostCallback);
+    var unused =
+        result.thenAccept(
+            isGranted -> {
+              if (isGranted && wasGranted.getAndSet(true)) {
+                leases.announceSingleton(settings.leaseName(), holder);
+              }
+            });
+    return result;
   }
 
   /**
@@ -94,6 +115,9 @@ public final class RaftLease extends Lease {
    */
   @Override
   public CompletionStage<Boolean> release() {
+    if (ofCoordinator != null) {
+      ofCoordinator.giveUp();
+    }
     return holder.release();
   }
 

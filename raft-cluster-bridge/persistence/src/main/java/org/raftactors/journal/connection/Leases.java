@@ -3,10 +3,15 @@ package org.raftactors.journal.connection;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
@@ -19,6 +24,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.journal.lease.CoordinatorLease;
 import org.raftactors.journal.lease.LeaseAnswer;
 import org.raftactors.journal.lease.LeaseCommand;
 import org.raftactors.journal.lease.LeaseHolder;
@@ -36,6 +42,7 @@ public final class Leases implements Extension, LeasePort {
   private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
   private static final String NODE_ID = "raft-actors.node.node-id";
   private static final String REMOTE_NODES = "raft-actors.remote.nodes";
+  private static final String SHARDING = "pekko.cluster.sharding.";
   private static final String RESOLVER = "pekko.cluster.split-brain-resolver.";
 
   private static final class Id extends ExtensionId<Leases> {
@@ -98,6 +105,38 @@ public final class Leases implements Extension, LeasePort {
             given.getHeartbeatTimeout(), given.getHeartbeatInterval(), given.getOperationTimeout());
     LeaseKeeper keeper = keepers.computeIfAbsent(times, this::newKeeper);
     return new LeaseHolder(keeper, settings.leaseName(), settings.ownerName(), setup.newId());
+  }
+
+  /** Wraps a holder, if Pekko has named its lease for the coordinator of a sharded entity type. */
+  public Optional<CoordinatorLease> ofCoordinator(String lease, LeaseHolder holder) {
+    Config config = system.settings().config();
+    if (!config.hasPath(SHARDING + "guardian-name")) {
+      return Optional.empty();
+    }
+    String guardian = Pattern.quote(config.getString(SHARDING + "guardian-name"));
+    boolean shardsHaveLeases = !config.getString(SHARDING + "use-lease").isEmpty();
+    return managerOf(lease)
+        .filter(path -> path.matches("/system/" + guardian + "/[^/]+Coordinator"))
+        .map(path -> new CoordinatorLease(holder, this, shardsHaveLeases));
+  }
+
+  /**
+   * Lets the proxies find the new instance, if the lease that was granted again is a singleton's.
+   */
+  public void announceSingleton(String lease, LeaseHolder holder) {
+    var classic = (ExtendedActorSystem) system.classicSystem();
+    OptionalLong grant = holder.grant();
+    if (grant.isPresent() && classic.settings().HasCluster()) {
+      managerOf(lease)
+          .map(manager -> SingletonAnnouncer.props(manager, () -> holder.grant().equals(grant)))
+          .ifPresent(props -> classic.systemActorOf(props, "raft-singleton-" + setup.newId()));
+    }
+  }
+
+  /** Gives the path of the manager, which Pekko puts into the name of a singleton's lease. */
+  private Optional<String> managerOf(String lease) {
+    Matcher name = Pattern.compile(system.name() + "-singleton-[^/]+//[^/]+(/.+)").matcher(lease);
+    return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
   }
 
   private LeaseKeeper newKeeper(LeaseTimes times) {

@@ -94,6 +94,19 @@ class LeaseClusterTest {
   }
 
   @Test
+  void everyMember_reachesTheSingletonAndTheEntities_afterAnOutageOfTheLease() {
+    List<Member> all = startCluster("outage", 2, "");
+    all.forEach(each -> until("all are reached", () -> each.reaches(all, "before" + each.port)));
+
+    all.forEach(each -> blockNodes(each, true));
+    until("all have stopped", () -> all.stream().allMatch(each -> each.running().isEmpty()));
+    all.forEach(each -> blockNodes(each, false));
+
+    all.forEach(
+        each -> until("all are reached again", () -> each.reaches(all, "after" + each.port)));
+  }
+
+  @Test
   void replacementAtTheSameAddress_isRefused_whileItsPredecessorTrustsTheLease() {
     Member first = start("address", freePort(), LONG_LEASE);
     RaftLease old = Member.lease(first.system, "printer");

@@ -6,11 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -37,6 +40,8 @@ final class Member {
   final ActorSystem<Void> system;
   final int port;
 
+  private final ActorRef<String> proxy;
+  private final Set<String> heard = ConcurrentHashMap.newKeySet();
   private final EntityTypeKey<String> type;
   private final CoordinatedShutdown shutdown;
   private final Queue<String> running = new ConcurrentLinkedQueue<>();
@@ -48,7 +53,7 @@ final class Member {
     this.port = system.address().getPort().orElseThrow();
     this.type = EntityTypeKey.create(String.class, name);
     this.shutdown = CoordinatedShutdown.get(system);
-    ClusterSingleton.get(system).init(SingletonActor.of(actor("singleton"), name));
+    this.proxy = ClusterSingleton.get(system).init(SingletonActor.of(actor("singleton"), name));
     ClusterSharding.get(system).init(Entity.of(type, entity -> actor(entity.getEntityId())));
     // The provider gives the same instances to Pekko.
     String path = "pekko://%s/system/singletonManager%s".formatted(system.name(), name);
@@ -70,7 +75,11 @@ final class Member {
         context -> {
           running.add(name);
           return Behaviors.receive(String.class)
-              .onAnyMessage(message -> Behaviors.same())
+              .onAnyMessage(
+                  message -> {
+                    heard.add(name + " " + message);
+                    return Behaviors.same();
+                  })
               .onSignal(
                   PostStop.class,
                   signal -> {
@@ -92,6 +101,16 @@ final class Member {
       ClusterSharding.get(system).entityRefFor(type, id).tell("start");
     }
     return running();
+  }
+
+  /** Sends a word to all actors, and tells whether each has got it on any of the given members. */
+  boolean reaches(List<Member> members, String word) {
+    proxy.tell(word);
+    for (String id : ACTORS.subList(1, ACTORS.size())) {
+      ClusterSharding.get(system).entityRefFor(type, id).tell(word);
+    }
+    return ACTORS.stream()
+        .allMatch(actor -> members.stream().anyMatch(at -> at.heard.contains(actor + " " + word)));
   }
 
   List<String> running() {
