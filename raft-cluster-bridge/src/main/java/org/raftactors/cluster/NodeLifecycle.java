@@ -1,8 +1,10 @@
 package org.raftactors.cluster;
 
+import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -30,6 +33,7 @@ import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.environment.NodeStores;
+import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.hosting.EndedReplicas;
 import org.raftactors.cluster.hosting.HandOver;
 import org.raftactors.cluster.hosting.SystemPartition;
@@ -75,6 +79,11 @@ final class NodeLifecycle {
 
   /** Between two attempts to open a store that has no room, or is still being closed. */
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(1);
+
+  private static final String PHASES = "pekko.coordinated-shutdown.phases.";
+
+  /** The phase that raft-persistence.conf adds after all phases of the application. */
+  private static final String LAST_PHASE = "raft-stop";
 
   private final ActorSystem<?> system;
   private final ProcessEnvironment process;
@@ -138,10 +147,7 @@ final class NodeLifecycle {
 
   CompletionStage<Started> start(Applications applications) {
     if (!startCalled.compareAndSet(false, true)) {
-      return CompletableFuture.failedStage(
-          new NodeStartException(
-              "node %s has been started before. To run several applications, pass them all to one call of start(application, List.of(NamedApplication.of(name, partitions, other)))"
-                  .formatted(settings.self())));
+      return CompletableFuture.failedStage(new NodeStartException(startedBefore()));
     }
     this.applications = applications;
     state.presence().announcements().heard(settings.self(), applications.counts());
@@ -174,6 +180,22 @@ final class NodeLifecycle {
               }
               return new Started(settings.self(), clusterId, state.keyedPartitions());
             });
+  }
+
+  private String startedBefore() {
+    Config config = system.settings().config();
+    String mode = "raft-actors.persistence.replicated.mode";
+    boolean isOfJournal =
+        config.hasPath(PHASES + LAST_PHASE)
+            && config.hasPath(mode)
+            && config.getString(mode).equals("alone");
+    String remedy =
+        isOfJournal
+            ? "With %s = alone, the replicated journal starts the node. To run your own application on the same nodes, set that mode to beside, and pass RaftPersistence.application(system) to start as a named application. A cluster keeps its mode, so an existing journal must be imported into a new cluster"
+                .formatted(mode)
+            : "To run several applications, pass them all to one call of start(application,"
+                + " List.of(NamedApplication.of(name, partitions, other)))";
+    return "node %s has been started before. %s".formatted(settings.self(), remedy);
   }
 
   CompletionStage<Done> stop() {
@@ -397,7 +419,10 @@ final class NodeLifecycle {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(), "raft-hand-over", this::handOver);
-    if (settings.formCluster()) {
+    if (system.settings().config().hasPath(PHASES + LAST_PHASE)) {
+      stopAfterTheApplication(shutdown);
+      return;
+    } else if (settings.formCluster()) {
       shutdown.addTask(
           CoordinatedShutdown.PhaseBeforeClusterShutdown(), "raft-stop", this::stopReplicas);
       return;
@@ -410,6 +435,50 @@ final class NodeLifecycle {
         phase,
         "raft-stop",
         () -> HandOver.beforeStop(system, state, within).thenCompose(done -> stopReplicas()));
+  }
+
+  /** A node of the journal takes the place of a database, which every phase can use. */
+  private void stopAfterTheApplication(CoordinatedShutdown shutdown) {
+    Config config = system.settings().config();
+    String terminate = CoordinatedShutdown.PhaseActorSystemTerminate();
+    shutdown.addTask(terminate, "raft-stop", this::stopReplicas);
+    String order = PHASES + terminate + ".depends-on";
+    List<String> earlier = config.getStringList(order);
+    if (earlier.isEmpty() || !earlier.get(earlier.size() - 1).equals(LAST_PHASE)) {
+      LOG.warn(
+          "{} = {} should end with {}. Otherwise the node stops with its actor system, and does not"
+              + " wait for the last writes of other members that stop at the same time",
+          order,
+          earlier,
+          LAST_PHASE);
+      return;
+    }
+    LastWrites writes = LastWrites.announce(system, this::otherWriters);
+    Duration sixth = Duration.ofNanos(shutdown.timeout(LAST_PHASE).toNanos() / 6);
+    Duration within = Collections.min(List.of(sixth, settings.handOverTimeout()));
+    shutdown.addTask(
+        LAST_PHASE,
+        "raft-stop",
+        () ->
+            writes
+                .awaitOthers(sixth.multipliedBy(4))
+                .thenCompose(done -> HandOver.beforeStop(system, state, within))
+                .thenCompose(done -> stopReplicas()));
+  }
+
+  /** Lists the other nodes and members that answer, or nothing if this node cannot serve them. */
+  private Set<Address> otherWriters() {
+    Set<Address> others = new LinkedHashSet<>();
+    if (state.isMapped() && !state.stopped().isDone()) {
+      Membership cluster = NodeEnvironment.membership(system);
+      cluster.members().forEach(member -> others.add(member.address()));
+      cluster.unreachable().forEach(member -> others.remove(member.address()));
+      addresses.nodes(state.map()).stream()
+          .filter(node -> state.presence().isPresent(node.id()))
+          .forEach(node -> others.add(addresses.of(node)));
+      others.remove(system.address());
+    }
+    return others;
   }
 
   /** A shutdown that began before the start may have passed the phases that stop the node. */

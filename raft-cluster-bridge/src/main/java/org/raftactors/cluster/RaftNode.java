@@ -26,6 +26,7 @@ import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.moves.ReportPolls;
+import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.Addresses;
@@ -162,7 +163,8 @@ public final class RaftNode implements Extension {
     RefusedStart.nodeIsMade();
     this.system = system;
     Config config = system.settings().config();
-    this.settings = ProcessEnvironment.of(system).call(() -> NodeSettings.read(config));
+    Config bound = HostCluster.withChosenPort(config, system.address().getPort());
+    this.settings = ProcessEnvironment.of(system).call(() -> NodeSettings.read(bound));
     PartitionSettings partitionSettings = StorageSettings.partitionSettings(config);
     SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>The extension asks the configured nodes for the cluster's map, and then follows moves, splits,
  * merges and changes of the nodes. Requests go directly to the replicas. Those that are made before
  * a node has answered wait until their deadlines, and are then rejected with the cause {@code
- * cluster-not-reached}. The clients stop in the last phases of Pekko's coordinated shutdown, so
+ * cluster-not-reached}. The clients stop in the last phase of Pekko's coordinated shutdown, so
  * entities and servers can still write while they stop.
  *
  * <p>A process uses only one cluster, which is the first that answers or the configured one. If a
@@ -85,9 +86,12 @@ public final class RaftRemote implements Extension {
     SettingNames.warn(config);
     this.cluster = new RemoteCluster(system, settings);
     this.host = new RemoteHost(cluster, settings.client().deadline(), null);
+    if (system.classicSystem().settings().HasCluster()) {
+      LastWrites.announce(system, Set::of);
+    }
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            CoordinatedShutdown.PhaseActorSystemTerminate(),
             "raft-remote-stop",
             () -> {
               cluster.close();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -104,6 +105,43 @@ class OneProcessTest {
 
     assertThat(system.hasExtension(Connection.id())).isFalse();
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void testThatReplacesOnlyTheJournal_isToldOfTheSnapshotStore() {
+    String inMemory = "pekko.persistence.journal.plugin = pekko.persistence.journal.inmem";
+    ActorSystem<Void> system = startNode(include("shop-node.conf") + inMemory);
+
+    assertThatThrownBy(() -> Entity.recover(system, "a"))
+        .hasMessageContaining("set pekko.persistence.snapshot-store.plugin = ");
+    assertThat(CoordinatedShutdown.get(system).getShutdownReason()).isEmpty();
+  }
+
+  @Test
+  void singleNode_keepsItsEvents_onAnyFreePort() {
+    Map<String, Object> own =
+        Map.of(
+            "pekko.remote.artery.canonical.port",
+            0,
+            "raft-actors.persistence.rocksdb.store.directory",
+            directory.resolve("n1").toString());
+    await(new Entity(start(DEVELOPMENT, own), "a").persist("1"));
+    stop();
+
+    assertThat(Entity.recover(start(DEVELOPMENT, own), "a")).containsExactly("1");
+  }
+
+  @Test
+  void ownApplication_isToldOfTheModeBeside() {
+    ActorSystem<Void> system = startNode(DEVELOPMENT);
+    var machines = StateStore.get(system).factory(new JournalMachine());
+
+    assertThatThrownBy(
+            () ->
+                await(
+                    RaftNode.get(system)
+                        .start(RaftApplication.of(JournalMachine.CODECS, machines))))
+        .hasMessageContainingAll("set that mode to beside", "new cluster");
   }
 
   @Test

@@ -3,8 +3,10 @@ package org.raftactors.cluster.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValueFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -35,6 +37,24 @@ public final class HostCluster {
   /** Tells whether the nodes form the Pekko cluster. With seed nodes, Pekko itself does that. */
   public static boolean isFormedByNodes(Config config) {
     return asksToForm(config) && config.getStringList(SEEDS).isEmpty();
+  }
+
+  /**
+   * Gives a guest that is the only initial node the port that remoting has chosen, if the
+   * application has asked for any free port, as its tests usually do.
+   */
+  public static Config withChosenPort(Config config, Optional<Integer> port) {
+    if (port.isEmpty() || config.getInt("pekko.remote.artery.canonical.port") != 0) {
+      return config;
+    }
+    SettingsReader node = SettingsReader.of(config, NodeSettings.PATH);
+    List<String> nodes = node.texts("initial-nodes");
+    if (nodes.size() != 1 || node.flag("join") || isFormedByNodes(config)) {
+      return config;
+    }
+    String own = nodes.get(0).replaceFirst(":[0-9]+$", ":" + port.get());
+    return config.withValue(
+        node.path("initial-nodes"), ConfigValueFactory.fromAnyRef(List.of(own)));
   }
 
   /** Tells whether this is a member of the application's cluster that is not meant to be a node. */

@@ -39,7 +39,9 @@ final class HarmfulSettings {
         config.getBoolean(JOURNAL + "write-response-global-order"),
         JOURNAL + "write-response-global-order",
         "One partition in an election holds up the answers of all partitions. Set it to off");
-    found.checkDefaultPlugins();
+    TestPlugins.advice(config).ifPresentOrElse(found.warnings::add, found::checkDefaultPlugins);
+    found.checkMessages();
+    found.warnings.addAll(Leftovers.in(config));
     return found.warnings;
   }
 
@@ -56,6 +58,22 @@ final class HarmfulSettings {
             + " permit to start. Include raft-persistence.conf, which exempts the partitions");
   }
 
+  private void checkMessages() {
+    String exempt = "pekko.actor.no-serialization-verification-needed-class-prefix";
+    warnIf(
+        config.getBoolean("pekko.actor.serialize-messages")
+            && config.getStringList(exempt).stream().noneMatch("org.raftactors."::startsWith),
+        exempt,
+        "With serialize-messages = on, Pekko drops the library's local messages. Add"
+            + " \"org.raftactors.\" to the list");
+    String mailbox = "pekko.actor.typed.default-mailbox.mailbox-type";
+    warnIf(
+        config.getString(mailbox).contains("Bounded"),
+        mailbox,
+        "The library's actors get that mailbox, too, and lose messages under load. Remove the"
+            + " setting, and give your own actors a bounded MailboxSelector");
+  }
+
   // A line for the old plugins that is left after the include overrides the include.
   private void checkDefaultPlugins() {
     String journal = "pekko.persistence.journal.plugin";
@@ -63,20 +81,23 @@ final class HarmfulSettings {
     boolean hasStore =
         !List.of("", "pekko.persistence.no-snapshot-store").contains(config.getString(store));
     warnIf(
-        hasStore && isReplicated(journal) && !isReplicated(store),
+        hasStore && isReplicated(config, journal) && !isReplicated(config, store),
         store,
         "An entity that misses its snapshot in that store recovers without its deleted events, and"
             + " nothing fails. Remove the setting, so that the include chooses the snapshot store");
     warnIf(
-        isReplicated(store) && !isReplicated(journal),
+        isReplicated(config, store) && !isReplicated(config, journal),
         journal,
         "Only the snapshots are replicated, and the events go to that plugin. Remove the setting,"
             + " so that the include chooses the journal");
   }
 
+  static boolean isReplicated(Config config, String setting) {
+    return isOwn(config, config.getString(setting));
+  }
+
   // The plugin's section may be a copy under another id.
-  private boolean isReplicated(String setting) {
-    String id = config.getString(setting);
+  static boolean isOwn(Config config, String id) {
     return !id.isEmpty()
         && config.hasPath(id + ".class")
         && config.getString(id + ".class").startsWith("org.raftactors.journal.");

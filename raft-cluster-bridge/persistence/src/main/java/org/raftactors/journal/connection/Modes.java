@@ -49,6 +49,12 @@ public final class Modes {
     if (settings.isClient()) {
       return remote(RaftRemote.get(system), settings, setup);
     }
+    return TestPlugins.insteadOfARefusedNode(system.settings().config())
+        .orElseGet(() -> local(system, settings, setup));
+  }
+
+  private static JournalCluster local(
+      ActorSystem<?> system, JournalSettings settings, JournalSetup setup) {
     RaftNode node = RaftNode.get(system);
     if (settings.isNamed()) {
       return beside(system, named(system, settings));

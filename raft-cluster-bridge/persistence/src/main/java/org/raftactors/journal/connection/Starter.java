@@ -1,7 +1,7 @@
 package org.raftactors.journal.connection;
 
 import com.typesafe.config.Config;
-import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -30,27 +30,21 @@ public final class Starter extends AbstractExtensionId<Starter> implements Exten
         var unused = Connection.of(system);
       }
     }
+    if (system.settings().HasCluster()) {
+      SingletonProxies.start(system);
+    }
     return this;
   }
 
-  // A test often loads application.conf and replaces only the plugins. It must neither open the
-  // directory nor reach the nodes of that file, and a refused node would end the JVM of the tests.
   private static boolean isTest(Config config) {
-    for (String setting :
-        List.of("pekko.persistence.journal.plugin", "pekko.persistence.state.plugin")) {
-      String plugin = config.getString(setting);
-      if (plugin.equals("pekko.persistence.journal.inmem")
-          || plugin.startsWith("pekko.persistence.testkit.")) {
-        LOG.warn(
-            "{} = {} is a plugin for tests, which keeps its data only in memory. The replicated"
-                + " journal therefore does not start with this actor system. In a test, set {} ="
-                + " off to end this warning.",
-            setting,
-            plugin,
-            START);
-        return true;
-      }
-    }
-    return false;
+    Optional<String> advice = TestPlugins.advice(config);
+    advice.ifPresent(
+        text ->
+            LOG.warn(
+                "The replicated journal does not start with this actor system, because {} To end"
+                    + " this warning in a test, set {} = off.",
+                text,
+                START));
+    return advice.isPresent();
   }
 }

@@ -56,6 +56,7 @@ class SettingsTest {
   @ParameterizedTest
   @CsvSource({
     "pekko.persistence.max-concurrent-recoveries, 1000000",
+    "pekko.actor.typed.default-mailbox.mailbox-type, org.apache.pekko.dispatch.BoundedMailbox",
     "~.journal.recovery-event-timeout, 30s",
     "~.state.recovery-timeout, 30s",
     "~.journal.circuit-breaker.call-timeout, 10s",
@@ -102,8 +103,39 @@ class SettingsTest {
         .hasMessageContainingAll(path, "is " + value + ", but must be " + rule);
   }
 
+  @Test
+  void leftoversOfTheOldJournal_getWarnings_untilTheAdviceIsFollowed() {
+    String old = "jdbc-journal.event-adapter-bindings { \"shop.Event\" = tagging }\n";
+    String readJournal = "jdbc-read-journal = ${raft-actors.persistence.replicated.query}";
+    String store = "jdbc-durable-state-store = ${raft-actors.persistence.replicated.state}";
+    Config config = load(NODE, old);
+
+    assertThat(HarmfulSettings.of(config, JournalSettings.read(config)))
+        .satisfiesExactly(
+            text -> assertThat(text).contains("jdbc-journal.event-adapter-bindings", "shop.Event"),
+            text -> assertThat(text).contains(readJournal),
+            text -> assertThat(text).contains(store));
+    String copied = old.replace("jdbc-journal", RaftPersistence.JOURNAL);
+    assertThat(Leftovers.in(load(NODE, old + copied + readJournal + "\n" + store))).isEmpty();
+  }
+
+  @Test
+  void checkOfMessagesThatCoversTheLibrary_getsAWarning() {
+    String on = "pekko.actor.serialize-messages = on\n";
+    String list = "pekko.actor.no-serialization-verification-needed-class-prefix ";
+
+    assertThat(warnings(load(NODE, on + list + "+= shop"))).isEmpty();
+    assertThat(warnings(load(NODE, on + list + "= [shop]")))
+        .singleElement()
+        .asString()
+        .startsWith(list);
+  }
+
   private static List<String> warnings(Config config) {
-    return HarmfulSettings.of(config, JournalSettings.read(config));
+    // The tests have the JDBC plugin on their class path.
+    Config withoutJdbc =
+        config.withoutPath("jdbc-read-journal").withoutPath("jdbc-durable-state-store");
+    return HarmfulSettings.of(withoutJdbc, JournalSettings.read(config));
   }
 
   private static Config load(String file, String own) {

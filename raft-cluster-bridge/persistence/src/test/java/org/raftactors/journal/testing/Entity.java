@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
@@ -45,7 +46,9 @@ public final class Entity {
   /** Starts an instance, which begins to recover. */
   public Entity(ClassicActorSystemProvider system, String id) {
     var extended = (ExtendedActorSystem) system.classicSystem();
-    Props props = Props.create(Persistent.class, () -> new Persistent(id, end, recoveredNumber));
+    Props props =
+        Props.create(Persistent.class, () -> new Persistent(id, end, recoveredNumber))
+            .withDeploy(Deploy.local());
     actor =
         extended.systemActorOf(
             props, "entity" + extended.provider().tempPath().name().substring(1));

@@ -1,0 +1,98 @@
+package org.raftactors.journal.connection;
+
+import com.typesafe.config.Config;
+import java.io.File;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.journal.JournalException;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
+
+/**
+ * Recognizes a test that loads application.conf and replaces only some plugins. Such a test must
+ * neither open the directory nor reach the nodes of that file by accident, and a refused node would
+ * end the JVM of the tests.
+ */
+final class TestPlugins {
+
+  private static final String JOURNAL = "pekko.persistence.journal.plugin";
+  private static final String STATE = "pekko.persistence.state.plugin";
+  private static final List<Map.Entry<String, String>> REPLACEMENTS =
+      List.of(
+          Map.entry(JOURNAL, "pekko.persistence.journal.inmem"),
+          Map.entry(
+              "pekko.persistence.snapshot-store.plugin", "pekko.persistence.snapshot-store.local"),
+          Map.entry(STATE, "pekko.persistence.testkit.state"));
+
+  private TestPlugins() {}
+
+  /** Names the plugin for tests and the plugins that are left to replace, if this is a test. */
+  static Optional<String> advice(Config config) {
+    List<String> lines =
+        REPLACEMENTS.stream()
+            .filter(each -> HarmfulSettings.isReplicated(config, each.getKey()))
+            .map(each -> each.getKey() + " = " + each.getValue())
+            .toList();
+    String rest =
+        lines.isEmpty()
+            ? ""
+            : " Other default plugins are still replicated, and need a node. If the test uses them, also set %s. Every event-sourced actor uses the snapshot store."
+                .formatted(String.join(" and ", lines));
+    return Stream.of(JOURNAL, STATE)
+        .filter(setting -> isForTests(config.getString(setting)))
+        .findFirst()
+        .map(
+            setting ->
+                "%s = %s is a plugin for tests, which keeps its data only in memory.%s"
+                    .formatted(setting, config.getString(setting), rest));
+  }
+
+  private static boolean isForTests(String plugin) {
+    return plugin.equals("pekko.persistence.journal.inmem")
+        || plugin.startsWith("pekko.persistence.testkit.");
+  }
+
+  /** Gives a journal that fails each call, if this is a test whose node would find no data. */
+  static Optional<JournalCluster> insteadOfARefusedNode(Config config) {
+    return advice(config).filter(any -> lacksData(config)).map(NoNode::new);
+  }
+
+  private static boolean lacksData(Config config) {
+    String store = config.getString("raft-actors.node.journal.store");
+    String[] files = new File(config.getString(store + ".directory")).list();
+    return (files == null || files.length == 0)
+        && !config.getBoolean("raft-actors.node.bootstrap")
+        && !config.getBoolean("raft-actors.node.join");
+  }
+
+  private record NoNode(String advice) implements JournalCluster {
+    @Override
+    public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
+      return failure();
+    }
+
+    @Override
+    public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
+      return failure();
+    }
+
+    @Override
+    public List<Owner> owners() {
+      return List.of();
+    }
+
+    private <T> CompletionStage<T> failure() {
+      String text = "the replicated journal has no node in this test. " + advice;
+      return CompletableFuture.failedStage(new JournalException(text, null));
+    }
+  }
+}
