@@ -112,7 +112,8 @@ class ReadmeTest {
             "raft-actors",
             "raft-persistence-rocksdb",
             "raft-cluster-bridge",
-            "raft-cluster-bridge/admin")) {
+            "raft-cluster-bridge/admin",
+            "raft-cluster-bridge/state")) {
       try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
         files.map(file -> file.getFileName().toString().replace(".java", "")).forEach(classes::add);
       }
