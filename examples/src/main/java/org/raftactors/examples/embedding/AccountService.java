@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +21,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.RequestIdReusedException;
 
 /** One node of the account service, with a small HTTP interface. */
 final class AccountService {
@@ -90,7 +92,8 @@ final class AccountService {
           path[1].equals("deposit")
               ? new Accounts.Deposit(path[0], amount)
               : new Accounts.Withdraw(path[0], amount);
-      return write(command, RequestId.of(path[3]));
+      byte[] content = (path[1] + " " + amount).getBytes(UTF_8);
+      return write(command, RequestId.of(path[3], content));
     }
     return new Reply(404, "use GET /ACCOUNT, or POST /ACCOUNT/(deposit|withdraw)/AMOUNT/ID");
   }
@@ -103,6 +106,12 @@ final class AccountService {
         reply = route(exchange.getRequestMethod(), path);
       } catch (IllegalArgumentException e) {
         reply = new Reply(400, "bad request: " + e.getMessage());
+      } catch (CompletionException e) {
+        boolean reused = e.getCause() instanceof RequestIdReusedException;
+        reply =
+            reused
+                ? new Reply(422, "this id belongs to another request")
+                : new Reply(500, e.toString());
       }
       byte[] body = (reply.text() + "\n").getBytes(UTF_8);
       exchange.sendResponseHeaders(reply.status(), body.length);

@@ -1,5 +1,6 @@
 package org.raftactors.examples.embedding;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -38,7 +39,8 @@ class AccountClientTest {
       // #client
       ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, config);
       var client = RaftRemote.get(system).client(Accounts.CODECS);
-      var outcome = client.propose("alice", new Accounts.Deposit("alice", 100), RequestId.of("7"));
+      var id = RequestId.of("7", "deposit 100".getBytes(UTF_8));
+      var outcome = client.propose("alice", new Accounts.Deposit("alice", 100), id);
       // #client
 
       try {

@@ -1,5 +1,6 @@
 package org.raftactors.examples.embedding;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -82,11 +83,12 @@ class AccountMessagesTest {
       ActorRef<RaftRequest<Command, String, Result>> accounts,
       String payment,
       Deposit deposit) {
+    byte[] content = ("deposit " + deposit.amount()).getBytes(UTF_8);
     context.ask(
         ProposalResult.<Result>messageClass(),
         accounts,
         Duration.ofSeconds(35), // longer than the deadline of the request
-        replyTo -> RaftRequest.writeOnce(deposit, RequestId.of(payment), replyTo),
+        replyTo -> RaftRequest.writeOnce(deposit, RequestId.of(payment, content), replyTo),
         (outcome, timeout) -> new Paid(payment, outcome instanceof ProposalResult.Committed));
   }
 

@@ -1,5 +1,6 @@
 package org.raftactors.examples.embedding;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -113,7 +114,7 @@ class AccountRequestsTest {
   @Test
   void requestId_isAppliedOnce() throws Exception {
     // #request-id
-    RequestId id = RequestId.of("order-17");
+    RequestId id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
     CompletionStage<ProposalResult<Result>> outcome =
         client.propose("carol", new Deposit("carol", 100), id);
     // #request-id
@@ -126,8 +127,8 @@ class AccountRequestsTest {
   void batch_goesOn_afterARefusedCommand() throws Exception {
     // #batch
     List<Command> commands = List.of(new Withdraw("dave", 5), new Deposit("dave", 100));
-    CompletionStage<ProposalResult<List<Result>>> outcome =
-        client.proposeAll("dave", commands, RequestId.of("order-18"));
+    RequestId id = RequestId.of("order-18", "withdraw 5, deposit 100".getBytes(UTF_8));
+    CompletionStage<ProposalResult<List<Result>>> outcome = client.proposeAll("dave", commands, id);
     // #batch
     assertThat(resultOf(outcome)).containsExactly(new Result(false, 0), new Result(true, 100));
   }

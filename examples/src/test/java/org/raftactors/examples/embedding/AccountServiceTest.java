@@ -34,6 +34,7 @@ class AccountServiceTest {
     try {
       assertThat(call("POST", "alice/deposit/100/order-1")).isEqualTo("200 balance 100");
       assertThat(call("POST", "alice/deposit/100/order-1")).isEqualTo("200 balance 100");
+      assertThat(call("POST", "alice/deposit/999/order-1")).startsWith("422");
       assertThat(call("POST", "alice/withdraw/30/order-2")).isEqualTo("200 balance 70");
       assertThat(List.of("withdraw/500/a", "withdraw/-1/b", "deposit/" + Long.MAX_VALUE + "/c"))
           .allSatisfy(
