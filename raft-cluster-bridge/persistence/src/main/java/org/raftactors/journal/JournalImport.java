@@ -13,7 +13,7 @@ import org.raftactors.journal.moving.Move;
 
 /**
  * Copies the events, newest snapshots and durable states of other plugins into the replicated
- * journal, and compares the two sides. It only reads the other plugins.
+ * journal, and compares the two sides. It sends the other plugins only requests to read.
  *
  * <p>Each run goes on after what is stored, so a run may crash at any time. Run the import while
  * the old system works, stop that system, and run it again. The import does not change an entity
@@ -112,6 +112,33 @@ public final class JournalImport {
    */
   public JournalImport deleteMissingStates() {
     move.deleteMissingStates();
+    return this;
+  }
+
+  /**
+   * Accepts entities that have deleted their first events without a snapshot of them. Without this
+   * option, the import copies such an entity but reports a problem, because every entity with
+   * retention looks like that if the import reads the wrong snapshot store.
+   *
+   * @param ids tells whether the entity with a persistence id deletes events in that way
+   * @return this object
+   */
+  public JournalImport acceptDeletedEvents(Predicate<String> ids) {
+    move.acceptDeletedEvents(ids);
+    return this;
+  }
+
+  /**
+   * Copies only what a recovery reads, which is the newest snapshot and the events after it. Use
+   * this for entities whose older events cannot be copied, for example because their classes are
+   * gone. Those events count as deleted: no query emits them, and an export deletes them in its
+   * target. Select the same ids in every later run.
+   *
+   * @param ids tells whether the older events of a persistence id are left out
+   * @return this object
+   */
+  public JournalImport skipEventsBeforeSnapshot(Predicate<String> ids) {
+    move.skipEventsBeforeSnapshot(ids);
     return this;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.journal.testing.JournalNodes.await;
 import static org.raftactors.journal.testing.TypedEntities.add;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.TypedEntities;
@@ -84,6 +86,19 @@ class ModesTest {
     @AfterAll
     void stopNodes() {
       nodes.close();
+    }
+
+    @Test
+    void largeDeletionOfAClient_raisesTheFormatLevel() {
+      Entity entity = new Entity(client, "closed");
+      await(entity.persistEach(Collections.nCopies(1500, "item")));
+
+      await(entity.deleteTo(1500));
+
+      assertThat(Entity.recover(nodes.system(1), "closed")).isEmpty();
+      Awaitility.await()
+          .atMost(JournalNodes.PATIENCE)
+          .until(() -> nodes.node(1).cluster().level() >= Command.LEVEL_OF_SWEEPS);
     }
 
     @TestFactory

@@ -10,12 +10,16 @@ import org.raftactors.journal.moving.Checksums.Item;
 import org.raftactors.journal.moving.Side.Event;
 import org.raftactors.journal.moving.Side.Head;
 import org.raftactors.journal.moving.Tally.Kind;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies the events and the newest snapshot of one entity, and then compares both sides. It keeps
  * nothing between runs: each step begins at what the target has, so a crash costs nothing.
  */
 final class EntityMove {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Move.class);
 
   private final Side source;
   private final Side target;
@@ -26,6 +30,8 @@ final class EntityMove {
   private final Head found;
   private final @Nullable SelectedSnapshot snapshot;
   private final long highest;
+  // The source has no event before this number, or none that is wanted.
+  private final long start;
   private @Nullable String missing;
 
   // An entity saves a snapshot after its events, and deletes events after that snapshot. So in this
@@ -37,19 +43,48 @@ final class EntityMove {
     this.tally = tally;
     this.id = id;
     this.before = target.head(id);
-    this.found = source.head(id);
-    this.snapshot = source.newestSnapshot(id).orElse(null);
+    long from =
+        route.skipsEventsBeforeSnapshot().test(id)
+            ? numberAfter(source.newestSnapshot(id).orElse(null))
+            : 1;
+    this.found = source.head(id, from);
+    this.start = found.first() > 0 ? found.first() : Math.max(from, found.highest() + 1);
+    this.snapshot = snapshotOf(source, id, found);
     this.highest = recoveredNumber(source.highest(id), snapshot);
   }
 
-  /** Gives what keeps the two sides from being equal afterwards, or throws it. */
-  static Optional<Problem> run(Route route, Tally tally, String id) {
+  /**
+   * Gives what keeps the two sides from being equal afterwards, or throws it.
+   *
+   * @param mayBeAState true if the id is also listed as that of a durable state
+   */
+  static Optional<Problem> run(Route route, Tally tally, String id, boolean mayBeAState) {
     EntityMove move = new EntityMove(route, tally, id);
     move.requireOneHistory();
+    Recovered recovered = move.recoverFromSource();
     long copiedTo = move.copyEvents();
     SelectedSnapshot stored = move.copySnapshot();
     move.copyDeletion(copiedTo);
-    return move.compare(stored);
+    return move.compare(stored, recovered).or(() -> move.doubtAboutSource(mayBeAState));
+  }
+
+  private static @Nullable SelectedSnapshot snapshotOf(Side side, String id, Head head) {
+    try {
+      return side.newestSnapshot(id).orElse(null);
+    } catch (JournalException e) {
+      if (head.first() != 1 || !side.isSnapshotOptional()) {
+        throw e;
+      }
+      LOG.warn(
+          "'{}' is moved with all its events, but without its optional snapshot: {}",
+          id,
+          e.getMessage());
+      return null;
+    }
+  }
+
+  private static long numberAfter(@Nullable SelectedSnapshot snapshot) {
+    return Math.max(0, numberOf(snapshot)) + 1;
   }
 
   // A recovery takes the snapshot's number if the journal's highest number is lower.
@@ -68,7 +103,7 @@ final class EntityMove {
           "%s is at event %d, but %s is only at event %d. Nothing was changed"
               .formatted(target, last, source, highest));
     }
-    if (last > 0) {
+    if (last >= start) {
       List<Event> ours = source.events(id, last, last, 1);
       List<Event> theirs = target.events(id, last, last, 1);
       if (!ours.isEmpty() && !theirs.isEmpty()) {
@@ -88,9 +123,33 @@ final class EntityMove {
     }
   }
 
+  private Recovered recoverFromSource() {
+    Recovered recovered = recover(source, highest);
+    if (recovered.first() > 0 && recovered.first() < start) {
+      String text =
+          "%s gives event %d to a recovery, but not to a shorter replay. Nothing was changed";
+      throw new JournalException(text.formatted(source, recovered.first()), null);
+    } else if (recovered.firstStale() > 0) {
+      throw new Conflict(
+          ("%s has event %d from a writer that another writer had replaced, so Pekko's replay"
+                  + " filter hides that event from the entity. Nothing was changed. Let the entity"
+                  + " save a snapshot there, or delete the events of that writer")
+              .formatted(source, recovered.firstStale()));
+    }
+    return recovered;
+  }
+
+  private Recovered recover(Side side, long to) {
+    return side.recover(id, Math.max(numberAfter(snapshot), firstCompared()), to);
+  }
+
+  private long firstCompared() {
+    return route.comparesAll() ? 1 : Math.max(1, before.highest());
+  }
+
   private long copyEvents() {
     long copiedTo = before.highest();
-    Pages pages = new Pages(source, id, copiedTo + 1, highest);
+    Pages pages = new Pages(source, id, Math.max(start, copiedTo + 1), highest);
     for (List<Event> page = pages.nextPage(); !page.isEmpty(); page = pages.nextPage()) {
       target.append(id, copiedTo, page.stream().map(route.tagger()).toList());
       copiedTo = page.get(page.size() - 1).number();
@@ -131,8 +190,7 @@ final class EntityMove {
     }
     if (copiedTo < highest) {
       // Skipped numbers can never be filled, so the source must explain why it has no such events.
-      long first = source.head(id).first();
-      if (numberOf(snapshot) < highest && first > 0 && first <= highest) {
+      if (numberOf(snapshot) < highest && hasSourceEvents(copiedTo)) {
         throw new JournalException(
             "%s names %d as the highest number, but its replay ends at event %d"
                 .formatted(source, highest, copiedTo),
@@ -142,7 +200,13 @@ final class EntityMove {
     }
   }
 
-  private Optional<Problem> compare(@Nullable SelectedSnapshot stored) {
+  private boolean hasSourceEvents(long copiedTo) {
+    long first = source.head(id, start).first();
+    return (first > 0 && first <= highest)
+        || source.recover(id, Math.max(numberAfter(snapshot), copiedTo + 1), highest).first() > 0;
+  }
+
+  private Optional<Problem> compare(@Nullable SelectedSnapshot stored, Recovered fromSource) {
     long after = target.highest(id);
     compareEvents(after);
     Item ours = snapshot == null ? null : item(snapshot);
@@ -161,7 +225,35 @@ final class EntityMove {
           "%s is at event %d, but %s is at event %d"
               .formatted(target, recoveredNumber(after, stored), source, highest));
     }
+    Recovered fromTarget = recover(target, after);
+    if (!fromSource.isSameAs(fromTarget)) {
+      throw new Conflict(
+          ("a recovery gets %s from %s, but %s from %s. Some journals end a replay at a gap in the"
+                  + " numbers. Let the entity save a snapshot in %2$s, and run the move again")
+              .formatted(fromSource, source, fromTarget, target));
+    }
     return Optional.empty();
+  }
+
+  /** Equal sides prove nothing if the id is damaged, or the snapshot store is the wrong store. */
+  private Optional<Problem> doubtAboutSource(boolean mayBeAState) {
+    if (highest == 0 && snapshot == null) {
+      return mayBeAState && source.state(id).revision() > 0
+          ? Optional.empty()
+          : UnknownId.problem(id, source, "event and no snapshot");
+    } else if (start <= numberAfter(snapshot) || route.acceptsDeletedEvents().test(id)) {
+      return Optional.empty();
+    } else if (found.first() == 0 && snapshot == null) {
+      tally.foundEmpty(); // This is the usual way to close an entity.
+      return Optional.empty();
+    }
+    String text =
+        "%s lacks the events from %d to %d, and no snapshot covers them. Check that the application"
+            + " uses the named snapshot store. If the entity deletes events without a snapshot, use"
+            + " the option acceptDeletedEvents";
+    return Optional.of(
+        new Problem(
+            id, Problem.Kind.FAILED, text.formatted(source, numberAfter(snapshot), start - 1)));
   }
 
   private boolean hasSourceChanged() {
@@ -172,8 +264,8 @@ final class EntityMove {
 
   // It reads on after a difference, so that the report counts all events of both sides.
   private void compareEvents(long highestOfTarget) {
-    long from = route.comparesAll() ? 1 : Math.max(1, before.highest());
-    Pages ourPages = new Pages(source, id, from, highest);
+    long from = firstCompared();
+    Pages ourPages = new Pages(source, id, Math.max(start, from), highest);
     Pages theirPages = new Pages(target, id, from, highestOfTarget);
     Event ours = ourPages.nextEvent();
     Event theirs = theirPages.nextEvent();

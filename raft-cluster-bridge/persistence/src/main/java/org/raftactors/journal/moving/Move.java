@@ -46,6 +46,8 @@ public final class Move {
   private Consumer<MoveReport> listener = progress -> {};
   private boolean comparesAll = true;
   private boolean deletesMissingStates;
+  private Predicate<String> acceptsDeletedEvents = id -> false;
+  private Predicate<String> skipsEventsBeforeSnapshot = id -> false;
 
   /** Takes the actor system of the replicated journal, and the other plugins. */
   public Move(ClassicActorSystemProvider system, Plugins plugins) {
@@ -91,6 +93,16 @@ public final class Move {
     deletesMissingStates = true;
   }
 
+  /** Selects the ids whose first events may be deleted without a snapshot. */
+  public void acceptDeletedEvents(Predicate<String> ids) {
+    acceptsDeletedEvents = Objects.requireNonNull(ids);
+  }
+
+  /** Selects the ids whose events are read only after their newest snapshot. */
+  public void skipEventsBeforeSnapshot(Predicate<String> ids) {
+    skipsEventsBeforeSnapshot = Objects.requireNonNull(ids);
+  }
+
   /** Runs an import. A tagger is null if the user has not set it. */
   public MoveReport runImport(
       @Nullable Function<EventEnvelope, Set<String>> tagger,
@@ -105,7 +117,7 @@ public final class Move {
           "the import of durable state needs OtherPlugins.stateIds and a stateTagger, since stores"
               + " give neither. If the states have no tag, call stateTagger(id -> \"\")");
     }
-    Side other = new PluginSide(otherSystem, plugins);
+    Side other = PluginSide.of(otherSystem, plugins);
     Source<String, ?> ids = plugins.hasEvents() ? idsOfOtherJournal() : Source.empty();
     Connection connection = Connection.of(system);
     var route =
@@ -116,8 +128,18 @@ public final class Move {
             (id, state) -> tagged(id, state, Objects.requireNonNull(stateTagger)),
             new Checksums(connection.bodies()),
             comparesAll,
-            deletesMissingStates);
+            deletesMissingStates,
+            acceptsDeletedEvents,
+            skipsEventsBeforeSnapshot);
     Tally tally = run("import", route, ids);
+    if (tally.emptyEntities() > 0) {
+      LOG.warn(
+          "{} entities have deleted all their events and have no snapshot in {}, so they recover"
+              + " with an empty state. Check that the application uses this snapshot store. The"
+              + " option acceptDeletedEvents ends this warning.",
+          tally.emptyEntities(),
+          plugins.snapshotStore());
+    }
     MoveReport report = tally.report(Optional.empty());
     if (report.matches()) {
       var offset = Queries.of(system).currentOffset();
@@ -128,7 +150,7 @@ public final class Move {
 
   /** Runs an export. */
   public MoveReport runExport() {
-    Side other = new PluginSide(otherSystem, plugins);
+    Side other = PluginSide.of(otherSystem, plugins);
     Connection connection = Connection.of(system);
     var route =
         new Route(
@@ -138,7 +160,9 @@ public final class Move {
             (id, state) -> state,
             new Checksums(connection.bodies()),
             comparesAll,
-            true); // The other side refuses to replace a state by a lower revision.
+            true, // The other side refuses to replace a state by a lower revision.
+            id -> true, // The source has its own snapshot store, which cannot be the wrong store.
+            id -> false);
     Tally tally = run("export", route, plugins.ids().orElse(Source.empty()));
     return logged("export", tally.report(Optional.empty()));
   }

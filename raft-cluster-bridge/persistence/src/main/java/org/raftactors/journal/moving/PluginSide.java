@@ -2,8 +2,11 @@ package org.raftactors.journal.moving;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRef;
@@ -20,7 +23,9 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.persistence.journal.AsyncWriteJournal;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.snapshot.SnapshotStore;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
@@ -30,6 +35,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.JournalException;
+import org.raftactors.journal.plugin.RaftJournal;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
@@ -37,14 +43,20 @@ import scala.jdk.javaapi.OptionConverters;
  * Any other plugins. It sends them the messages that persistent actors send, and that Pekko's test
  * suites require of every plugin. Queries would not give the manifests of event adapters, and a
  * persistent actor could not write an entity whose first events are deleted.
+ *
+ * <p>Journals disagree on the limit of a replay: some count stored events, and others count
+ * numbers, including deleted numbers. Some also end a replay at a wide gap. So events are read in
+ * narrow <em>windows</em> of numbers, without a limit, and an empty window is not the end.
  */
-final class PluginSide implements Side {
+sealed class PluginSide implements Side permits OtherCluster {
 
   private static final int EVENTS_IN_A_WRITE = 100;
+  private static final String WIDEST_GAP_OF_JDBC = "replayBatchSize";
   private static final String PLACEHOLDER = "a deleted event";
 
   private final ActorSystem system;
   private final Plugins ids;
+  private int window = Pages.EVENTS;
 
   /** Throws an {@code IllegalArgumentException} for settings that would change what is copied. */
   PluginSide(ActorSystem system, Plugins ids) {
@@ -54,7 +66,11 @@ final class PluginSide implements Side {
       Config journal =
           Plugins.section(system, ids.journal())
               .withFallback(Plugins.section(system, Persistence.JournalFallbackConfigPath()));
-      Plugins.section(system, ids.snapshotStore());
+      refuseA(SnapshotStore.class, ids.journal(), "a snapshot store");
+      refuseA(AsyncWriteJournal.class, ids.snapshotStore(), "a journal");
+      if (journal.hasPath(WIDEST_GAP_OF_JDBC)) {
+        window = Math.max(1, Math.min(window, journal.getInt(WIDEST_GAP_OF_JDBC)));
+      }
       String bindings = "event-adapter-bindings";
       if (journal.hasPath(bindings) && !journal.getObject(bindings).isEmpty()) {
         throw new IllegalArgumentException(
@@ -75,40 +91,90 @@ final class PluginSide implements Side {
     }
   }
 
+  /** Gives the side for the plugins. */
+  static Side of(ActorSystem system, Plugins ids) {
+    return ids.hasEvents() && Plugins.isA(RaftJournal.class, system, ids.journal())
+        ? new OtherCluster(system, ids)
+        : new PluginSide(system, ids);
+  }
+
+  private void refuseA(Class<?> type, String pluginId, String what) {
+    if (Plugins.isA(type, system, pluginId)) {
+      throw new IllegalArgumentException(
+          "%s is %s, but OtherPlugins.of takes first the journal, and then the snapshot store"
+              .formatted(pluginId, what));
+    }
+  }
+
+  // An event that a replay with a limit gives is the first event, but an empty replay proves
+  // nothing.
   @Override
-  public Head head(String id) {
-    List<Object> answers = replay(id, 1, Long.MAX_VALUE, 1);
-    return new Head(
-        answers.get(0) instanceof JournalProtocol.ReplayedMessage first
-            ? first.persistent().sequenceNr()
-            : 0,
-        highestIn(answers));
+  public Head head(String id, long from) {
+    List<PersistentRepr> first = new ArrayList<>();
+    long named = replay(id, from, Long.MAX_VALUE, 1, first::add);
+    // A journal may look for the highest number only from the beginning of the replay on.
+    long highest = from == 1 ? named : highest(id);
+    if (first.isEmpty()) {
+      events(id, from, highest, window).forEach(event -> first.add(event.stored()));
+    }
+    return new Head(first.isEmpty() ? 0 : first.get(0).sequenceNr(), highest);
   }
 
   @Override
   public long highest(String id) {
-    return highestIn(replay(id, 1, 0, 0));
-  }
-
-  private static long highestIn(List<Object> answers) {
-    return ((JournalProtocol.RecoverySuccess) answers.get(answers.size() - 1)).highestSequenceNr();
+    return replay(id, 1, 0, 0, event -> {});
   }
 
   @Override
   public List<Event> events(String id, long from, long to, int limit) {
-    List<Object> answers = replay(id, from, to, limit);
-    return answers.subList(0, answers.size() - 1).stream()
-        .map(
-            answer -> new Event(((JournalProtocol.ReplayedMessage) answer).persistent(), List.of()))
-        .toList();
+    List<Event> events = new ArrayList<>();
+    for (long readTo = from - 1; readTo < to && events.isEmpty(); ) {
+      long begin = readTo + 1;
+      readTo += Math.min(Math.min(limit, window), to - readTo);
+      replay(id, begin, readTo, Long.MAX_VALUE, event -> events.add(new Event(event, List.of())));
+    }
+    return events;
   }
 
-  private List<Object> replay(String id, long from, long to, int limit) {
-    return ask(
-        "a replay from event " + from + " of " + ids.journal(),
-        journal(),
-        replyTo -> new JournalProtocol.ReplayMessages(from, to, limit, id, replyTo),
-        answer -> !(answer instanceof JournalProtocol.ReplayedMessage));
+  @Override
+  public Recovered recover(String id, long from, long to) {
+    Recovered recovered = new Recovered();
+    if (from <= to) {
+      replay(
+          id,
+          from,
+          to,
+          Long.MAX_VALUE,
+          event ->
+              recovered.add(
+                  event.sequenceNr(), Objects.requireNonNullElse(event.writerUuid(), "")));
+    }
+    return recovered;
+  }
+
+  /** Hands each event to the consumer, and gives the highest number. */
+  private long replay(
+      String id, long from, long to, long limit, Consumer<PersistentRepr> consumer) {
+    Object end =
+        ask(
+            "a replay from event " + from + " of " + ids.journal(),
+            journal(),
+            replyTo -> new JournalProtocol.ReplayMessages(from, to, limit, id, replyTo),
+            answer -> {
+              if (answer instanceof JournalProtocol.ReplayedMessage event) {
+                consumer.accept(event.persistent());
+                return false;
+              }
+              return true;
+            });
+    return ((JournalProtocol.RecoverySuccess) end).highestSequenceNr();
+  }
+
+  @Override
+  public boolean isSnapshotOptional() {
+    return Plugins.section(system, ids.snapshotStore())
+        .withFallback(Plugins.section(system, Persistence.SnapshotStoreFallbackConfigPath()))
+        .getBoolean("snapshot-is-optional");
   }
 
   @Override
@@ -239,29 +305,32 @@ final class PluginSide implements Side {
   private Object askSnapshotStore(String verb, Object request) {
     String name = ids.snapshotStore();
     ActorRef store = Persistence.get(system).snapshotStoreFor(name, ConfigFactory.empty());
-    return ask(verb + " a snapshot of " + name, store, replyTo -> request, answer -> true).get(0);
+    return ask(verb + " a snapshot of " + name, store, replyTo -> request, answer -> true);
   }
 
-  /** Gives the answers up to the last one, and throws if that one is a failure. */
-  private List<Object> ask(
+  /**
+   * Shows each answer to the predicate, and gives the last answer, or throws if it is a failure. A
+   * replay has no backpressure, so the buffer has no bound, like the mailbox of an entity.
+   */
+  private Object ask(
       String what, ActorRef plugin, Function<ActorRef, Object> request, Predicate<Object> isLast) {
     var stream =
         Source.<Object>actorRef(
                 answer -> Optional.empty(),
                 answer -> Optional.empty(),
-                2 * Pages.EVENTS,
+                Integer.MAX_VALUE,
                 OverflowStrategy.fail())
             .takeWhile(answer -> !isLast.test(answer), true)
             .idleTimeout(Waiting.LIMIT)
-            .toMat(Sink.seq(), Keep.both())
+            .toMat(Sink.last(), Keep.both())
             .run(system);
     plugin.tell(request.apply(stream.first()), stream.first());
-    List<Object> answers = Waiting.untilItEnds(what, stream.second());
-    Throwable failure = failureIn(answers.get(answers.size() - 1));
+    Object last = Waiting.untilItEnds(what, stream.second());
+    Throwable failure = failureIn(last);
     if (failure != null) {
       throw Waiting.failed(what, failure);
     }
-    return answers;
+    return last;
   }
 
   private static @Nullable Throwable failureIn(Object answer) {

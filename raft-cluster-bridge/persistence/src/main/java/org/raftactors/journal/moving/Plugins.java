@@ -3,7 +3,9 @@ package org.raftactors.journal.moving;
 import com.typesafe.config.Config;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
+import scala.reflect.ClassTag;
 
 /**
  * The other plugins of a move. An empty text stands for a plugin that takes no part.
@@ -41,6 +43,16 @@ public record Plugins(
               .formatted(pluginId));
     }
     return config.getConfig(pluginId);
+  }
+
+  /** Tells whether the class of a plugin is known to have a type. Pekko reports a missing class. */
+  static boolean isA(Class<?> type, ActorSystem system, String pluginId) {
+    Config section = section(system, pluginId);
+    return section.hasPath("class")
+        && ((ExtendedActorSystem) system)
+            .dynamicAccess()
+            .getClassFor(section.getString("class"), ClassTag.apply(type))
+            .isSuccess();
   }
 
   static boolean isJdbc(ActorSystem system, String pluginId) {

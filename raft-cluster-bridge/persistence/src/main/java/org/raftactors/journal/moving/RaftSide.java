@@ -41,8 +41,8 @@ final class RaftSide implements Side {
   }
 
   @Override
-  public Head head(String id) {
-    Answer.Events page = replay(id, 1, Long.MAX_VALUE, 1);
+  public Head head(String id, long from) {
+    Answer.Events page = replay(id, from, Long.MAX_VALUE, 1);
     return new Head(page.events().isEmpty() ? 0 : page.events().get(0).number(), page.highest());
   }
 
@@ -56,6 +56,21 @@ final class RaftSide implements Side {
     return replay(id, from, to, limit).events().stream()
         .map(stored -> new Event(connection.bodies().event(stored), stored.change().tags()))
         .toList();
+  }
+
+  @Override
+  public Recovered recover(String id, long from, long to) {
+    Recovered recovered = new Recovered();
+    long next = from;
+    Answer.Events page;
+    do {
+      page = replay(id, next, to, Integer.MAX_VALUE);
+      for (Stored event : page.events()) {
+        recovered.add(event.number(), "");
+        next = event.number() + 1;
+      }
+    } while (page.more());
+    return recovered;
   }
 
   @Override

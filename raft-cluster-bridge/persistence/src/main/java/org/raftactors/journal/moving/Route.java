@@ -1,6 +1,7 @@
 package org.raftactors.journal.moving;
 
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.raftactors.journal.moving.Side.Event;
 import org.raftactors.journal.moving.Side.State;
@@ -15,6 +16,8 @@ import org.raftactors.journal.moving.Side.State;
  * @param checksums what both sides are compared with
  * @param comparesAll false if only the events of this run are compared, and the event before them
  * @param deletesMissingStates true if a state is deleted although the source has no trace of it
+ * @param acceptsDeletedEvents selects the ids whose first events may be deleted without a snapshot
+ * @param skipsEventsBeforeSnapshot selects the ids whose events are read only after their snapshot
  */
 record Route(
     Side source,
@@ -23,4 +26,6 @@ record Route(
     BiFunction<String, State, State> stateTagger,
     Checksums checksums,
     boolean comparesAll,
-    boolean deletesMissingStates) {}
+    boolean deletesMissingStates,
+    Predicate<String> acceptsDeletedEvents,
+    Predicate<String> skipsEventsBeforeSnapshot) {}

@@ -25,15 +25,31 @@ interface Side {
    */
   record State(long revision, Optional<Object> value, String tag) {}
 
-  Head head(String id);
+  default Head head(String id) {
+    return head(id, 1);
+  }
+
+  /** Gives the head as if the events before a number were deleted. */
+  Head head(String id, long from);
 
   /** Gives the highest number without reading an event, which is cheaper than {@link #head}. */
   long highest(String id);
 
-  /** Gives the first events between two inclusive numbers. It may give fewer than the limit. */
+  /**
+   * Gives the first events between two inclusive numbers. It may give fewer than the limit, but
+   * gives none only if there is none.
+   */
   List<Event> events(String id, long from, long to, int limit);
 
+  /** Replays between two inclusive numbers with the requests that a recovering entity makes. */
+  Recovered recover(String id, long from, long to);
+
   Optional<SelectedSnapshot> newestSnapshot(String id);
+
+  /** Tells whether an entity recovers from its events alone if its snapshot cannot be loaded. */
+  default boolean isSnapshotOptional() {
+    return false;
+  }
 
   State state(String id);
 

@@ -10,8 +10,10 @@ import org.raftactors.journal.moving.Tally.Kind;
 /**
  * Copies one durable state or its deletion, and then compares both sides. The target's revision may
  * be higher, because some stores begin again at revision 1 after a deletion.
+ *
+ * @param mayBeAnEntity true if an {@link EntityMove} has the same id, and reports if it is unknown
  */
-record StateMove(Route route, Tally tally, String id) {
+record StateMove(Route route, Tally tally, String id, boolean mayBeAnEntity) {
 
   /** Gives what keeps the two sides from being equal afterwards, or throws it. */
   Optional<Problem> run() {
@@ -21,6 +23,9 @@ record StateMove(Route route, Tally tally, String id) {
     State stored = target.state(id);
     // Some stores forget a deleted state, but the state may also have come from another store.
     boolean isMissing = wanted.value().isEmpty() && wanted.revision() == 0;
+    if (isMissing && stored.revision() == 0 && !mayBeAnEntity) {
+      return UnknownId.problem(id, source, "durable state");
+    }
     if (isMissing && stored.value().isPresent() && !route.deletesMissingStates()) {
       throw new Conflict(
           ("%s has a durable state of which %s has no trace. Nothing was changed. If the old system"

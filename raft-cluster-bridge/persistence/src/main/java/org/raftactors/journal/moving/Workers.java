@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.JournalException;
@@ -27,6 +28,7 @@ final class Workers {
 
   private final String name;
   private final Route route;
+  private final Predicate<String> isListedTwice;
   private final Tally tally;
   private final Iterator<String> entities;
   private final Iterator<String> states;
@@ -36,6 +38,7 @@ final class Workers {
   Workers(String name, Route route, Set<String> entities, Set<String> states) {
     this.name = name;
     this.route = route;
+    this.isListedTwice = id -> entities.contains(id) && states.contains(id);
     this.tally = new Tally(entities.size() + (long) states.size());
     this.entities = entities.iterator();
     this.states = states.iterator();
@@ -87,10 +90,10 @@ final class Workers {
   private synchronized @Nullable Job next() {
     if (givenUp == null && entities.hasNext()) {
       String id = entities.next();
-      return new Job(id, () -> EntityMove.run(route, tally, id));
+      return new Job(id, () -> EntityMove.run(route, tally, id, isListedTwice.test(id)));
     } else if (givenUp == null && states.hasNext()) {
       String id = states.next();
-      return new Job(id, new StateMove(route, tally, id)::run);
+      return new Job(id, new StateMove(route, tally, id, isListedTwice.test(id))::run);
     }
     return null;
   }

@@ -310,6 +310,27 @@ class JdbcMoveTest {
   }
 
   @Test
+  void import_copiesTheRemainingEvents_afterMoreDeletionsThanAReplayPasses() throws IOException {
+    String database = postgres.newJournal("retention");
+    ActorSystem<?> old = local(database + "jdbc-journal.replay-filter.mode = off");
+    Entity entity = new Entity(application(database), "Meter|1");
+    await(entity.persist(IntStream.range(0, 1000).mapToObj(i -> "e" + i).toArray()));
+    await(entity.snapshot("up to 1000"));
+    await(entity.deleteTo(900));
+    await(entity.persist("last"));
+
+    try (JournalNodes fresh = JournalNodes.alone(1, "")) {
+      var plugins = jdbc().ids(Source.single("Meter|1")).inSystem(old);
+      MoveReport report =
+          JournalImport.from(fresh.system(1), plugins).tagger(event -> Set.of()).run();
+
+      assertThat(report.problems()).isEmpty();
+      assertThat(report.copied()).isEqualTo(new Counts(101, 1, 0));
+      assertThat(Entity.recover(fresh.system(1), "Meter|1")).containsExactly("up to 1000", "last");
+    }
+  }
+
+  @Test
   void import_namesWhatItCannotDeserialize() throws IOException {
     String broken = postgres.newJournal("broken");
     ActorSystem<?> old = application(broken);

@@ -50,8 +50,8 @@ final class MemorySide implements Side {
   }
 
   @Override
-  public Head head(String id) {
-    List<Event> events = of(id).events;
+  public Head head(String id, long from) {
+    List<Event> events = events(id, from, Long.MAX_VALUE, 1);
     return new Head(events.isEmpty() ? 0 : events.get(0).number(), of(id).highest);
   }
 
@@ -66,6 +66,14 @@ final class MemorySide implements Side {
         .filter(event -> event.number() >= from && event.number() <= to)
         .limit(limit)
         .toList();
+  }
+
+  @Override
+  public Recovered recover(String id, long from, long to) {
+    Recovered recovered = new Recovered();
+    events(id, from, to, Integer.MAX_VALUE)
+        .forEach(event -> recovered.add(event.number(), event.stored().writerUuid()));
+    return recovered;
   }
 
   @Override

@@ -79,6 +79,7 @@ class MoveRulesTest {
               work(id, random);
             }
           };
+      persist(id, 1);
       for (int run = 0; run < 4; run++) {
         work(id, random);
         assertThat(move(disturbed(old, trouble), disturbed(raft, trouble), id).problems())
@@ -161,7 +162,11 @@ class MoveRulesTest {
     old.upsert(ID, "of the first store");
     move(old, raft, ID);
 
-    assertOnly(move(new MemorySide(), raft, ID), Problem.Kind.CONFLICT, "deleteMissingStates");
+    MemorySide another = new MemorySide();
+    another.persist(ID, "known there");
+    persist(ID, 1);
+    old.deleteEvents(ID, 1);
+    assertOnly(move(another, raft, ID), Problem.Kind.CONFLICT, "deleteMissingStates");
     assertThat(raft.state(ID).value()).contains("of the first store");
 
     old.of(ID).state = new Side.State(2, Optional.empty(), ""); // This store keeps its deletions.
@@ -313,7 +318,9 @@ class MoveRulesTest {
             (id, state) -> state,
             checksums,
             comparesAll,
-            deletesMissingStates);
+            deletesMissingStates,
+            id -> true,
+            id -> false);
     Set<String> all = new LinkedHashSet<>(List.of(ids));
     return new Workers("import", route, all, all).run(1, progress -> {}).report(Optional.empty());
   }

@@ -1,0 +1,230 @@
+package org.raftactors.journal.moving;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.journal.testing.JournalNodes.await;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.ExtensionSetup;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.journal.JournalExport;
+import org.raftactors.journal.JournalImport;
+import org.raftactors.journal.MoveReport;
+import org.raftactors.journal.OtherPlugins;
+import org.raftactors.journal.RaftPersistence;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.journal.streams.FakeCluster;
+import org.raftactors.journal.testing.Entity;
+
+/** If a move through real plugins matches, each entity recovers the same state from both sides. */
+class MovedEntitiesTest {
+
+  private static final String JOURNAL = "quirky";
+  private static final String SNAPSHOTS = "pekko.persistence.snapshot-store.local";
+
+  @TempDir static Path snapshots;
+  private static ActorSystem<Void> old;
+  private static ActorSystem<Void> replicated;
+  private static ActorSystem<Void> otherCluster;
+
+  @BeforeAll
+  static void start() {
+    old =
+        system(
+            """
+            quirky { class = "%s", replayBatchSize = 150, replay-filter.mode = off }
+            pekko.persistence { journal.plugin = quirky, snapshot-store.plugin = %s }
+            %2$s { dir = "%3$s", snapshot-is-optional = on }
+            """
+                .formatted(QuirkyJournal.class.getName(), SNAPSHOTS, snapshots));
+    replicated = system("include required(classpath(\"raft-persistence.conf\"))");
+    otherCluster = system("include required(classpath(\"raft-persistence.conf\"))");
+  }
+
+  @AfterAll
+  static void stop() {
+    for (var system : List.of(old, replicated, otherCluster)) {
+      system.terminate();
+      await(system.getWhenTerminated());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 200, 300, 500})
+  void import_copiesWhatRetentionHasLeft_inEachRun(int deletedTo) {
+    String id = "retained" + deletedTo;
+    retain(new Entity(old, id), deletedTo);
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(assertMoves(importOf(id), id).inTarget().events()).isEqualTo(550 - deletedTo);
+    }
+  }
+
+  @Test
+  void moves_goOnBetweenClusters_afterRetentionHasPassedTheLastRun() {
+    String id = "between clusters";
+    var plugins =
+        OtherPlugins.of(RaftPersistence.JOURNAL, RaftPersistence.SNAPSHOT_STORE)
+            .inSystem(otherCluster);
+    Entity entity = new Entity(otherCluster, id);
+    persist(entity, 5);
+    assertThat(importOf(plugins, id).run().problems()).isEmpty();
+
+    retain(entity, 300);
+    assertThat(importOf(plugins, id).run().problems()).isEmpty();
+    assertThat(Entity.recover(replicated, id))
+        .hasSize(51)
+        .isEqualTo(Entity.recover(otherCluster, id));
+
+    retain(new Entity(replicated, id), 900);
+    assertThat(JournalExport.to(replicated, plugins).only(id::equals).run().problems()).isEmpty();
+    assertThat(Entity.recover(otherCluster, id)).isEqualTo(Entity.recover(replicated, id));
+  }
+
+  @Test
+  void import_reportsIdsThatTheSourceDoesNotKnow() {
+    String marked = Character.toString(0xfeff) + "cart ";
+    var states =
+        OtherPlugins.ofStateStore(RaftPersistence.STATE_STORE)
+            .stateIds(Source.single("'price'"))
+            .inSystem(otherCluster);
+
+    assertProblem(importOf(marked), "no event and no snapshot for the id <\\ufeffcart\\u0020>");
+    assertProblem(importOf(states, "'price'").stateTagger(id -> ""), "no durable state for the id");
+  }
+
+  @Test
+  void import_reportsDeletedEventsWithoutASnapshot_unlessTheyAreAccepted() {
+    retain(new Entity(old, "wrong store"), 100);
+    var without = OtherPlugins.of(JOURNAL, "pekko.persistence.no-snapshot-store").inSystem(old);
+    assertProblem(importOf(without, "wrong store"), "from 1 to 100, and no snapshot covers them");
+    assertMoves(importOf("wrong store"), "wrong store");
+
+    Entity reopened = new Entity(old, "reopened");
+    persist(reopened, 3);
+    await(reopened.deleteTo(3));
+    assertMoves(importOf("reopened"), "reopened");
+    persist(reopened, 2000);
+    assertProblem(importOf("reopened"), "acceptDeletedEvents");
+    assertMoves(importOf("reopened").acceptDeletedEvents(id -> true), "reopened");
+  }
+
+  @Test
+  void comparison_findsEventsThatTheOldJournalHidesFromARecovery() {
+    Entity entity = new Entity(old, "gap");
+    persist(entity, 202);
+    await(entity.deleteTo(200));
+
+    assertProblem(importOf("gap"), "gets no event from quirky, but 2 events from 201 to 202");
+    await(entity.snapshot("as advised"));
+    assertMoves(importOf("gap"), "gap");
+  }
+
+  @Test
+  void import_reportsEventsThatTheReplayFilterHides() {
+    Entity stale = new Entity(old, "two writers");
+    persist(stale, 1);
+    Entity newer = new Entity(old, "two writers");
+    await(newer.state());
+    persist(stale, 2);
+    persist(newer, 1);
+
+    assertProblem(importOf("two writers"), "event 3 from a writer that another writer had");
+  }
+
+  @Test
+  void import_canLeaveOutUnreadableEvents_ifASnapshotCoversThem() {
+    Entity entity = new Entity(old, "aged");
+    await(entity.persist(QuirkyJournal.UNREADABLE));
+    await(entity.snapshot("first"));
+    assertProblem(importOf("aged"), QuirkyJournal.UNREADABLE);
+    JournalImport skipping = importOf("aged").skipEventsBeforeSnapshot("aged"::equals);
+
+    for (int run = 0; run < 2; run++) {
+      assertMoves(skipping, "aged");
+      retain(entity, 0);
+      assertThat(assertMoves(skipping, "aged").inTarget().events()).isEqualTo(50);
+    }
+  }
+
+  @Test
+  void import_leavesOutAnUnreadableOptionalSnapshot_untilEventsAreDeleted() throws IOException {
+    Entity entity = new Entity(old, "optional");
+    persist(entity, 3);
+    Files.writeString(snapshots.resolve("snapshot-optional-2-1"), "x");
+    assertMoves(importOf("optional"), "optional");
+
+    await(entity.deleteTo(2));
+    assertProblem(importOf("optional"), "loading a snapshot");
+  }
+
+  @Test
+  void import_namesTheMistake_whenThePluginIdsAreSwapped() {
+    assertThatThrownBy(importOf(OtherPlugins.of(SNAPSHOTS, JOURNAL).inSystem(old), "any")::run)
+        .hasMessageContaining(SNAPSHOTS + " is a snapshot store, but OtherPlugins.of takes first");
+  }
+
+  private static MoveReport assertMoves(JournalImport move, String id) {
+    MoveReport report = move.run();
+    assertThat(report.problems()).isEmpty();
+    assertThat(Entity.recover(replicated, id)).isEqualTo(Entity.recover(old, id));
+    return report;
+  }
+
+  private static void assertProblem(JournalImport move, String detail) {
+    assertThat(move.run().problems()).singleElement().asString().contains(detail);
+  }
+
+  /** Persists 550 events, with a snapshot after the first 500 of them. */
+  private static void retain(Entity entity, long deletedTo) {
+    persist(entity, 500);
+    await(entity.snapshot("before the deletion up to " + deletedTo));
+    await(entity.deleteTo(deletedTo));
+    persist(entity, 50);
+  }
+
+  private static void persist(Entity entity, int count) {
+    await(entity.persist(IntStream.range(0, count).mapToObj(i -> "e" + i).toArray()));
+  }
+
+  private static JournalImport importOf(String id) {
+    return importOf(OtherPlugins.of(JOURNAL, SNAPSHOTS).inSystem(old), id);
+  }
+
+  private static JournalImport importOf(OtherPlugins plugins, String id) {
+    return JournalImport.from(replicated, plugins.ids(Source.single(id)))
+        .only(id::equals)
+        .tagger(event -> Set.of());
+  }
+
+  private static ActorSystem<Void> system(String own) {
+    Config settings =
+        ConfigFactory.load(ConfigFactory.parseString(own + "\npekko.actor.provider = local"));
+    var connection =
+        new ExtensionSetup<Connection>(
+            Connection.id(),
+            system -> new Connection(system, JournalSettings.read(settings), new FakeCluster())) {};
+    return ActorSystem.create(
+        Behaviors.empty(),
+        "moved",
+        ActorSystemSetup.create(BootstrapSetup.create(settings), connection));
+  }
+}
