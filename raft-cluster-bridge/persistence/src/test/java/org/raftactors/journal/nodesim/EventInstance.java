@@ -136,8 +136,10 @@ final class EventInstance extends Instance {
             () -> entity.deleteTo(to),
             state -> history.deleted(to),
             failure -> {});
-    if (to % 2 == 0) {
-      stop(); // As a closed cart does. The next instance recovers while the deletion runs.
+    if (to % 3 > 0) { // A closed cart stops, and its next message starts it during the deletion.
+      stop();
+      Instance next = new EventInstance(at, history);
+      var unusedRecovery = next.recover().thenRun(next::stop);
     }
   }
 

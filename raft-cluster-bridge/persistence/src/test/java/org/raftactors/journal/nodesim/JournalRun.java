@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class JournalRun {
   record Outcome(@Nullable Violation violation, Trace trace, Map<String, Long> counters) {}
 
   private static final Duration WITHIN = Duration.ofSeconds(10);
-  private static final int BUSY_WRITES = 2000;
+  private static final int BUSY_WRITES = 200;
 
   private final World world;
   private final Schedule schedule;
@@ -165,17 +166,23 @@ final class JournalRun {
     }
     History history = entities.historyOf(Entities.DURABLE + "|busy");
     Instance writer = Entities.newInstance(at, history);
-    Projection reader = new Projection(world, hosts, entities, Subject.statesByTag());
-    boolean writes = succeeds(writer.recover()) && succeeds(writer.write());
-    long before = history.highest();
-    var unused = reader.resume(hosts.any(world.random("busy state")).orElse(at), true, 0);
-    for (int left = BUSY_WRITES;
-        left > 0 && writes && reader.numberOf(history.id) <= before;
-        left--) {
-      writes = succeeds(writer.write());
+    if (!succeeds(writer.recover())) {
+      return false;
     }
-    reader.suspend();
-    return writes && reader.numberOf(history.id) > before;
+    var emitted =
+        Hosts.in(
+            at,
+            () ->
+                DistantCluster.statesAt(at)
+                    .byTag(StateInstance.TAG, Offset.noOffset(), true)
+                    .filter(change -> change.persistenceId().equals(history.id))
+                    .runWith(Sink.head(), at.system()));
+    for (int left = BUSY_WRITES; left > 0 && succeeds(writer.write()); left--) {
+      if (world.runUntil(emitted::isDone, DistantCluster.DELAY.dividedBy(5))) {
+        return !emitted.isCompletedExceptionally();
+      }
+    }
+    return false;
   }
 
   /** Sends only the first commands of both calls, as a process does that is then killed. */

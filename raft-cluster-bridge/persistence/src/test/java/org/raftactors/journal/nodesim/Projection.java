@@ -60,11 +60,6 @@ final class Projection {
     return known;
   }
 
-  /** Returns the number of the last change of an id that the projection has got, or zero. */
-  long numberOf(String id) {
-    return numbers.getOrDefault(id, 0L);
-  }
-
   /** Returns the process in which a query of this projection runs. */
   Optional<Caller> host() {
     return Optional.ofNullable(stream).map(Stream::at).filter(at -> at.process().isAlive());

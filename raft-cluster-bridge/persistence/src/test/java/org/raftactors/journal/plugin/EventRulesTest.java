@@ -254,7 +254,7 @@ class EventRulesTest {
     var deleted = entity.deleteTo(2);
     deletion.deliver();
     await(deleted);
-    var ofAll = cluster.hold(Command.DeleteEvents.class);
+    var ofAll = cluster.hold(Command.class);
     var allDeleted = new EventCalls(journal.connection()).delete(ID, Long.MAX_VALUE);
     ofAll.deliver();
     await(allDeleted);

@@ -58,7 +58,7 @@ class PlantedQueryBugsTest {
             "a page is complete only up to its replica's clock",
             "machine/IndexRows",
             "Page(changes, completeTo, false)",
-            "Page(changes, query.toOffset(), false)"),
+            "Page(changes, Math.min(query.toOffset(), Long.MAX_VALUE - 1), false)"),
         new Bug(
             "a page is complete only up to the polled clock",
             "reading/Group",
