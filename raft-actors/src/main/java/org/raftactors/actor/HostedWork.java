@@ -42,8 +42,8 @@ final class HostedWork {
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.intake = new HostedIntake(incarnation, core, answers, plain, commits, admission);
-    this.quiet = new QuietTime(context, incarnation.blueprint(), core, admission);
-    this.timers = new TimerFiring(context, incarnation, core);
+    this.quiet = new QuietTime(context, incarnation.blueprint(), core, admission, plain);
+    this.timers = new TimerFiring(context, incarnation, core, plain);
   }
 
   /** At least as new as the applied index of the core. */

@@ -176,6 +176,18 @@ final class ProposalIntake {
     }
   }
 
+  /**
+   * Tells whether the leader has room for an entry of its own, such as that of a due timer. If it
+   * has none, it hands leadership over as it does for a client's request.
+   */
+  boolean admitsOwnEntry(RaftCore core, long now) {
+    boolean admitted = admits(core);
+    if (!admitted) {
+      handOverIfDue(core, now);
+    }
+    return admitted;
+  }
+
   private boolean admits(RaftCore core) {
     if (core.role() != Role.LEADER) {
       return true; // the core names the leader

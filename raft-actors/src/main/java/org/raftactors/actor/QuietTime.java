@@ -43,6 +43,7 @@ final class QuietTime {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final RaftCore core;
   private final TableAdmission admission;
+  private final ProposalIntake intake;
   private Cancellable timer = Cancellable.alreadyCancelled();
 
   // These times are monotonic milliseconds.
@@ -56,11 +57,13 @@ final class QuietTime {
       ActorContext<RaftPartition.Command> context,
       ReplicaBlueprint<?, ?, ?> blueprint,
       RaftCore core,
-      TableAdmission admission) {
+      TableAdmission admission,
+      ProposalIntake intake) {
     this.context = context;
     this.blueprint = blueprint;
     this.core = core;
     this.admission = admission;
+    this.intake = intake;
   }
 
   /** Takes the next step. Called after each input. */
@@ -120,7 +123,7 @@ final class QuietTime {
         && core.appliedIndex() >= lastIndex
         && core.machineCondition(now) == MachineCondition.SERVING
         && !core.refuses(entry.length(), 0, 0, now)
-        && blueprint.logStore().hasRoom(context.getSystem())) {
+        && intake.admitsOwnEntry(core, now)) {
       ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
       long generation = core.latestFence().generation();
       core.propose(

@@ -33,6 +33,7 @@ final class TimerFiring {
   private final ActorContext<RaftPartition.Command> context;
   private final Incarnation<?, ?, ?> incarnation;
   private final RaftCore core;
+  private final ProposalIntake intake;
   private final ArrayDeque<Payload> due = new ArrayDeque<>(0);
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long timerFor = NEVER;
@@ -44,10 +45,12 @@ final class TimerFiring {
   TimerFiring(
       ActorContext<RaftPartition.Command> context,
       Incarnation<?, ?, ?> incarnation,
-      RaftCore core) {
+      RaftCore core,
+      ProposalIntake intake) {
     this.context = context;
     this.incarnation = incarnation;
     this.core = core;
+    this.intake = intake;
   }
 
   /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
@@ -100,9 +103,7 @@ final class TimerFiring {
 
   private void propose(long now) {
     core.wake(WakeCause.REQUEST, now); // also without room: only a later step tries again
-    while (!due.isEmpty()
-        && hasRoomFor(due.getFirst(), now)
-        && incarnation.blueprint().logStore().hasRoom(context.getSystem())) {
+    while (!due.isEmpty() && hasRoomFor(due.getFirst(), now) && intake.admitsOwnEntry(core, now)) {
       Payload entry = due.removeFirst();
       ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
       HostedRequest nobody = new HostedRequest(own, 0, null);

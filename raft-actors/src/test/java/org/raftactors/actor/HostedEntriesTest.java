@@ -163,6 +163,19 @@ class HostedEntriesTest {
   }
 
   @Test
+  void timer_fires_whileOnlyTheFollowersHaveDiskSpace() {
+    create(3, "", Ledger::new);
+    partition.ids().forEach(partition::start);
+    client.send(new SetTimer(7, ID, ID, HOUR, 0, 500, body("a")));
+    ReplicaId leader = partition.awaitLeader();
+
+    partition.full(leader, true);
+
+    TestPartition.await(() -> partition.ledger(leader).applied().contains("a"));
+    assertThat(partition.awaitConverged()).containsExactly("a");
+  }
+
+  @Test
   void manyTimers_takeOneEntryEach_withOrWithoutRoomAtTheLeader() {
     create(
         1,
