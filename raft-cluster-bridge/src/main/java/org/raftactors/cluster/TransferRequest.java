@@ -24,6 +24,7 @@ import org.raftactors.cluster.balance.BalanceMessage.Willingness;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
@@ -140,6 +141,16 @@ final class TransferRequest {
                     : prepare(leader, replica.id(), target));
   }
 
+  /** A write in flight may end at any moment, so a retry can succeed where a disk hangs. */
+  private Refusal refusal(String obstacle) {
+    return obstacle.equals(DiskVerdict.HANGING.text())
+        ? new Refusal(
+            Reason.LAGGING,
+            "the replica of %s on %s stores nothing, because that node %s"
+                .formatted(partition, node, obstacle))
+        : new Refusal(Reason.UNFIT, node + " " + obstacle);
+  }
+
   private CompletionStage<LeaderTransfer> prepare(
       Leadership leader, ReplicaId successor, MappedNode target) {
     if (!target.mayLead()) {
@@ -152,7 +163,7 @@ final class TransferRequest {
         .thenCompose(
             willing -> {
               if (willing.obstacle().isPresent()) {
-                throw new Refusal(Reason.UNFIT, node + " " + willing.obstacle().get());
+                throw refusal(willing.obstacle().get());
               }
               return caughtUp(leader, successor, Long.MAX_VALUE, after(CATCH_UP))
                   .thenCompose(

@@ -36,7 +36,7 @@ class MistakesAfterALossTest {
       ManualControl control = new ManualControl(cluster);
       control.suspendControllers();
       granted(() -> partitions.move(moving, N2, N1));
-      assertThat(done(partitions.remove("moving")).toString()).as("with a leader").contains("BUSY");
+
       cluster.down("n2");
       control.resumeControllers();
       soon("n2 is silent").until(() -> asked.silence().getOrDefault(N2, ZERO).toSeconds() >= 1);

@@ -29,6 +29,8 @@ import org.raftactors.cluster.balance.BalanceMessage.Willingness;
 import org.raftactors.cluster.balance.LeaderReport.DiskSample;
 import org.raftactors.cluster.balance.LeaderReport.Traits;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.disk.NodeCondition;
 import org.raftactors.cluster.explain.SteeringFacts;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.state.LeaderPreference;
@@ -42,7 +44,6 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
 
@@ -134,10 +135,21 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
       return Optional.of("has not started its replicas");
     } else if (!state.standstill().isRuledOut()) {
       return Optional.of("was suspended, and waits to hear from a majority of the nodes");
-    } else if (store.pressure() != StorePressure.NONE) {
-      return Optional.of("is short of disk space");
     }
-    return store.whyUnavailable().map(why -> "cannot use its store");
+    // A very slow disk often seems to hang, and must still give its leaderships away.
+    return state
+        .presence()
+        .conditions()
+        .measure()
+        .map(NodeCondition::verdict)
+        .filter(own -> !own.takesWrites() && !(own == DiskVerdict.HANGING && isSlow()))
+        .map(
+            own ->
+                switch (own) {
+                  case HANGING -> own.text();
+                  case FAILED -> "cannot use its store";
+                  default -> DiskVerdict.LOW.text();
+                });
   }
 
   private Behavior<Command> onInquire(Inquire inquiry) {

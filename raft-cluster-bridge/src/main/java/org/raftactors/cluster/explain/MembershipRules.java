@@ -135,10 +135,11 @@ record MembershipRules(
       found(
               Severity.WARNING,
               Code.NODE_DRAINED,
-              "is drained, but cannot give away %s: no other voter is on a node that runs and may lead"
+              "is drained, but cannot give away %s: no other voter is on a node that runs and may lead, and whose disk takes writes"
                   .formatted(Words.some(kept)))
           .remedy(
-              "Start or undrain the nodes of the other voters, raise the replication factor, or use"
+              "Start or undrain the nodes of the other voters, repair their disks, raise the"
+                  + " replication factor, or use"
                   + " the command `move`. "
                   + undrain);
     }
@@ -150,6 +151,14 @@ record MembershipRules(
         && own.role() == ReplicaRole.VOTER
         && partition.replicas().stream()
             .filter(each -> each.role() == ReplicaRole.VOTER)
+            .filter(
+                each ->
+                    survey.facts(each.node()).disk().map(NodeFacts.Disk::verdict).stream()
+                        .allMatch(
+                            disk ->
+                                partition.id().equals(ClusterMap.SYSTEM)
+                                    ? disk.stores()
+                                    : disk.takesWrites()))
             .map(each -> survey.map().node(each.node()))
             .noneMatch(
                 other -> other != null && other.mayLead() && survey.answer(other.id()).runs());

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
@@ -95,7 +96,7 @@ record PlacementRules(
                 arriving(group).stream()
                     .flatMap(each -> group.delay(each).or(() -> inability(each)).stream())
                     .findFirst()
-                    .map(this::ofTheTarget))
+                    .map(this::withItsWayOut))
         .or(this::ofTheRemainingVoters)
         .or(
             () ->
@@ -103,7 +104,7 @@ record PlacementRules(
                     .mapped()
                     .move()
                     .flatMap(move -> survey.placement().waitOf(move.id()))
-                    .map(this::ofTheTarget));
+                    .map(this::withItsWayOut));
   }
 
   /** The way out for a partition whose majority does not come back. */
@@ -124,12 +125,33 @@ record PlacementRules(
         : Optional.empty();
   }
 
-  private Hindrance ofTheTarget(String cause) {
+  /** Only a move whose new voter still learns can be cancelled. */
+  private Hindrance withItsWayOut(String cause) {
+    List<MappedReplica> replicas = group.mapped().replicas();
+    if (replicas.stream()
+        .anyMatch(each -> each.role() == ReplicaRole.VOTER && !group.votes(each.id()))) {
+      return new Hindrance(
+          cause,
+          "A move that makes no progress is given up after raft-actors.node.repair-after, or later"
+              + " if it has failed before."
+              + (group.isSystem() ? "" : " The command `cancel` gives it up now."));
+    }
+    List<MappedReplica> going =
+        replicas.stream()
+            .filter(each -> each.role() != ReplicaRole.VOTER && group.votes(each.id()))
+            .toList();
+    if (going.isEmpty()) {
+      return new Hindrance(cause, "This step of the move cannot be cancelled.");
+    }
+    MappedNode node = survey.map().node(going.get(0).node());
     return new Hindrance(
         cause,
-        "A move to a node that stays silent or short of disk space is given up after"
-            + " raft-actors.node.repair-after at the latest."
-            + (group.isSystem() ? "" : " The command `cancel` gives it up now."));
+        "If a node is gone for good, start a new node that replaces it. Then, or after"
+            + " raft-actors.node.repair-after, a voter that stores nothing is given up instead."
+            + (node != null && node.standing() == NodeStanding.LEAVING
+                ? " After the command `stay %s`, a voter with a bad disk is given up at once."
+                    .formatted(node.id())
+                : ""));
   }
 
   /** A leader changes its voters only if a majority of the new ones answers it. */
@@ -146,10 +168,7 @@ record PlacementRules(
     return causes.isEmpty() || 2 * causes.size() < remaining.size()
         ? Optional.empty()
         : Optional.of(
-            new Hindrance(
-                "the voters that stay would be no majority, since " + Words.all(causes),
-                "If a node is gone for good, start a new node that replaces it. Then, or after"
-                    + " raft-actors.node.repair-after, its replica is given up instead."));
+            withItsWayOut("the voters that stay would be no majority, since " + Words.all(causes)));
   }
 
   private void atRest() {

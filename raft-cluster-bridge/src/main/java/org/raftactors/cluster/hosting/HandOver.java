@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -20,13 +21,14 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.TransferLeadership;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
-import org.raftactors.cluster.state.LeaderPreference;
+import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.state.Conditions;
 import org.raftactors.cluster.state.LeaderPreference.Rank;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.Role;
@@ -83,23 +85,33 @@ public final class HandOver {
     HandOver handOver = new HandOver(system, within, true);
     for (PartitionStatus leader : leaders(system, state)) {
       PartitionId id = leader.partition();
-      handOver.add(state, id, leader.asleep() ? successor(state, id, 0) : Optional.empty());
+      // The leader knows best which voter is furthest, but knows nothing of their disks.
+      boolean chooses =
+          leader.asleep()
+              || otherVoters(state, id).stream().anyMatch(voter -> !isFit(state, voter.node()));
+      handOver.add(
+          state,
+          id,
+          chooses
+              ? successor(state, id, 0, MappedNode::mayLead)
+                  .or(() -> successor(state, id, 0, any -> !leader.asleep()))
+              : Optional.empty());
     }
     return handOver.run().whenComplete((done, never) -> handOver.logRest());
   }
 
   /**
-   * Starts it for a node that is drained. Asks each leader once at most, and only for a successor
-   * on a node that may lead.
+   * Starts it for a running node that is drained, or whose disk takes no writes. Asks each leader
+   * once at most, and only if there is a better node.
    *
    * @param turn chooses among the successors: another one each time
    * @return completes when it is done, or the time is over; never fails
    */
-  public static CompletionStage<Done> forDrain(
+  public static CompletionStage<Done> toBetterNodes(
       ActorSystem<?> system, NodeState state, long turn, Duration within) {
     HandOver handOver = new HandOver(system, within, false);
     for (PartitionStatus leader : leaders(system, state)) {
-      Optional<ReplicaId> successor = successor(state, leader.partition(), turn);
+      Optional<ReplicaId> successor = better(state, leader.partition(), turn);
       if (successor.isPresent()) {
         handOver.add(state, leader.partition(), successor);
       }
@@ -119,26 +131,75 @@ public final class HandOver {
         .toList();
   }
 
-  /** Only the first turn avoids slow disks and other zones, since the best node may be unable. */
-  private static Optional<ReplicaId> successor(NodeState state, PartitionId id, long turn) {
-    ClusterMap map = state.map();
-    MappedPartition partition = map.partition(id);
-    LeaderPreference preference = turn == 0 ? state.steering().preference() : LeaderPreference.NONE;
+  /** A drain gives way to the service: a drained node leads if no other node accepts writes. */
+  private static Optional<ReplicaId> better(NodeState state, PartitionId id, long turn) {
+    NodeId self = state.presence().self();
+    Conditions conditions = state.presence().conditions();
+    MappedNode own = state.map().node(self);
+    boolean isDrained = own != null && !own.mayLead();
+    if (acceptsWrites(state, id, self)) {
+      return isDrained ? successor(state, id, turn, MappedNode::mayLead) : Optional.empty();
+    }
+    List<MappedReplica> others = otherVoters(state, id);
+    long storing =
+        Stream.concat(Stream.of(self), others.stream().map(MappedReplica::node))
+            .filter(node -> state.presence().isPresent(node) && conditions.disk(node).stores())
+            .count();
+    if (2 * storing <= others.size() + 1) {
+      return Optional.empty(); // this leader still serves reads, and a successor might not
+    }
+    // A node of an older release tells nothing, so its disk may be no better.
+    Predicate<MappedNode> isKnown = node -> conditions.of(node.id()).isPresent();
+    return successor(state, id, turn, node -> node.mayLead() && (isDrained || isKnown.test(node)))
+        .or(() -> successor(state, id, turn, isKnown));
+  }
+
+  /**
+   * Chooses among the voters whose nodes accept writes. Only the first turn avoids slow disks and
+   * other zones, since the best node may be unable.
+   */
+  private static Optional<ReplicaId> successor(
+      NodeState state, PartitionId id, long turn, Predicate<MappedNode> wanted) {
+    Conditions conditions = state.presence().conditions();
     Map<Rank, List<ReplicaId>> fit = new EnumMap<>(Rank.class);
-    for (MappedReplica replica :
-        partition == null ? List.<MappedReplica>of() : partition.replicas()) {
-      MappedNode node = map.node(replica.node());
-      if (replica.role() == ReplicaRole.VOTER
-          && node != null
-          && node.mayLead()
-          && !node.id().equals(state.presence().self())
-          && state.presence().isPresent(node.id())) {
-        fit.computeIfAbsent(preference.rank(node), rank -> new ArrayList<>()).add(replica.id());
+    for (MappedReplica replica : otherVoters(state, id)) {
+      MappedNode node = state.map().node(replica.node());
+      if (node != null
+          && wanted.test(node)
+          && state.presence().isPresent(node.id())
+          && !conditions.isStopping(node.id())
+          && acceptsWrites(state, id, node.id())) {
+        Rank rank =
+            conditions.disk(node.id()).isSlow()
+                ? Rank.SLOW
+                : state.steering().preference().rank(node);
+        fit.computeIfAbsent(turn == 0 ? rank : Rank.PREFERRED, any -> new ArrayList<>())
+            .add(replica.id());
       }
     }
     return fit.values().stream()
         .findFirst()
         .map(best -> best.get(Math.floorMod(turn + id.value(), best.size())));
+  }
+
+  private static List<MappedReplica> otherVoters(NodeState state, PartitionId id) {
+    return Stream.ofNullable(state.map().partition(id))
+        .flatMap(partition -> partition.replicas().stream())
+        .filter(
+            each ->
+                each.role() == ReplicaRole.VOTER && !each.node().equals(state.presence().self()))
+        .toList();
+  }
+
+  private static boolean isFit(NodeState state, NodeId node) {
+    DiskVerdict disk = state.presence().conditions().disk(node);
+    return disk.takesWrites() && !disk.isSlow();
+  }
+
+  /** The system partition may use a part of the disk's reserve. */
+  private static boolean acceptsWrites(NodeState state, PartitionId id, NodeId node) {
+    DiskVerdict disk = state.presence().conditions().disk(node);
+    return id.equals(ClusterMap.SYSTEM) ? disk.stores() : disk.takesWrites();
   }
 
   private void add(NodeState state, PartitionId id, Optional<ReplicaId> successor) {

@@ -2,6 +2,7 @@ package org.raftactors.cluster.moves;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,11 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     /** The view of the nodes by which an open move goes on or is given up. */
     Planner.Sight sight();
 
+    /**
+     * Takes the status of a moving partition's leader, or of a follower that is sent a snapshot.
+     */
+    default void seen(MappedPartition partition, PartitionStatus status) {}
+
     /** Notes the reason why a move waits; empty if it goes on. */
     void waits(Move move, String reason);
   }
@@ -103,6 +109,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private record Applied(long version, List<SystemCommand> rest) implements Event {}
 
   private record Described(PartitionStatus status) implements Event {}
+
+  private record Receives(MappedPartition partition, PartitionStatus status) implements Event {}
 
   /** The map had that version after a change was decided on. */
   private record Rechecked(
@@ -229,6 +237,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         .onMessage(Confirmed.class, this::onConfirmed)
         .onMessage(Applied.class, this::onApplied)
         .onMessage(Described.class, this::onDescribed)
+        .onMessage(Receives.class, this::onReceives)
         .onMessage(Rechecked.class, this::onRechecked)
         .onMessage(Refused.class, this::onRefused)
         .build();
@@ -370,15 +379,41 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     }
     MoveAttempt attempt = attempt(partition.id());
     if (attempt.isLeader(status, now)) {
+      planning.seen(partition, status);
+      askReceiver(partition, status);
       MoveStep step = MoveStep.next(confirmed, partition, status, planning.sight());
-      if (attempt.isNew(step, now)) {
+      boolean isNew = attempt.isNew(step, now);
+      if (isNew) {
         report(Level.INFO, "move of " + partition.id() + ": " + MapWords.of(step, partition));
+      }
+      if (isNew || step.equals(MoveStep.Wait.FOR_REPORTS)) {
         planning.waits(
             partition.move().get(),
             step instanceof MoveStep.Wait wait && status.outgoing().isEmpty() ? wait.reason() : "");
       }
       take(partition, status, step);
     }
+    return this;
+  }
+
+  /** Asks the youngest replica that is sent a snapshot how far it has come. */
+  private void askReceiver(MappedPartition partition, PartitionStatus leader) {
+    leader.peers().stream()
+        .filter(peer -> peer.state().equals("SNAPSHOT"))
+        .map(PartitionStatus.Peer::replica)
+        .max(Comparator.naturalOrder())
+        .map(partition::replica)
+        .ifPresent(
+            receiver ->
+                ask(
+                    partition.id(),
+                    receiver,
+                    Describe::new,
+                    (PartitionStatus status) -> new Receives(partition, status)));
+  }
+
+  private Behavior<Event> onReceives(Receives event) {
+    planning.seen(event.partition(), event.status());
     return this;
   }
 

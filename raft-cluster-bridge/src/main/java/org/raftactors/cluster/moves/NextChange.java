@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.Holds;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.Shortages;
@@ -62,6 +63,7 @@ final class NextChange {
                 presence.sight(repairAfter),
                 reports,
                 Shortages.NONE,
+                new MoveWatch(repairAfter),
                 node -> true,
                 node -> letsNodesGo,
                 process.now()));
@@ -78,6 +80,8 @@ final class NextChange {
       all.add(new Seen(sight.isPresent(id), sight.isSuspected(id), isLong(presence.silence(id))));
       all.add(presence.announcements().of(id));
       all.add(isLong(presence.announcements().unchangedFor(id)));
+      all.add(presence.conditions().of(id));
+      all.add(isLong(presence.conditions().troubleTime(id)));
       all.add(presence.damaged(id));
       presence.damaged(id).stream()
           .filter(each -> isLong(presence.outage(each, id)))

@@ -17,6 +17,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.placement.Holds;
 import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Objections;
 import org.raftactors.cluster.placement.Outlook;
 import org.raftactors.cluster.placement.Planner;
@@ -58,6 +59,7 @@ public final class NodePlacement {
   private final Supplier<ClusterMap> maps;
   private final Set<NodeId> notedAsLeaving;
   private final NextChange withoutRepairs;
+  private final MoveWatch moves;
   private final Map<Long, String> planWaits = new ConcurrentHashMap<>();
   private volatile List<Intent.Wait> reshapeWaits = List.of();
   private volatile @Nullable Received received;
@@ -70,6 +72,7 @@ public final class NodePlacement {
     this.presence = state.presence();
     this.releases = state.releases();
     this.maps = state::map;
+    this.moves = new MoveWatch(settings.repairAfter());
     this.notedAsLeaving = state.notedAsLeaving();
     this.withoutRepairs = new NextChange(presence, NEVER, /* letsNodesGo= */ false, process);
   }
@@ -161,6 +164,7 @@ public final class NodePlacement {
         presence.sight(settings.repairAfter()),
         reports().orElse(Reports.NONE),
         shortages,
+        moves,
         trusted,
         noted,
         process.now());
@@ -175,11 +179,16 @@ public final class NodePlacement {
     return settings.placement().reportInterval();
   }
 
-  synchronized void reported(Reports reports) {
+  MoveWatch moves() {
+    return moves;
+  }
+
+  /** Takes the answers to a poll, which count for the moves that were open when it began. */
+  synchronized void reported(Reports reports, ClusterMap asked) {
+    moves.follow(maps.get());
     long now = process.nanoTime();
     received = new Received(reports, now);
-    shortages =
-        shortages.after(MoveController.moving(maps.get()), reports, settings.repairAfter(), now);
+    shortages = shortages.after(MoveController.moving(asked), reports, settings.repairAfter(), now);
   }
 
   boolean needsReports() {

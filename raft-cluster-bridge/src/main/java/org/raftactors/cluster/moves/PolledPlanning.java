@@ -2,13 +2,16 @@ package org.raftactors.cluster.moves;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Move;
+import org.raftactors.core.Role;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -58,6 +61,17 @@ final class PolledPlanning implements MoveController.Planning {
   public Planner.Sight sight() {
     pollIfDue();
     return placement.sight();
+  }
+
+  @Override
+  public void seen(MappedPartition partition, PartitionStatus status) {
+    if (status.role() == Role.LEADER) {
+      placement
+          .moves()
+          .leaderSeen(partition, status, ProcessEnvironment.of(polls.system()).nanoTime());
+    } else {
+      placement.moves().receiverSeen(status);
+    }
   }
 
   @Override

@@ -36,10 +36,11 @@ public record ReportPolls(
 
   /** The same with figures of certain partitions. */
   public CompletionStage<Reports> refresh(List<PartitionId> partitions) {
+    ClusterMap asked = state.map();
     return poll(reachable(), partitions, true)
         .thenApply(
             reports -> {
-              placement.reported(reports);
+              placement.reported(reports, asked);
               return reports;
             });
   }
@@ -103,7 +104,14 @@ public record ReportPolls(
             (polled, silence) ->
                 Optional.ofNullable(polled)
                     .map(FactsMessage.Polled::report)
-                    .filter(report -> report.node().equals(node.id())))
+                    .filter(report -> report.node().equals(node.id()))
+                    .map(this::noteCondition))
         .toCompletableFuture();
+  }
+
+  /** A report can tell of a bad disk before the next hello does. */
+  private NodeReport noteCondition(NodeReport report) {
+    state.presence().conditions().heard(report.node(), report.condition());
+    return report;
   }
 }

@@ -3,7 +3,11 @@ package org.raftactors.cluster.moves;
 import java.time.Instant;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.placement.MoveProgress;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
@@ -26,6 +30,7 @@ record ReportedSight(
     Planner.Sight heard,
     Reports reports,
     Shortages shortages,
+    MoveWatch moves,
     Predicate<NodeId> trusted,
     Predicate<NodeId> notedAsLeaving,
     Instant now)
@@ -39,18 +44,49 @@ record ReportedSight(
   @Override
   public boolean isLost(PartitionId partition, MappedReplica replica) {
     NodeId node = replica.node();
-    return (!isPresent(node) || isDamaged(partition, node) || lacks(partition, node))
+    return (!isWorking(node) || isDamaged(partition, node) || lacks(partition, node))
         && heard.isLost(partition, replica);
   }
 
   @Override
   public boolean isSuspected(NodeId node) {
-    return heard.isSuspected(node) || hasSlowDisk(node);
+    return heard.isSuspected(node) || disk(node).isSlow();
+  }
+
+  /** Release 0.3.0 tells no verdict, but reports a slow disk. */
+  @Override
+  public DiskVerdict disk(NodeId node) {
+    return reports
+            .of(node)
+            .filter(report -> report.condition().isEmpty() && report.slowDisk())
+            .isPresent()
+        ? DiskVerdict.SLOW
+        : heard.disk(node);
   }
 
   @Override
-  public boolean hasSlowDisk(NodeId node) {
-    return reports.of(node).filter(NodeReport::slowDisk).isPresent();
+  public boolean staysFull(NodeId node) {
+    return heard.staysFull(node);
+  }
+
+  @Override
+  public boolean isStopping(NodeId node) {
+    return heard.isStopping(node);
+  }
+
+  @Override
+  public boolean hasReported(NodeId node) {
+    return reports.of(node).isPresent() || trusted.test(node);
+  }
+
+  @Override
+  public MoveProgress progress(MappedPartition partition, PartitionStatus leader) {
+    return moves.progress(partition, leader);
+  }
+
+  @Override
+  public int failures(PartitionId partition, NodeId node) {
+    return moves.failures(partition, node);
   }
 
   @Override
@@ -85,7 +121,8 @@ record ReportedSight(
 
   @Override
   public long room(NodeId node) {
-    return reports.of(node).map(NodeReport::room).orElse(Long.MAX_VALUE);
+    return Math.min(
+        heard.room(node), reports.of(node).map(NodeReport::room).orElse(Long.MAX_VALUE));
   }
 
   @Override

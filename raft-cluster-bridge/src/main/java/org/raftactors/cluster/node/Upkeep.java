@@ -40,8 +40,9 @@ import org.slf4j.event.Level;
 /**
  * Duties of a running node at each interval, as part of the node's actor: looks for damaged
  * replicas, a few at a time; tells the cluster its address, zone and release; gives away
- * leaderships while it may have none; and has the map written down as a snapshot, so that the next
- * start knows it before any other node is there. Each is repeated until it is done.
+ * leaderships while it may have none or its disk takes no writes; and has the map written down as a
+ * snapshot, so that the next start knows it before any other node is there. Each is repeated until
+ * it is done.
  */
 final class Upkeep {
 
@@ -55,6 +56,9 @@ final class Upkeep {
   private static final int PAUSE = 8;
 
   private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  /** A disk that takes no writes for less than this time costs its node no leadership. */
+  private static final Duration DISK_GRACE = Duration.ofSeconds(2);
 
   private final ActorContext<NodeCommand> context;
   private final NodeSetup setup;
@@ -187,6 +191,9 @@ final class Upkeep {
     setup.state().presence().heard(self, List.copyOf(damaged));
     ClusterMap map = setup.state().map();
     MappedNode own = map.node(self);
+    if (map.version() >= 1 && own != null) {
+      handOver(own);
+    }
     if (map.version() < 1 || own == null || ticks % PAUSE != 0) {
       return;
     }
@@ -195,15 +202,21 @@ final class Upkeep {
       setup.state().releases().roundHasPassed(map);
     }
     introduceSilent();
-    if (own.mayLead()) {
-      drains = 0;
-    } else if (draining.isDone()) {
-      draining =
-          HandOver.forDrain(context.getSystem(), setup.state(), drains++, PATIENCE)
-              .toCompletableFuture();
-    }
     warnOfEvenVoters(map);
     keep(map);
+  }
+
+  /** The first attempt for a bad disk comes soon, so that an idle leader refuses no request. */
+  private void handOver(MappedNode own) {
+    boolean hasBadDisk =
+        setup.state().presence().conditions().troubleTime(self).compareTo(DISK_GRACE) >= 0;
+    if (own.mayLead() && !hasBadDisk) {
+      drains = 0;
+    } else if (draining.isDone() && (ticks % PAUSE == 0 || (hasBadDisk && drains == 0))) {
+      draining =
+          HandOver.toBetterNodes(context.getSystem(), setup.state(), drains++, PATIENCE)
+              .toCompletableFuture();
+    }
   }
 
   /** Waits for a map that lasts, because a node that starts goes through its old maps again. */

@@ -2,10 +2,12 @@ package org.raftactors.cluster.partitions;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -21,6 +23,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.Role;
 import org.raftactors.process.ProcessEnvironment;
@@ -58,7 +61,7 @@ public record Preflight(
       MappedPartition partition = PartitionViews.find(map, remove.partition()).orElseThrow();
       return partition.part().isPresent()
           ? CompletableFuture.completedStage(stillRun(map, partition))
-          : stillLed(partition, process.nanoTime() + START.toNanos());
+          : stillAdvances(partition, List.of(), process.nanoTime() + START.toNanos());
     }
     return CompletableFuture.completedStage(Optional.empty());
   }
@@ -96,23 +99,56 @@ public record Preflight(
   }
 
   /**
-   * A partition with a leader ends its open plan, and can then be sealed before it is removed. A
-   * partition whose nodes are heard gets time to start and to elect a leader.
+   * A plan that advances will end, and the partition can then be sealed before it is removed. A
+   * plan that stands still gives way to the removal. A partition whose nodes are heard gets time to
+   * start and to elect a leader.
+   *
+   * @param first the first {@link #position} of the plan under a leader; empty until there is a
+   *     leader
    */
-  private CompletionStage<Optional<PartitionChange>> stillLed(MappedPartition partition, long end) {
+  private CompletionStage<Optional<PartitionChange>> stillAdvances(
+      MappedPartition partition, List<Long> first, long end) {
     long silent = partition.replicas().stream().filter(each -> isSilent(each.node())).count();
     return replicas
         .ask(List.of(partition))
         .thenCompose(
             statuses -> {
-              if (statuses.stream().anyMatch(status -> status.role() == Role.LEADER)) {
+              List<Long> now = position(partition, statuses);
+              if (!first.isEmpty()
+                  && IntStream.range(0, now.size()).anyMatch(i -> now.get(i) > first.get(i))) {
                 return CompletableFuture.completedStage(Optional.of(Wishes.busy(partition)));
               }
-              return 2 * silent < partition.replicas().size() && process.nanoTime() - end < 0
-                  ? CompletableFuture.completedStage(partition)
-                      .thenComposeAsync(same -> stillLed(same, end), process.delayed(PAUSE))
+              boolean mayAdvance = !now.isEmpty() || 2 * silent < partition.replicas().size();
+              return mayAdvance && process.nanoTime() - end < 0
+                  ? CompletableFuture.completedStage(first.isEmpty() ? now : first)
+                      .thenComposeAsync(
+                          known -> stillAdvances(partition, known, end), process.delayed(PAUSE))
                   : CompletableFuture.completedStage(Optional.empty());
             });
+  }
+
+  /** Returns figures that grow as a plan advances, or no figures if there is no leader. */
+  private static List<Long> position(MappedPartition partition, List<PartitionStatus> statuses) {
+    PartitionStatus leader =
+        statuses.stream()
+            .filter(status -> status.role() == Role.LEADER)
+            .max(Comparator.comparingLong(PartitionStatus::term))
+            .orElse(null);
+    if (leader == null) {
+      return List.of();
+    }
+    long stored = 0;
+    long received = 0;
+    for (PartitionStatus status : statuses) {
+      MappedReplica wanted = partition.replica(status.replica());
+      if (wanted != null
+          && wanted.role() == ReplicaRole.VOTER
+          && !leader.voters().contains(wanted.id())) {
+        stored += status.durableIndex();
+        received += status.snapshots().receivedBytes();
+      }
+    }
+    return List.of(leader.membersIndex(), stored, received);
   }
 
   /** Nodes that run a named application would create it again as soon as it is removed. */

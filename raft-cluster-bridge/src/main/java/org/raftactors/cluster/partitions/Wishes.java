@@ -258,9 +258,9 @@ public record Wishes(ClusterMap first) {
   }
 
   /**
-   * A move or a cancelled removal cannot end without a leader, so the removal takes its place and
-   * goes without a seal. That holds only for the plan that was open at the time of the request:
-   * {@link Preflight} has then checked that the partition has no leader.
+   * A move or a cancelled removal may be unable to end, so the removal takes its place and goes
+   * without a seal. That holds only for the plan that was open at the time of the request: {@link
+   * Preflight} has then checked that this plan stands still.
    */
   private SystemCommand removal(ClusterMap map, PartitionId id) {
     Optional<PartitionPlan> open = PartitionViews.find(map, id).flatMap(PlanViews::openOf);

@@ -1,9 +1,9 @@
 package org.raftactors.cluster.placement;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.system.ClusterMap;
@@ -17,8 +17,9 @@ import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * The next step of an open move. It depends on nothing but what the map wants and what the
- * partition's log has committed, so whoever decides on it needs no memory, and may decide twice.
+ * The next step of an open move. It follows from what the map wants, what the partition's log has
+ * committed, and what is seen of the nodes. Whoever decides on it needs no durable memory, and may
+ * decide twice. Each change of the voters passes the {@link VoterCheck}.
  *
  * <p>A new replica learns first, and then takes the place of the old one in a single change. The
  * map hears of the outcome last, and only then does the old replica end. One that was a member and
@@ -36,8 +37,8 @@ public sealed interface MoveStep {
    */
   record Wait(String reason) implements MoveStep {
 
-    /** The voters that stay must first tell whether their disks have room. */
-    public static final Wait FOR_REPORTS = new Wait("the nodes are asked for their disk space");
+    /** The voters that stay must first tell how their disks are. */
+    public static final Wait FOR_REPORTS = new Wait("the nodes are asked about their disks");
   }
 
   /**
@@ -158,6 +159,7 @@ public sealed interface MoveStep {
   /** Gives all members the roles that the map wants, or takes a new one out that cannot come. */
   private static MoveStep exchange(
       ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
+    MoveProgress progress = sight.progress(partition, status);
     List<ReplicaId> voters = new ArrayList<>();
     List<ReplicaId> learners = new ArrayList<>();
     for (ReplicaId voter : status.voters()) {
@@ -167,9 +169,9 @@ public sealed interface MoveStep {
       MappedReplica wanted = partition.replica(learner);
       if (wanted != null
           && wanted.role() == ReplicaRole.VOTER
-          && (isLeaving(map, wanted) || isInVain(partition, wanted, sight))) {
+          && (isLeaving(map, wanted) || isInVain(partition, wanted, sight, progress))) {
         return without(status, learner);
-      } else if (wanted != null && holdsUpAJoiner(map, partition, wanted, sight)) {
+      } else if (wanted != null && holdsUpAJoiner(map, partition, wanted, sight, progress)) {
         return without(status, learner);
       }
       place(learner, role(partition, learner, ReplicaRole.LEARNER), voters, learners);
@@ -177,141 +179,32 @@ public sealed interface MoveStep {
     if (voters.isEmpty()) {
       return new Wait("it would be left without a voter");
     }
-    List<MappedReplica> failing =
-        Occupancy.voters(partition).stream()
-            .filter(voter -> !sight.works(partition.id(), voter))
-            .toList();
-    List<MappedReplica> missed = unreached(map, partition, status, sight).orElse(failing);
-    if (voters.size() < status.voters().size() && 2 * missed.size() >= voters.size()) {
-      Optional<ReplicaId> lost =
-          writtenOff(map, partition, missed, sight).filter(status.voters()::contains);
-      if (lost.isPresent()) {
-        return without(status, lost.get());
-      } else if (2 * failing.size() >= voters.size()) {
-        // A new leader takes every follower for alive at first, and would accept the change.
-        return new Wait("too few of the voters that stay work");
-      } else if (2 * mayStoreNothing(partition, missed, sight) >= voters.size()) {
-        // The leader would begin the change, and could commit nothing until there is room.
-        return new Wait("a voter that stays lags, and is not known to have room on its disk");
-      }
-    }
-    if (voters.size() < status.voters().size() && !partition.id().equals(ClusterMap.SYSTEM)) {
-      if (!partition.move().stream().allMatch(sight::wasPolledDuring)) {
-        return Wait.FOR_REPORTS;
-      } else if (isNeededForItsRoom(partition, voters.size(), sight)) {
-        return new Wait("too few of the voters that stay have room on their disks");
-      } else if (isNeededForItsSpeed(partition, status, voters, sight)) {
-        return insteadOfASlowVoter(map, partition, status, sight);
-      }
-    }
     voters.sort(null);
     learners.sort(null);
+    if (!voters.equals(status.voters())) {
+      // No entry of the partition tries the disks before a removal, so the nodes are asked.
+      boolean onlyRemoves = status.voters().containsAll(voters);
+      if (onlyRemoves && !partition.move().stream().allMatch(sight::wasPolledDuring)) {
+        return Wait.FOR_REPORTS;
+      }
+      VoterCheck check = new VoterCheck(partition, status.voters(), sight, progress);
+      Optional<String> objection = check.objection(voters);
+      if (objection.isPresent()) {
+        Optional<ReplicaId> lost = onlyRemoves ? writtenOff(map, check) : Optional.empty();
+        if (lost.isPresent()) {
+          return without(status, lost.get());
+        }
+        return new Wait(objection.get());
+      }
+    }
     return voters.equals(status.voters()) && learners.equals(status.learners())
         ? settle(status)
         : new Change(status.membersIndex(), voters, learners);
   }
 
-  /**
-   * Lists the wanted voters that the leader may be unable to count on. A node can be heard although
-   * it receives or stores nothing. The result is empty if the voter that the move takes away does
-   * not keep up either, because that voter could not take the place of another voter.
-   */
-  private static Optional<List<MappedReplica>> unreached(
-      ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
-    Predicate<MappedReplica> keepsUp =
-        replica ->
-            sight.works(partition.id(), replica)
-                && status.peers().stream()
-                    .filter(peer -> peer.replica().equals(replica.id()))
-                    .allMatch(peer -> peer.matchIndex() >= status.commitIndex());
-    List<MappedReplica> substitutes =
-        partition.replicas().stream()
-            .filter(each -> each.role() != ReplicaRole.VOTER && status.voters().contains(each.id()))
-            .filter(keepsUp)
-            .toList();
-    // A voter with a full disk keeps up for as long as nobody writes. A substitute without room is
-    // no better, but a leaving node can wait, and may lack room only for its snapshots.
-    boolean isRoomDecisive =
-        substitutes.stream().anyMatch(each -> sight.room(each.node()) > 0 || isLeaving(map, each));
-    Predicate<MappedReplica> isMissed =
-        voter ->
-            !keepsUp.test(voter)
-                || sight.isSuspected(voter.node())
-                || (isRoomDecisive && hasRunOutOfRoom(partition, voter, sight));
-    return substitutes.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Occupancy.voters(partition).stream().filter(isMissed).toList());
-  }
-
-  /**
-   * Tells whether the voter that the move takes away has room, while the voters that stay have no
-   * majority with room. That voter may lag at present, but can take the place of a voter with a
-   * full disk when it has caught up.
-   */
-  private static boolean isNeededForItsRoom(
-      MappedPartition partition, int staying, Planner.Sight sight) {
-    long full =
-        Occupancy.voters(partition).stream()
-            .filter(each -> sight.room(each.node()) == 0 && hasRunOutOfRoom(partition, each, sight))
-            .count();
-    return 2 * full >= staying
-        && partition.replicas().stream()
-            .filter(each -> each.role() == ReplicaRole.LEAVING)
-            .anyMatch(each -> sight.works(partition.id(), each) && sight.room(each.node()) > 0);
-  }
-
-  /**
-   * Tells whether the present voters have a working majority without a slow disk, while the voters
-   * that stay would depend on a slow disk.
-   */
-  private static boolean isNeededForItsSpeed(
-      MappedPartition partition,
-      PartitionStatus status,
-      List<ReplicaId> staying,
-      Planner.Sight sight) {
-    List<ReplicaId> working = new ArrayList<>();
-    List<ReplicaId> prompt = new ArrayList<>();
-    for (MappedReplica replica : partition.replicas()) {
-      if (sight.works(partition.id(), replica)) {
-        working.add(replica.id());
-        if (!sight.hasSlowDisk(replica.node())) {
-          prompt.add(replica.id());
-        }
-      }
-    }
-    return isMajority(prompt, status.voters())
-        && isMajority(working, staying)
-        && !isMajority(prompt, staying);
-  }
-
-  /** Removes a voter with a slow disk in place of the chosen voter, if that voter can stay. */
-  private static MoveStep insteadOfASlowVoter(
-      ClusterMap map, MappedPartition partition, PartitionStatus status, Planner.Sight sight) {
-    return Occupancy.voters(partition).stream()
-        .filter(voter -> sight.hasSlowDisk(voter.node()) && status.voters().contains(voter.id()))
-        .filter(voter -> !emptiesALeavingNode(map, partition))
-        .<MoveStep>map(voter -> without(status, voter.id()))
-        .findFirst()
-        .orElse(new Wait("too many of the voters that stay have slow disks"));
-  }
-
   private static boolean emptiesALeavingNode(ClusterMap map, MappedPartition partition) {
     return partition.replicas().stream()
         .anyMatch(each -> each.role() != ReplicaRole.VOTER && isLeaving(map, each));
-  }
-
-  private static boolean isMajority(List<ReplicaId> some, List<ReplicaId> voters) {
-    return 2 * voters.stream().filter(some::contains).count() > voters.size();
-  }
-
-  /** Counts the lagging voters that do not work, or have not reported room during the move. */
-  private static long mayStoreNothing(
-      MappedPartition partition, List<MappedReplica> lagging, Planner.Sight sight) {
-    boolean isPolled = partition.move().stream().allMatch(sight::wasPolledDuring);
-    return lagging.stream()
-        .filter(
-            each -> !isPolled || sight.room(each.node()) == 0 || !sight.works(partition.id(), each))
-        .count();
   }
 
   /** Takes out a member that the map wants to keep, which gives the move up. */
@@ -324,12 +217,17 @@ public sealed interface MoveStep {
 
   /** Tells whether a new voter cannot come, or its move keeps the repair of another waiting. */
   private static boolean isInVain(
-      MappedPartition partition, MappedReplica newcomer, Planner.Sight sight) {
+      MappedPartition partition,
+      MappedReplica newcomer,
+      Planner.Sight sight,
+      MoveProgress progress) {
     PartitionId id = partition.id();
     boolean replacesWorkingReplica =
         partition.replicas().stream()
             .anyMatch(each -> each.role() == ReplicaRole.LEAVING && sight.works(id, each));
     return sight.isLost(id, newcomer)
+        || progress.overdue()
+        || (progress.stalled() && !sight.disk(newcomer.node()).stores())
         || sight.lacks(id, newcomer.node())
         || hasRunOutOfRoom(partition, newcomer, sight)
         || (replacesWorkingReplica
@@ -342,10 +240,16 @@ public sealed interface MoveStep {
    * takes part in only one move at a time.
    */
   private static boolean holdsUpAJoiner(
-      ClusterMap map, MappedPartition partition, MappedReplica newcomer, Planner.Sight sight) {
+      ClusterMap map,
+      MappedPartition partition,
+      MappedReplica newcomer,
+      Planner.Sight sight,
+      MoveProgress progress) {
     return partition.id().equals(ClusterMap.SYSTEM)
         && newcomer.role() == ReplicaRole.VOTER
-        && (!sight.works(partition.id(), newcomer) || sight.room(newcomer.node()) == 0)
+        && (!sight.works(partition.id(), newcomer)
+            || sight.room(newcomer.node()) == 0
+            || progress.stalled())
         && map.nodes().stream()
             .anyMatch(
                 node ->
@@ -354,29 +258,36 @@ public sealed interface MoveStep {
   }
 
   /**
-   * Finds the way out of a move that only takes a voter away, if the remaining voters are no
-   * working majority. Such a change could never be committed, and the map ends a move only when the
-   * members have changed. So a voter that is lost or has no room, or that an operator has written
-   * off, goes in place of the working one. The partition then has as many voters as the move
-   * wanted.
+   * Finds the way out of a move that only takes a voter away, if the remaining voters fail the
+   * check. The map ends a move only when the members have changed. So the weakest voter goes in
+   * place of the chosen voter, provided that the rest passes the check. The partition then has as
+   * many voters as the move wanted.
    */
-  private static Optional<ReplicaId> writtenOff(
-      ClusterMap map, MappedPartition partition, List<MappedReplica> failing, Planner.Sight sight) {
-    return failing.stream()
-        .filter(
-            voter ->
-                sight.isLost(partition.id(), voter)
-                    || isLeaving(map, voter)
-                    || isReplaced(map, voter)
-                    || goesForLackOfRoom(map, partition, voter, sight))
+  private static Optional<ReplicaId> writtenOff(ClusterMap map, VoterCheck check) {
+    return Occupancy.voters(check.partition()).stream()
+        .filter(voter -> check.present().contains(voter.id()) && isNotAwaited(map, check, voter))
         .map(MappedReplica::id)
-        .findFirst();
+        .filter(voter -> check.objection(check.without(voter)).isEmpty())
+        .min(Comparator.comparing(check::ability));
   }
 
-  /** A node that leaves could not move its voter to a node without room, so it has precedence. */
-  private static boolean goesForLackOfRoom(
-      ClusterMap map, MappedPartition partition, MappedReplica voter, Planner.Sight sight) {
-    return hasRunOutOfRoom(partition, voter, sight) && !emptiesALeavingNode(map, partition);
+  /**
+   * A silent or lagging voter gets time to return, but a voter with a bad disk does not. A node
+   * that leaves would be left with a voter that it cannot move, so it waits for each voter that
+   * still stores.
+   */
+  private static boolean isNotAwaited(ClusterMap map, VoterCheck check, MappedReplica voter) {
+    Planner.Sight sight = check.sight();
+    Ability ability = check.ability(voter.id());
+    boolean hasBadDisk =
+        ability == Ability.NONE
+            ? sight.disk(voter.node()).isBroken()
+            : ability.isBelow(Ability.SUSPECTED);
+    return sight.isLost(check.partition().id(), voter)
+        || isLeaving(map, voter)
+        || isReplaced(map, voter)
+        || (check.progress().overdue() && !ability.stores())
+        || (hasBadDisk && !emptiesALeavingNode(map, check.partition()));
   }
 
   private static boolean hasRunOutOfRoom(

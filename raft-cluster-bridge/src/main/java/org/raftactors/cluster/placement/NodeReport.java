@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.NodeCondition;
 import org.raftactors.monitoring.StateSize;
 
 /**
@@ -19,6 +20,7 @@ import org.raftactors.monitoring.StateSize;
  * @param otherStoredBytes upper bound of the stored bytes of these others; 0 from release 0.2.0
  * @param slowDisk true if its recent syncs took so long that a partition which needs this node may
  *     be unable to keep a leader; always false from release 0.2.0
+ * @param condition of the node; empty before its store has opened, and from releases up to 0.3.0
  */
 public record NodeReport(
     NodeId node,
@@ -28,7 +30,8 @@ public record NodeReport(
     List<Figures> partitions,
     long otherBytes,
     long otherStoredBytes,
-    boolean slowDisk) {
+    boolean slowDisk,
+    Optional<NodeCondition> condition) {
 
   /** Most partitions that a poll asks for. */
   public static final int MOST_ASKED = 96;
@@ -42,17 +45,46 @@ public record NodeReport(
   /** Most quantiles of a partition. */
   static final int QUANTILES = 32;
 
-  /** The same report with no more room than a second disk has. */
-  public NodeReport withRoomUpTo(long most) {
-    return new NodeReport(
+  /** Makes a report without a condition. */
+  public NodeReport(
+      NodeId node,
+      boolean started,
+      long room,
+      boolean measured,
+      List<Figures> partitions,
+      long otherBytes,
+      long otherStoredBytes,
+      boolean slowDisk) {
+    this(
         node,
         started,
-        Math.min(room, most),
+        room,
         measured,
         partitions,
         otherBytes,
         otherStoredBytes,
-        slowDisk);
+        slowDisk,
+        Optional.empty());
+  }
+
+  /** The same report with no more room than a second disk has, and with the node's condition. */
+  public NodeReport with(long mostRoom, Optional<NodeCondition> latest) {
+    // A planner of release 0.3.0 avoids a broken disk only if that is reported as slow.
+    boolean isAvoided =
+        latest
+            .map(NodeCondition::verdict)
+            .filter(disk -> disk.isSlow() || disk.isBroken())
+            .isPresent();
+    return new NodeReport(
+        node,
+        started,
+        Math.min(room, mostRoom),
+        measured,
+        partitions,
+        otherBytes,
+        otherStoredBytes,
+        isAvoided,
+        latest);
   }
 
   /**

@@ -78,7 +78,7 @@ public record Objections(ClusterMap map, Planner.Sight sight) {
     if (!nodes.keepsMajority(partition, null)) {
       return objection(
           Obstacle.NO_MAJORITY,
-          "%s cannot change its members without a majority, and its voters on %s are silent or damaged: bring them back, or %s"
+          "%s cannot change its members without a majority, and its voters on %s are silent, stopping or damaged, or their disks do not work: bring them back, or %s"
               .formatted(
                   partition.id(),
                   failing,

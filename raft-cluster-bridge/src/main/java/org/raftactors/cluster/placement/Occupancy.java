@@ -48,7 +48,7 @@ final class Occupancy {
     this.map = map;
     this.sight = sight;
     for (MappedNode node : map.nodes()) {
-      if (node.standing() == NodeStanding.UP && sight.isPresent(node.id())) {
+      if (node.standing() == NodeStanding.UP && sight.isWorking(node.id())) {
         loads.put(node.id(), 0);
       }
       if (node.standing() == NodeStanding.UP || node.standing() == NodeStanding.JOINING) {
@@ -93,7 +93,7 @@ final class Occupancy {
     loads.computeIfPresent(node, (same, count) -> count + 1);
   }
 
-  /** The nodes that are up and heard, by id. */
+  /** The nodes that are up and working, by id. */
   Set<NodeId> nodes() {
     return loads.keySet();
   }
@@ -137,6 +137,12 @@ final class Occupancy {
         .thenComparing(Comparator.naturalOrder());
   }
 
+  /** The same for an existing partition, which first tries the nodes where no move has failed. */
+  Comparator<NodeId> preference(MappedPartition partition, List<NodeId> others) {
+    return Comparator.comparingInt((NodeId node) -> sight.failures(partition.id(), node))
+        .thenComparing(preference(others));
+  }
+
   /** The nodes that can take a replica of a partition, and have none. */
   List<NodeId> without(MappedPartition partition) {
     return nodes().stream()
@@ -177,7 +183,7 @@ final class Occupancy {
   }
 
   boolean isWell(MappedPartition partition, MappedReplica replica) {
-    return sight.isPresent(replica.node())
+    return sight.isWorking(replica.node())
         && !sight.lacks(partition.id(), replica.node())
         && !sight.isLost(partition.id(), replica);
   }
@@ -192,7 +198,7 @@ final class Occupancy {
     return margin > 0;
   }
 
-  /** The nodes of the voters that are silent or damaged, not counting one voter. */
+  /** The nodes of the voters that do not work, not counting one voter. */
   List<NodeId> failingVoters(MappedPartition partition, @Nullable MappedReplica old) {
     return voters(partition).stream()
         .filter(voter -> !voter.equals(old) && !sight.works(partition.id(), voter))
@@ -212,8 +218,13 @@ final class Occupancy {
         "is to give up its voter on " + old.node(),
         reason,
         Intent.Obstacle.NO_MAJORITY,
-        "the other voters would be no majority while those on %s are silent or damaged"
-            .formatted(failingVoters(partition, old)));
+        "the other voters would be no majority while those on %s do not work%s"
+            .formatted(
+                failingVoters(partition, old),
+                sight
+                    .unsettled(partition.id(), failingVoters(partition, old))
+                    .map(" (%s)"::formatted)
+                    .orElse("")));
   }
 
   boolean mustLeave(MappedPartition partition, MappedReplica replica) {
@@ -226,6 +237,8 @@ final class Occupancy {
       return replica.node() + " leaves the cluster";
     } else if (sight.lacks(partition.id(), replica.node())) {
       return replica.node() + " has lacked its application for longer than repair-after";
+    } else if (sight.isPresent(replica.node()) && sight.disk(replica.node()).isBroken()) {
+      return replica.node() + " " + sight.disk(replica.node()).text();
     }
     return sight.isPresent(replica.node())
         ? "its replica on " + replica.node() + " is damaged"

@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -33,7 +35,7 @@ public final class Planner {
   /** View of the nodes at the moment. */
   public interface Sight {
 
-    /** Tells whether a node can take over replicas: it was heard not long ago. */
+    /** Tells whether a node was heard not long ago. */
     boolean isPresent(NodeId node);
 
     /** Tells whether a replica was out of order for so long that another is to take its place. */
@@ -47,9 +49,39 @@ public final class Planner {
       return false;
     }
 
-    /** Tells whether the syncs of a node are too slow for a partition to depend on that node. */
-    default boolean hasSlowDisk(NodeId node) {
+    /** Returns the verdict of a node on its disk. */
+    default DiskVerdict disk(NodeId node) {
+      return DiskVerdict.GOOD;
+    }
+
+    /** Tells whether a node's disk has been full for so long that its voters should move. */
+    default boolean staysFull(NodeId node) {
       return false;
+    }
+
+    /** Tells whether a node has begun to stop. */
+    default boolean isStopping(NodeId node) {
+      return false;
+    }
+
+    /** Tells whether a node is heard, goes on running, and has a disk that is not broken. */
+    default boolean isWorking(NodeId node) {
+      return isPresent(node) && !isStopping(node) && !disk(node).isBroken();
+    }
+
+    /** Tells whether a node has answered the last poll, or is not expected to. */
+    default boolean hasReported(NodeId node) {
+      return true;
+    }
+
+    /** Tells how the open move of a partition gets on, given the latest status of its leader. */
+    default MoveProgress progress(MappedPartition partition, PartitionStatus leader) {
+      return MoveProgress.atFirstSight(leader);
+    }
+
+    /** Returns how often a new voter of a partition has made no progress on a node. */
+    default int failures(PartitionId partition, NodeId node) {
+      return 0;
     }
 
     /** Tells whether a replica is out of order, for however short a time. */
@@ -64,7 +96,7 @@ public final class Planner {
 
     /** Tells whether a replica takes part in its partition, as far as is known. */
     default boolean works(PartitionId partition, MappedReplica replica) {
-      return isPresent(replica.node())
+      return isWorking(replica.node())
           && !isDamaged(partition, replica.node())
           && !lacks(partition, replica.node())
           && !isLost(partition, replica);
@@ -118,6 +150,8 @@ public final class Planner {
       for (NodeId node : nodes) {
         if (!isPresent(node)) {
           return Optional.of(node + " is silent");
+        } else if (!isWorking(node)) {
+          return Optional.of(node + " " + (isStopping(node) ? "is stopping" : disk(node).text()));
         } else if (isDamaged(partition, node)) {
           return Optional.of("its replica on " + node + " is damaged");
         } else if (lacks(partition, node)) {

@@ -18,6 +18,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.Intent.Obstacle;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 
@@ -33,6 +34,7 @@ final class Repairs {
     MISSING,
     LEAVING,
     SURPLUS,
+    FULL,
     NONE
   }
 
@@ -77,8 +79,23 @@ final class Repairs {
     }
     if (surplus < 0) {
       return Need.MISSING;
+    } else if (leaves || surplus > 0) {
+      return leaves ? Need.LEAVING : Need.SURPLUS;
     }
-    return leaves ? Need.LEAVING : surplus > 0 ? Need.SURPLUS : Need.NONE;
+    return offAFullDisk(partition).isPresent() ? Need.FULL : Need.NONE;
+  }
+
+  /** A voter on a full disk still votes and keeps its data, so it moves only to a free node. */
+  private Optional<Intent> offAFullDisk(MappedPartition partition) {
+    for (MappedReplica replica : partition.replicas()) {
+      if (replica.role() == VOTER && sight.staysFull(replica.node())) {
+        return toFreeNode(
+            partition,
+            replica,
+            replica.node() + " has had a full disk for longer than repair-after");
+      }
+    }
+    return Optional.empty();
   }
 
   /** The first step that can be taken, else the first wait. */
@@ -103,11 +120,13 @@ final class Repairs {
               .orElseGet(() -> noTarget(partition, null, reason)));
     } else if (voters > factor && intents.isEmpty()) {
       intents.add(move(partition, null, surplus(partition), reason));
+    } else if (intents.isEmpty()) {
+      return offAFullDisk(partition);
     }
     return intents.stream().min(Comparator.comparing(Intent.Wait.class::isInstance));
   }
 
-  /** A silent one first: without another one, the rest might be no majority. */
+  /** The least able voter goes first: without another voter, the rest might be no majority. */
   private MappedReplica surplus(MappedPartition partition) {
     List<NodeId> all = votersBeside(partition, null);
     return Collections.max(
@@ -115,8 +134,8 @@ final class Repairs {
         Comparator.comparing((MappedReplica voter) -> !sight.isPresent(voter.node()))
             .thenComparing(voter -> sight.lacks(partition.id(), voter.node()))
             .thenComparing(voter -> sight.isDamaged(partition.id(), voter.node()))
-            .thenComparing(voter -> sight.isSuspected(voter.node()))
-            .thenComparing(voter -> sight.room(voter.node()) == 0)
+            .thenComparing(
+                voter -> Ability.of(partition.id(), voter, sight), Comparator.reverseOrder())
             .thenComparingInt(voter -> nodes.neighbours(voter.node(), all))
             .thenComparingInt(voter -> nodes.load(voter.node())));
   }
@@ -152,7 +171,7 @@ final class Repairs {
       MappedPartition partition, @Nullable MappedReplica old, String reason) {
     return nodes.without(partition).stream()
         .filter(node -> nodes.hasRoom(node, partition))
-        .min(nodes.preference(votersBeside(partition, old)))
+        .min(nodes.preference(partition, votersBeside(partition, old)))
         .map(node -> move(partition, node, old, reason));
   }
 
@@ -163,7 +182,7 @@ final class Repairs {
         .filter(each -> each.role() == LEARNER && nodes.isWell(partition, each))
         .map(MappedReplica::node)
         .filter(node -> nodes.nodes().contains(node) && sight.room(node) > 0)
-        .min(nodes.preference(votersBeside(partition, old)))
+        .min(nodes.preference(partition, votersBeside(partition, old)))
         .map(
             node ->
                 move(
@@ -180,8 +199,19 @@ final class Repairs {
             .application()
             .map("no other node that runs the application '%s' is up"::formatted)
             .orElse("no other node is up to take one");
+    String broken =
+        map.nodes().stream()
+            .map(MappedNode::id)
+            .filter(
+                node ->
+                    partition.replicaOn(node) == null
+                        && sight.isPresent(node)
+                        && sight.disk(node).isBroken())
+            .map(node -> " (%s %s)".formatted(node, sight.disk(node).text()))
+            .findFirst()
+            .orElse("");
     return full.isEmpty()
-        ? waits(partition, old, reason, Obstacle.NO_NODE, none)
+        ? waits(partition, old, reason, Obstacle.NO_NODE, none + broken)
         : waits(
             partition, old, reason, Obstacle.NO_ROOM, "no disk of " + full + " has room for it");
   }

@@ -7,6 +7,7 @@ import static org.raftactors.cluster.system.ReplicaRole.VOTER;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,20 +33,20 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
 
   private Optional<Intent> replica(MappedNode node) {
     MappedReplica replica = map.system().replicaOn(node.id());
-    boolean present = sight.isPresent(node.id());
+    boolean works = sight.isWorking(node.id());
     if (node.standing() == NodeStanding.GONE) {
       // One that is still there has to hear first that it has left.
-      return replica == null || present
+      return replica == null || sight.isPresent(node.id())
           ? Optional.empty()
           : move(null, LEARNER, replica, node.id() + " has left");
     }
     if (replica != null
         && replica.role() == LEARNER
-        && present
+        && works
         && sight.isLost(ClusterMap.SYSTEM, replica)) {
       return move(node.id(), LEARNER, replica, "its replica on " + node.id() + " is damaged");
     }
-    return replica == null && (present || node.standing() == NodeStanding.JOINING)
+    return replica == null && (works || node.standing() == NodeStanding.JOINING)
         ? move(node.id(), LEARNER, null, node.id() + " needs the map")
         : Optional.empty();
   }
@@ -64,9 +65,11 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
         system.replicas().stream()
             .filter(replica -> replica.role() == LEARNER && !sight.isLost(system.id(), replica))
             .map(MappedReplica::node)
-            .filter(nodes.nodes()::contains)
+            .filter(node -> nodes.nodes().contains(node) && sight.disk(node).stores())
             .min(
                 Comparator.comparing((NodeId node) -> sight.room(node) == 0)
+                    .thenComparingInt(node -> sight.failures(system.id(), node))
+                    .thenComparing(sight::isSuspected)
                     .thenComparingInt(node -> nodes.neighbours(node, fit)));
     int wanted = systemVoters(stayingNodes());
     for (MappedReplica voter : unfit) {
@@ -94,9 +97,25 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
   /** A node that is there goes on to learn: else it would hear of no new map. */
   private Optional<Intent> demote(MappedReplica voter) {
     return nodes.keepsMajority(map.system(), voter)
-        ? move(voter.node(), LEARNER, null, nodes.whyLeaving(map.system(), voter))
+        ? toLearner(voter.node(), nodes.whyLeaving(map.system(), voter))
         : Optional.of(
             nodes.awaitMajority(map.system(), voter, nodes.whyLeaving(map.system(), voter)));
+  }
+
+  /** A move that had to wait would keep nodes from joining, so it does not begin. */
+  private Optional<Intent> toLearner(NodeId node, String reason) {
+    VoterCheck check = VoterCheck.beforeAMove(map.system(), sight);
+    return check
+        .objection(check.without(Objects.requireNonNull(map.system().replicaOn(node)).id()))
+        .<Intent>map(
+            cause ->
+                new Intent.Wait(
+                    ClusterMap.SYSTEM,
+                    "is to give up its voter on " + node,
+                    reason,
+                    Intent.Obstacle.NO_MAJORITY,
+                    cause))
+        .or(() -> move(node, LEARNER, null, reason));
   }
 
   /**
@@ -117,8 +136,9 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
     String reason =
         "%d of its voters are in zone %s".formatted(neighbours + 1, nodes.zone(crowded));
     return voters.size() > wanted
-        ? move(crowded, LEARNER, null, reason)
+        ? toLearner(crowded, reason)
         : next.filter(node -> nodes.neighbours(node, voters) < neighbours && sight.room(node) > 0)
+            .filter(node -> !sight.isSuspected(node))
             .flatMap(node -> move(node, VOTER, null, reason));
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
@@ -189,7 +190,10 @@ public final class Presence {
     return node.equals(self) ? Duration.ZERO : interval.multipliedBy(silentIntervals(node));
   }
 
-  /** Time for which a replica has been damaged or without its application, or its node silent. */
+  /**
+   * Time for which a replica has been damaged or without its application, its disk broken, or its
+   * node silent.
+   */
   public Duration outage(PartitionId partition, NodeId node) {
     Heard last = heard.get(node);
     Long since = last == null ? null : last.damagedSince().get(partition);
@@ -200,7 +204,9 @@ public final class Presence {
     }
     // The gap between two hellos is no outage, even if it is longer than repair-after.
     Duration silence = isPresent(node) ? Duration.ZERO : silence(node);
-    return damage.compareTo(silence) > 0 ? damage : silence;
+    Duration broken =
+        conditions.disk(node).isBroken() ? conditions.troubleTime(node) : Duration.ZERO;
+    return Collections.max(List.of(damage, broken, silence));
   }
 
   /** The partitions whose replicas on a node are damaged. */
@@ -219,7 +225,29 @@ public final class Presence {
 
       @Override
       public boolean isSuspected(NodeId node) {
-        return Presence.this.isSuspected(node);
+        return Presence.this.isSuspected(node) || disk(node).isSlow();
+      }
+
+      @Override
+      public DiskVerdict disk(NodeId node) {
+        return conditions.disk(node);
+      }
+
+      @Override
+      public boolean staysFull(NodeId node) {
+        return disk(node) == DiskVerdict.FULL
+            && isPresent(node)
+            && conditions.troubleTime(node).compareTo(repairAfter) >= 0;
+      }
+
+      @Override
+      public long room(NodeId node) {
+        return disk(node) == DiskVerdict.FULL && isPresent(node) ? 0 : Long.MAX_VALUE;
+      }
+
+      @Override
+      public boolean isStopping(NodeId node) {
+        return conditions.isStopping(node);
       }
 
       @Override

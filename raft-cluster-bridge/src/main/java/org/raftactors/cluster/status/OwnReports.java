@@ -10,12 +10,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.StartProgress;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Traffic;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.Monitor;
@@ -32,13 +35,10 @@ import org.raftactors.snapshot.SnapshotLimits;
 /** Makes the reports of this node from samples, so that no replica wakes. Part of one actor. */
 final class OwnReports {
 
-  /** Two voters store a vote in turn, and each may first have to wait for an earlier write. */
-  private static final int SYNCS_PER_ELECTION = 4;
-
   private final OwnFacts own;
   private final Monitor monitor;
   private final SnapshotDisk snapshots;
-  private final long slowSyncNanos;
+
   private KeyTraffic.Sample sample = new KeyTraffic.Sample(0, List.of());
   private boolean measured;
 
@@ -51,7 +51,6 @@ final class OwnReports {
     PartitionSettings settings =
         StorageSettings.partitionSettings(own.system().settings().config());
     this.snapshots = new SnapshotDisk(ProcessEnvironment.of(own.system()), settings.snapshots());
-    this.slowSyncNanos = settings.core().electionTimeoutMin() / SYNCS_PER_ELECTION;
   }
 
   /** Ends an interval: reports tell its requests until the next one has ended. */
@@ -64,7 +63,32 @@ final class OwnReports {
   CompletionStage<NodeReport> report(FactsMessage.Poll poll) {
     NodeReport report = byTheStore(poll);
     return CompletableFuture.supplyAsync(
-        () -> report.withRoomUpTo(roomForSnapshots()), SnapshotLimits.get(own.system()).blocking());
+            this::roomForSnapshots, SnapshotLimits.get(own.system()).blocking())
+        .thenCombineAsync(
+            writesInFlight(),
+            (room, ended) -> report.with(room, own.state().presence().conditions().measure()),
+            own.system().executionContext());
+  }
+
+  /**
+   * Completes when the writes in flight have ended, or count as hanging. Each move begins with an
+   * entry that all nodes store, so the next report also tells the truth about a disk that was idle
+   * before.
+   */
+  private CompletionStage<Done> writesInFlight() {
+    RocksDbStore store = own.store().get();
+    Presence presence = own.state().presence();
+    if (store == null
+        || presence.conditions().disk(presence.self()).isBroken()
+        || store.counters().currentWriteNanos() == 0) {
+      return CompletableFuture.completedStage(Done.done());
+    }
+    CompletableFuture<Done> ended = new CompletableFuture<>();
+    var unused = store.syncMark().whenComplete((done, failure) -> ended.complete(Done.done()));
+    ProcessEnvironment.of(own.system())
+        .delayed(DiskVerdict.HANGING_WRITE)
+        .execute(() -> ended.complete(Done.done()));
+    return ended;
   }
 
   /** The snapshots may be on another disk than the store, and have a reserve of their own. */
@@ -106,12 +130,7 @@ final class OwnReports {
             .mapToLong(each -> storedBytes(each.getKey()))
             .max()
             .orElse(0),
-        hasSlowDisk());
-  }
-
-  private boolean hasSlowDisk() {
-    RocksDbStore store = own.store().get();
-    return store != null && store.counters().writeTimes().recentMeanNanos() >= slowSyncNanos;
+        /* slowDisk= */ false);
   }
 
   private List<Map.Entry<PartitionId, Long>> bySize() {

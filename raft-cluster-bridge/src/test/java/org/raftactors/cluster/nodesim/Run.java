@@ -23,6 +23,7 @@ import org.raftactors.cluster.nodesim.judges.Explanations;
 import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.judges.VoterChanges;
 import org.raftactors.cluster.nodesim.losses.AddressFault;
 import org.raftactors.cluster.nodesim.losses.Aftermath;
 import org.raftactors.cluster.nodesim.losses.Clusters;
@@ -81,6 +82,7 @@ final class Run {
     judgeProgressAnew();
     var unused = new Exits(site);
     var unusedMaps = new Maps(site);
+    var unusedChanges = new VoterChanges(site);
     var unusedOldCopies = new OldCopies(site);
     var unusedCopies = new Copies(site, Clients.KEYS);
   }
@@ -132,6 +134,7 @@ final class Run {
       clusters.load(true);
       storm.rage(round);
       clusters.load(false);
+      progress.demandTimers(clusters.clients()::keysWithTimers);
       progress.demandAlsoAfterARestart(round);
       new Plans(site).demandTheirEnd();
       new Explanations(site, progress, round).demandTheTruth();

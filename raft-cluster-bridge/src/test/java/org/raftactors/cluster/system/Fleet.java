@@ -3,6 +3,7 @@ package org.raftactors.cluster.system;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,8 +15,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.MoveProgress;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Outlook;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
@@ -27,6 +32,9 @@ public final class Fleet implements Planner.Sight {
   public final Set<NodeId> suspected = new HashSet<>();
   public final Set<NodeId> starting = new HashSet<>();
   public final Map<NodeId, Long> room = new HashMap<>();
+  public final Set<NodeId> stopping = new HashSet<>();
+  public final Map<NodeId, DiskVerdict> disks = new HashMap<>();
+  public final MoveWatch moves = new MoveWatch(Duration.ofMinutes(1));
   public long partitionBytes;
   public long storedBytes;
   public Instant now = Instant.EPOCH;
@@ -134,6 +142,26 @@ public final class Fleet implements Planner.Sight {
   @Override
   public boolean isSuspected(NodeId node) {
     return suspected.contains(node);
+  }
+
+  @Override
+  public DiskVerdict disk(NodeId node) {
+    return disks.getOrDefault(node, DiskVerdict.GOOD);
+  }
+
+  @Override
+  public boolean isStopping(NodeId node) {
+    return stopping.contains(node);
+  }
+
+  @Override
+  public MoveProgress progress(MappedPartition partition, PartitionStatus leader) {
+    return moves.progress(partition, leader);
+  }
+
+  @Override
+  public int failures(PartitionId partition, NodeId node) {
+    return moves.failures(partition, node);
   }
 
   @Override

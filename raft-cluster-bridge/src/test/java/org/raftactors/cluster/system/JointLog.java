@@ -116,7 +116,10 @@ public final class JointLog {
 
   /** Commits what a quorum has, lets learners catch up, and ends a joint configuration. */
   public void work(Predicate<ReplicaId> lives) {
-    latest().learners().stream().filter(lives).forEach(caughtUp::add);
+    latest().learners().stream()
+        .filter(lives)
+        .filter(each -> !lagging.contains(each))
+        .forEach(caughtUp::add);
     Optional<Stated> next = appended;
     if (next.isPresent()) {
       Configuration members = next.get().members();

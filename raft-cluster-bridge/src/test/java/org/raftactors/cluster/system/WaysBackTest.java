@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.placement.Objections;
 import org.raftactors.cluster.placement.Planner;
@@ -25,6 +26,7 @@ class WaysBackTest {
 
   private Fleet fleet = new Fleet(2, "", "", "");
   private final Map<PartitionId, JointLog> logs = new HashMap<>();
+  private long nanos;
 
   private String objection(SystemCommand command) {
     return new Objections(fleet.map, fleet).to(command).map(Objections.Objection::text).orElse("");
@@ -70,6 +72,27 @@ class WaysBackTest {
     for (int i = 0; i < 5 && fleet.partition(id).move().isPresent(); i++) {
       take(id, MoveStep.next(fleet.map, fleet.partition(id), log(id).status(0), fleet));
     }
+  }
+
+  /** Lets the controller look at the move of p1 once a second. */
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds && fleet.partition(1).move().isPresent(); i++) {
+      nanos += 1_000_000_000;
+      fleet.moves.leaderSeen(fleet.partition(1), log(1).status(0), nanos);
+      take(1, MoveStep.next(fleet.map, fleet.partition(1), log(1).status(0), fleet));
+    }
+  }
+
+  private void beginToRemoveTheVoterOnN3() {
+    fleet.apply(new SystemCommand.Tune(fleet.map.version(), p(1), 2, false));
+    fleet.apply(
+        new SystemCommand.Assign(
+            fleet.map.version(), p(1), Optional.empty(), Optional.of(new ReplicaId(3))));
+  }
+
+  private boolean takeWrites(List<? extends NodeId> voters) {
+    return 2 * voters.stream().map(fleet::disk).filter(DiskVerdict::stores).count() > voters.size()
+        && voters.stream().map(fleet::disk).anyMatch(DiskVerdict::takesWrites);
   }
 
   private List<NodeId> voters(long id) {
@@ -205,6 +228,75 @@ class WaysBackTest {
     advance(1);
 
     assertThat(voters(1)).containsExactly(node(1), node(3));
+  }
+
+  @Test
+  void removalOfAVoter_endsAndKeepsThePartitionWritable_withAnyDisks() {
+    for (DiskVerdict first : DiskVerdict.values()) {
+      for (DiskVerdict second : DiskVerdict.values()) {
+        for (DiskVerdict third : DiskVerdict.values()) {
+          fleet = new Fleet(1, "", "", "");
+          logs.clear();
+          beginToRemoveTheVoterOnN3();
+          fleet.disks.putAll(Map.of(node(1), first, node(2), second, node(3), third));
+          if (takeWrites(List.of(node(1), node(2), node(3)))) {
+            advance(1);
+            assertThat(voters(1)).as("%s", fleet.disks).hasSize(2).matches(this::takeWrites);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void removalOfAVoter_waits_whileANodeThatStaysIsStopping() {
+    beginToRemoveTheVoterOnN3();
+    fleet.stopping.add(node(2));
+    advance(1);
+    assertThat(fleet.partition(1).move()).isPresent();
+
+    fleet.stopping.clear();
+    advance(1);
+    assertThat(voters(1)).containsExactly(node(1), node(2));
+  }
+
+  @Test
+  void removalOfAVoter_takesALaggingVoterInstead_afterRepairAfter() {
+    beginToRemoveTheVoterOnN3();
+    log(1).lagging.add(new ReplicaId(2));
+    pass(55);
+    assertThat(fleet.partition(1).move()).isPresent();
+
+    pass(10);
+    assertThat(voters(1)).containsExactly(node(1), node(3));
+  }
+
+  @Test
+  void removalOfALaggingVoter_goesOn_ifItNeverBecomesTheBetterVoter() {
+    beginToRemoveTheVoterOnN3();
+    log(1).lagging.add(new ReplicaId(3));
+    fleet.disks.put(node(2), DiskVerdict.SLOW);
+    pass(65);
+    assertThat(voters(1)).containsExactly(node(1), node(2));
+  }
+
+  @Test
+  void repair_triesEachNodeAndThenWaitsLonger_whenNewVotersMakeNoProgress() {
+    fleet = new Fleet(1, "", "", "");
+    fleet.join("");
+    fleet.join("");
+    fleet.dead.add(node(3));
+    log(1).lagging.addAll(List.of(new ReplicaId(4), new ReplicaId(5), new ReplicaId(6)));
+    for (int target : List.of(4, 5, 4)) {
+      assertThat(fleet.partition(1).move()).isEmpty();
+      fleet.begin(MoveLimits.NONE);
+      assertThat(fleet.partition(1).replicaOn(node(target))).isNotNull();
+      pass(100);
+    }
+
+    log(1).lagging.clear();
+    pass(5);
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(4));
   }
 
   @Test

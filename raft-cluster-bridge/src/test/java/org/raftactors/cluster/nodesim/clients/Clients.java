@@ -92,6 +92,11 @@ public final class Clients {
         : KEYS;
   }
 
+  /** Returns the keys whose timers have yet to fire. */
+  public List<String> keysWithTimers() {
+    return timers.waitingKeys();
+  }
+
   /** Demands what the clients are still owed. The cluster must have healed. */
   public void finish() {
     calls.remotes.finish(this::writeAndRead);

@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.clients;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ final class Timers {
 
   private final Calls calls;
   private final Map<String, Instant> dues = new TreeMap<>();
+  private final Map<String, String> keys = new TreeMap<>();
 
   /** The timers that were set, and that no cancellation can have reached. */
   private final Set<String> owed = new TreeSet<>();
@@ -36,6 +38,7 @@ final class Timers {
     Instant due =
         calls.chronicle.lastTimeOf(key).plusMillis(calls.random.nextLong(LONGEST.toMillis()));
     dues.put(entry, due);
+    keys.put(entry, key);
     var unused = calls.linearizability.invoke(new Request(key, entry));
     calls.judge(
         calls.call(
@@ -68,6 +71,10 @@ final class Timers {
             }
           }
         });
+  }
+
+  List<String> waitingKeys() {
+    return owed.stream().filter(entry -> !hasFired(entry)).map(keys::get).distinct().toList();
   }
 
   /** Demands that the remaining timers fire. The cluster must have healed. */

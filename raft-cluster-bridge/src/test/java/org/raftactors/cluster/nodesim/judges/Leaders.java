@@ -25,14 +25,6 @@ record Leaders(Site site) {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** Tells whether a machine reaches a leader of a partition that has a right to go on leading. */
-  boolean isReachedFrom(Machine machine, PartitionId partition) {
-    Majorities majorities = new Majorities(site, View.newest(site).orElse(View.NONE));
-    return of(partition).stream()
-        .anyMatch(
-            leader -> !isCut(leader, machine) && majorities.reachesAMajority(leader, partition));
-  }
-
   /** Returns the leaders of a plan's partitions that are cut from the system partition's leader. */
   List<Machine> beyondACut(PartitionPlan plan) {
     return partitionsOf(plan).stream().flatMap(each -> beyondACut(each).stream()).toList();

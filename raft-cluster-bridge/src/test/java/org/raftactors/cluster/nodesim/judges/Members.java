@@ -130,7 +130,7 @@ final class Members {
                     && finding.partitions().contains(Majorities.SYSTEM));
   }
 
-  /** nodes.md, "Adding a node": only a new voter that is down or has no room is not awaited. */
+  /** nodes.md, "Adding a node": a joiner does not wait for a new voter that makes no progress. */
   private boolean holdsUpTheMove(Machine machine, Machine at, List<Machine> group) {
     MappedReplica wanted =
         at.process().state().map().system().replicaOn(new NodeId(machine.nodeId()));
@@ -140,8 +140,7 @@ final class Members {
     boolean hasRoom = !machine.room().isBelowTheReserve() && machine.room().isEnoughForSnapshots();
     DiskLogs.Partition logs = site.logs().of(at.process().clusterId(), Majorities.SYSTEM);
     return logs.configurations().stream().anyMatch(each -> each.allVoters().contains(wanted.id()))
-        ? !group.contains(machine) || !hasRoom
-        : !group.contains(machine) && hasRoom && machine.isWanted();
+        && (!group.contains(machine) || !hasRoom);
   }
 
   /** A node that cannot leave, for want of other nodes or of majorities, must be able to stay. */
@@ -157,6 +156,8 @@ final class Members {
           .allMatch(this::works)) {
         demand(() -> !isLeaving(machine), node + " is not replaced, although all other nodes work");
       }
+    } else if (canBeSpared(machine)) {
+      demand(() -> !isLeaving(machine), node + " does not leave, although all other nodes work");
     } else {
       withSystemMajority()
           .ifPresent(
@@ -166,6 +167,17 @@ final class Members {
       demand(() -> !isLeaving(machine), node + " can neither leave nor stay");
       world.count("leaving ended by stay");
     }
+  }
+
+  private boolean canBeSpared(Machine leaving) {
+    List<Machine> others =
+        List.copyOf(site.machines()).stream()
+            .filter(each -> each != leaving && isMember(each))
+            .toList();
+    return others.stream().allMatch(each -> works(each) && !isLeaving(each))
+        && View.newest(site).stream()
+            .flatMap(view -> view.partitions().stream())
+            .allMatch(each -> each.replicationFactor() <= others.size());
   }
 
   private boolean works(Machine machine) {

@@ -37,14 +37,16 @@ public final class Newcomers {
 
   /**
    * Judges a plan that has had its majorities for a whole calm, and has not ended. elastic.md, "If
-   * a plan is given up": the cluster gives up a move whose target is silent for {@code
+   * a plan is given up": the cluster gives up a move that makes no progress for {@code
    * repair-after}. The default of that setting is longer than a calm.
    */
   static void demandThatNoneIsDown(Site site, Machine at, PartitionPlan plan) {
     List<Machine> down =
         View.of(at).partition(plan.partition()).stream()
             .flatMap(partition -> of(site, at, partition).stream())
-            .filter(machine -> machine.process() == null && !machine.isWanted())
+            .filter(
+                machine ->
+                    (machine.process() == null && !machine.isWanted()) || machine.device().hangs())
             .toList();
     if (!down.isEmpty() && site.shape().settings().containsKey("raft-actors.node.repair-after")) {
       site.world().fail("plans end", plan + " still waits for " + down + " after repair-after");

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,7 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 /**
  * Judges that plans end in a calm. A plan whose partitions and system partition have a working
  * majority must end by itself, or after one of the ways out that an operator has. A named partition
- * that has neither a majority nor a leader must be removable.
+ * that has no majority must be removable.
  */
 public final class Plans {
 
@@ -54,6 +53,7 @@ public final class Plans {
 
   /** Demands that each open plan, join and leave ends, unless it lacks a majority that it needs. */
   public void demandTheirEnd() {
+    new Replacements(site).demand();
     for (PartitionPlan plan : View.newest(site).map(View::plans).orElse(List.of())) {
       if (asked(plan).isPresent()) {
         demandTheEnd(plan);
@@ -94,8 +94,8 @@ public final class Plans {
   }
 
   /**
-   * elastic.md: "You can remove a named partition even if it has no leader." While it has a leader,
-   * even one that can commit nothing, a move or a cancelled removal has to end first.
+   * elastic.md: a named partition can be removed even if it has no leader, or its plan stands
+   * still.
    */
   private void demandTheRemoval(PartitionPlan plan) {
     Supplier<Optional<Machine>> listing =
@@ -109,30 +109,9 @@ public final class Plans {
       }
       world.count("removal without a majority");
       Machine at = listing.get().orElseThrow();
-      var answer = remove(at, nameOf(at, plan).orElseThrow());
-      boolean metALeader = meetsALeader(answer, at, plan.partition());
-      if (!comesTrue(() -> listing.get().isEmpty())
-          && answer.getNow(null) instanceof PartitionChange.Refused refused
-          && refused.reason() == PartitionChange.Reason.BUSY
-          && (plan.kind() == PartitionPlan.Kind.MOVE
-              || plan.stage() == PartitionPlan.Stage.GIVING_UP)
-          && metALeader) {
-        world.count("excused: a partition with a leader is busy");
-        return;
-      }
+      var unused = remove(at, nameOf(at, plan).orElseThrow());
+      comesTrue(() -> listing.get().isEmpty());
     }
-  }
-
-  /** With slow disks, leaders come and go, so this looks as often as the node itself does. */
-  private boolean meetsALeader(CompletableFuture<?> answer, Machine at, PartitionId partition) {
-    long end = world.now() + Progress.PATIENCE.toNanos();
-    while (!leaders.isReachedFrom(at, partition)) {
-      if (answer.isDone() || world.now() >= end) {
-        return false;
-      }
-      world.runFor(Duration.ofMillis(100));
-    }
-    return true;
   }
 
   private boolean comesTrue(BooleanSupplier condition) {
@@ -197,7 +176,10 @@ public final class Plans {
     return true;
   }
 
-  /** placement.md, "Order of moves": a move can wait for a node that is heard but does not work. */
+  /**
+   * placement.md, "Nodes with bad disks": a move can wait for a node that is heard but does not
+   * work.
+   */
   private List<Machine> deadNodesOf(Machine at, PartitionPlan plan) {
     List<String> nodes =
         View.of(at).partitions().stream()

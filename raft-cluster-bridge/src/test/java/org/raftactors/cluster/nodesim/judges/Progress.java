@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
@@ -76,9 +77,31 @@ public final class Progress {
 
   /** Runs until all that must serve has served, and returns the machines that had to serve. */
   public List<Machine> demand() {
-    List<Demand> demands = demands();
+    return demand("write and read", keys, probe);
+  }
+
+  /**
+   * Demands that timers fire wherever a write would have to succeed, without the help of a write.
+   *
+   * @param waiting gives the keys whose timers have yet to fire
+   */
+  public void demandTimers(Supplier<List<String>> waiting) {
+    if (!waiting.get().isEmpty()) {
+      world.count("timers demanded in a calm");
+      demand(
+          "timer",
+          waiting.get(),
+          (at, key) -> CompletableFuture.completedFuture(!waiting.get().contains(key)));
+    }
+  }
+
+  private List<Machine> demand(
+      String what,
+      List<String> among,
+      BiFunction<NodeProcess, String, CompletableFuture<Boolean>> attempt) {
+    List<Demand> demands = demands(among);
     List<Demand> open = new ArrayList<>(demands);
-    demands.forEach(each -> tryUntilDone(each, open));
+    demands.forEach(each -> tryUntilDone(each, open, attempt));
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
     if (!await(open)) {
@@ -87,7 +110,7 @@ public final class Progress {
       open.removeAll(
           List.copyOf(open).stream().filter(each -> isExcused(each, majorities)).toList());
       if (!open.isEmpty()) {
-        Standstill.fail(site, "progress", "no write and read of " + open + " within " + PATIENCE);
+        Standstill.fail(site, "progress", "no " + what + " of " + open + " within " + PATIENCE);
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
@@ -141,12 +164,12 @@ public final class Progress {
         .orElse(CompletableFuture.completedFuture(true));
   }
 
-  private List<Demand> demands() {
+  private List<Demand> demands(List<String> among) {
     view = View.newest(site).or(LastView.of(site)::get).orElse(view);
     Majorities majorities = new Majorities(site, view);
     List<Demand> demands = new ArrayList<>();
     for (ClusterPartition partition : view.partitions()) {
-      String key = keyOf(partition);
+      String key = keyOf(partition, among);
       if (key != null) {
         List<Machine> voters = majorities.voters(partition.id());
         mustServe(majorities, partition)
@@ -157,10 +180,20 @@ public final class Progress {
   }
 
   private String keyOf(ClusterPartition partition) {
-    return keys.stream().filter(key -> SecondLedger.holds(partition, key)).findFirst().orElse(null);
+    return keyOf(partition, keys);
   }
 
-  private void tryUntilDone(Demand demand, List<Demand> open) {
+  private static String keyOf(ClusterPartition partition, List<String> among) {
+    return among.stream()
+        .filter(key -> SecondLedger.holds(partition, key))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void tryUntilDone(
+      Demand demand,
+      List<Demand> open,
+      BiFunction<NodeProcess, String, CompletableFuture<Boolean>> attempt) {
     Machine machine = demand.machine();
     if (site.marks(machine).contains(Mark.GONE)) {
       open.remove(demand);
@@ -168,11 +201,11 @@ public final class Progress {
     if (open.contains(demand)) {
       if (machine.isUp() && machine.process().hasNode()) {
         var unused =
-            probe
+            attempt
                 .apply(machine.process(), demand.key())
                 .thenAccept(done -> open.removeIf(each -> done && each.equals(demand)));
       }
-      world.after(RETRY, () -> tryUntilDone(demand, open));
+      world.after(RETRY, () -> tryUntilDone(demand, open, attempt));
     }
   }
 
@@ -206,7 +239,7 @@ public final class Progress {
       excuse = "slow network to the leader"; // overload.md, "A slow network"
     } else if (majorities.losesAVoter(owner.id(), demand.voters())
         && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
-      excuse = "a remaining voter has a slow network"; // placement.md, "Order of moves"
+      excuse = "a remaining voter has a slow network"; // placement.md, "Nodes with bad disks"
     } else if (majorities.losesAVoterThatSeemedFull(machine, owner, demand.voters())) {
       excuse = "a voter without room was taken away"; // the same section
     } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {

@@ -1,10 +1,11 @@
 package org.raftactors.cluster.nodesim.machine;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -71,7 +72,7 @@ public final class DiskLogs {
     private final PartitionId id;
     private final NavigableMap<Long, Log> logs = new TreeMap<>();
     private final NavigableMap<Long, Integer> votersByGeneration = new TreeMap<>();
-    private final Map<Configuration, Long> firstWritten = new HashMap<>();
+    private final Map<Configuration, Long> firstWritten = new LinkedHashMap<>();
     private @Nullable Configuration committed;
     private long commitIndex = -1;
     private int firstVoters;
@@ -122,6 +123,11 @@ public final class DiskLogs {
                               .filter(log -> log != null && (log.lost || gone.test(log.machine)))
                               .count()
                       >= voters.size());
+    }
+
+    /** Returns all configurations that have ever reached a disk, in that order. */
+    public Set<Configuration> written() {
+      return firstWritten.keySet();
     }
 
     /** Returns the time at which a configuration was first written to any disk. */

@@ -1,0 +1,152 @@
+package org.raftactors.cluster.placement;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Move;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * Follows the progress of open moves, and remembers the nodes on which a new voter made none. That
+ * also covers the causes which no node reports, such as a cut between two nodes. Losing this memory
+ * only delays the end of a move. Times are monotonic nanoseconds. For any thread.
+ */
+public final class MoveWatch {
+
+  /** The time without progress after which a move has stalled. No move is overdue earlier. */
+  public static final Duration STALL = Duration.ofSeconds(10);
+
+  /** A follower keeps up if it has what was committed between one and two of these times ago. */
+  private static final long LAG = Duration.ofSeconds(2).toNanos();
+
+  /** A restore does not show its progress, so it gets this many times the usual patience. */
+  private static final int RESTORE_FACTOR = 10;
+
+  private static final int MOST_DOUBLINGS = 8;
+
+  /** The time that a move spends with the same members. */
+  private static final class Stage {
+    final Move move;
+    final long membersIndex;
+    final Map<ReplicaId, Long> smallestGaps = new HashMap<>();
+    long seenAt;
+    long idleNanos;
+    long dueIndex;
+    long nextDueIndex;
+    long nextDueAt;
+    long receivedBytes;
+    boolean restoring;
+
+    Stage(Move move, PartitionStatus leader, long now) {
+      this.move = move;
+      this.membersIndex = leader.membersIndex();
+      this.seenAt = now;
+      this.dueIndex = leader.commitIndex();
+      this.nextDueIndex = dueIndex;
+      this.nextDueAt = now + LAG;
+    }
+  }
+
+  private final long patienceNanos;
+  private final Map<PartitionId, Stage> stages = new HashMap<>();
+  private final Map<PartitionId, Map<NodeId, Integer>> failures = new HashMap<>();
+
+  public MoveWatch(Duration repairAfter) {
+    this.patienceNanos = Math.max(repairAfter.toNanos(), STALL.toNanos());
+  }
+
+  /** Takes the status of the leader of a moving partition. */
+  public synchronized void leaderSeen(MappedPartition partition, PartitionStatus leader, long now) {
+    Move move = partition.move().orElseThrow();
+    Stage stage = stages.get(partition.id());
+    if (stage == null || !stage.move.equals(move) || stage.membersIndex != leader.membersIndex()) {
+      if (stage != null && stage.move.equals(move)) {
+        noteOutcome(partition, leader, stage);
+      }
+      stage = new Stage(move, leader, now);
+      stages.put(partition.id(), stage);
+    }
+    // Without a leader, or while another node directed the move, nobody was to blame.
+    stage.idleNanos += Math.min(now - stage.seenAt, LAG);
+    stage.seenAt = now;
+    if (now - stage.nextDueAt >= 0) {
+      stage.dueIndex = now - stage.nextDueAt < LAG ? stage.nextDueIndex : leader.commitIndex();
+      stage.nextDueIndex = leader.commitIndex();
+      stage.nextDueAt = now + LAG;
+    }
+    for (PartitionStatus.Peer peer : leader.peers()) {
+      long gap = peer.matchIndex() >= stage.dueIndex ? 0 : leader.commitIndex() - peer.matchIndex();
+      if (gap < stage.smallestGaps.getOrDefault(peer.replica(), Long.MAX_VALUE)) {
+        stage.smallestGaps.put(peer.replica(), gap);
+        stage.idleNanos = 0;
+      }
+    }
+  }
+
+  private void noteOutcome(MappedPartition partition, PartitionStatus leader, Stage ended) {
+    for (MappedReplica voter : Occupancy.voters(partition)) {
+      boolean isGivenUp =
+          !leader.voters().contains(voter.id()) && !leader.learners().contains(voter.id());
+      if (isGivenUp && ended.idleNanos >= STALL.toNanos()) {
+        failures
+            .computeIfAbsent(partition.id(), any -> new HashMap<>())
+            .merge(voter.node(), 1, Integer::sum);
+      } else if (leader.voters().contains(voter.id()) && failures.containsKey(partition.id())) {
+        failures.get(partition.id()).remove(voter.node());
+      }
+    }
+  }
+
+  /** Takes the status of a follower that is sent a snapshot, whose progress no leader tells. */
+  public synchronized void receiverSeen(PartitionStatus receiver) {
+    Stage stage = stages.get(receiver.partition());
+    if (stage != null) {
+      stage.restoring = receiver.snapshots().installing();
+      if (receiver.snapshots().receivedBytes() > stage.receivedBytes) {
+        stage.receivedBytes = receiver.snapshots().receivedBytes();
+        stage.idleNanos = 0;
+      }
+    }
+  }
+
+  /** Each failure on a node doubles the patience with it, so that even the slowest copy ends. */
+  public synchronized MoveProgress progress(MappedPartition partition, PartitionStatus leader) {
+    Stage stage = stages.get(partition.id());
+    if (stage == null) {
+      return MoveProgress.atFirstSight(leader);
+    }
+    int earlier =
+        Occupancy.voters(partition).stream()
+            .mapToInt(voter -> failures(partition.id(), voter.node()))
+            .max()
+            .orElse(0);
+    long idle = stage.idleNanos / (stage.restoring ? RESTORE_FACTOR : 1);
+    return new MoveProgress(
+        MoveProgress.lacking(leader, stage.dueIndex),
+        stage.idleNanos >= STALL.toNanos(),
+        (idle >> Math.min(earlier, MOST_DOUBLINGS)) >= patienceNanos);
+  }
+
+  /** Returns how many stalled voters of a partition were given up on a node in a row. */
+  public synchronized int failures(PartitionId partition, NodeId node) {
+    return failures.getOrDefault(partition, Map.of()).getOrDefault(node, 0);
+  }
+
+  /** Forgets the moves that have ended, and the partitions that are gone. */
+  public synchronized void follow(ClusterMap map) {
+    failures.keySet().removeIf(id -> map.partition(id) == null);
+    stages
+        .keySet()
+        .removeIf(
+            id -> {
+              MappedPartition partition = map.partition(id);
+              return partition == null || partition.move().isEmpty();
+            });
+  }
+}

@@ -1,0 +1,243 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.nodesim.judges.VoterChanges;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.operator.NodeCall;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.NodeStanding;
+
+/** A node answers, although its disk hangs, fails, or is slow or full. */
+@Tag("long")
+class BadDisksTest {
+
+  private static final Map<String, Object> SOON = Map.of("raft-actors.node.repair-after", "10s");
+
+  private SteeredCluster cluster;
+
+  /** Starts three founders, and further nodes that get no replicas. */
+  private void start(int spares, Map<String, Object> settings) {
+    cluster = new SteeredCluster(3, settings);
+    var unused = new VoterChanges(cluster.site);
+    cluster.start();
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().balance(false));
+    for (int i = 0; i < spares; i++) {
+      Machine spare = NodeCall.join(cluster.site, null);
+      await(() -> cluster.site.serving().contains(spare));
+    }
+    cluster.pass(10);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void lowerFactor_removesTheVoterOnAnIdleDiskThatHangs(int hanging) {
+    start(0, Map.of());
+    cluster.node(hanging).device().hang();
+    cluster.pass(6);
+
+    cluster.ask(cluster.node(hanging % 3 + 1), node -> node.cluster().replicate(2));
+
+    awaitVoters(
+        Stream.of(1, 2, 3)
+            .filter(each -> each != hanging)
+            .map(each -> "n" + each)
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void leavingNode_keepsItsVoters_whileAnotherDiskHangs() {
+    start(0, Map.of());
+    cluster.node(2).device().hang();
+    cluster.pass(6);
+
+    cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n3")));
+    cluster.writing(true);
+    cluster.pass(20);
+
+    assertThat(cluster.leaders()).isSubsetOf("n1", "n3");
+    assertThat(
+            cluster
+                .ask(cluster.node(1), node -> node.cluster().readiness(Set.of(new NodeId("n3"))))
+                .problems())
+        .isNotEmpty();
+  }
+
+  @Test
+  void lowerFactor_prefersASlowDiskToAFullDisk() {
+    start(0, Map.of());
+    cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
+    slowDown(2);
+
+    cluster.ask(cluster.node(1), node -> node.cluster().replicate(2));
+
+    awaitVoters("n1", "n2");
+  }
+
+  @Test
+  void repair_passesOverASpareWhoseDiskHangs() {
+    start(2, SOON);
+    cluster.node(4).device().hang();
+
+    cluster.node(3).hold();
+
+    awaitVoters("n1", "n2", "n5");
+  }
+
+  @Test
+  void replacement_ends_despiteASpareWhoseDiskHangs() {
+    start(1, Map.of());
+    cluster.node(4).device().hang();
+    cluster.node(3).hold();
+    cluster.pass(5);
+
+    NodeCall.join(cluster.site, cluster.node(3));
+
+    awaitVoters("n1", "n2", "n5");
+    await(() -> map().node(new NodeId("n3")).standing() == NodeStanding.GONE);
+    Machine further = NodeCall.join(cluster.site, null);
+    await(() -> cluster.site.serving().contains(further));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hangs", "fails", "is full"})
+  void voter_isReplaced_whenItsIdleDiskStoresNothing(String fault) {
+    start(1, SOON);
+
+    switch (fault) {
+      case "hangs" -> cluster.node(3).device().hang();
+      case "fails" -> cluster.node(3).device().fail();
+      default -> cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
+    }
+
+    awaitVoters("n1", "n2", "n4");
+  }
+
+  @Test
+  void waitingRemoval_ends_byTheAdviceOfExplain() {
+    start(0, SOON);
+    slowDown(2);
+    cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n3")));
+    cluster.pass(30);
+
+    assertThat(cluster.findings("move-waits"))
+        .isNotEmpty()
+        .allSatisfy(
+            finding -> {
+              assertThat(finding.text()).contains("n2 has a very slow disk");
+              assertThat(finding.remedy()).contains("`stay n3`").doesNotContain("`cancel`");
+            });
+    cluster.ask(cluster.node(1), node -> node.cluster().stay(new NodeId("n3")));
+
+    awaitVoters("n1", "n3");
+  }
+
+  @Test
+  void namedPartition_isRemoved_whenItsMoveIsStuck() {
+    start(0, Map.of());
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().create("audit"));
+    slowDown(2);
+    cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n3")));
+    await(() -> map().partitions().moving().size() == 4);
+
+    PartitionChange answer =
+        cluster.ask(cluster.node(1), node -> node.cluster().partitions().remove("audit"));
+
+    assertThat(answer).isInstanceOf(PartitionChange.Done.class);
+  }
+
+  @Test
+  void idleLeaders_gatherOnTheOnlyNodeWithRoom_despiteItsDrain() {
+    start(0, Map.of());
+    cluster.node(1).room().ofTheStore().setFreeSpace(Room.RESERVE * 3 / 4);
+    cluster.node(2).room().ofTheStore().setFreeSpace(Room.RESERVE * 3 / 4);
+    cluster.pass(10);
+    assertThat(cluster.leaders()).containsOnly("n3");
+    List<Long> terms = cluster.terms();
+
+    cluster.ask(cluster.node(1), node -> node.cluster().drain(new NodeId("n3")));
+    cluster.pass(20);
+    assertThat(cluster.terms()).isEqualTo(terms);
+
+    cluster.node(1).room().ofTheStore().setFreeSpace(4 * Room.RESERVE);
+    cluster.pass(10);
+    assertThat(cluster.leaders()).containsOnly("n1");
+  }
+
+  @Test
+  void namedPartition_isNotRemovedWithoutASeal_whileItsMoveAdvances() {
+    start(1, Map.of());
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().create("audit", 1));
+    cluster.pass(5);
+    MappedPartition audit = map().partition(new PartitionId(4));
+    cluster.ask(
+        cluster.node(1),
+        node ->
+            node.cluster()
+                .partitions()
+                .move(audit.id(), audit.replicas().get(0).node(), new NodeId("n1")));
+
+    PartitionChange answer =
+        cluster.ask(cluster.node(1), node -> node.cluster().partitions().remove("audit"));
+
+    assertThat(answer.toString()).contains("BUSY");
+  }
+
+  private void slowDown(int node) {
+    cluster.node(node).device().syncTime(Duration.ofMillis(300), Duration.ofMillis(400));
+    cluster.writing(true);
+    cluster.pass(25);
+  }
+
+  private void awaitVoters(String... nodes) {
+    Supplier<List<List<String>>> placed =
+        () ->
+            map().partitions().all().stream()
+                .map(
+                    each ->
+                        each.replicas().stream()
+                            .map(replica -> replica.node().value())
+                            .sorted()
+                            .toList())
+                .distinct()
+                .toList();
+    for (int second = 0; second < 100 && !placed.get().equals(List.of(List.of(nodes))); second++) {
+      cluster.pass(1);
+    }
+    assertThat(placed.get()).containsExactly(List.of(nodes));
+  }
+
+  private ClusterMap map() {
+    return cluster.site.serving().stream()
+        .map(each -> each.process().state().map())
+        .max(Comparator.comparingLong(ClusterMap::version))
+        .orElseThrow();
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(cluster.world.runUntil(condition, Duration.ofSeconds(45))).isTrue();
+  }
+}
