@@ -7,10 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ForeignTokenException;
@@ -27,16 +29,25 @@ import org.raftactors.util.BackOff;
  * may be lost, repeated and reordered. Owned by one thread; nothing is durable.
  *
  * <p>A replica that has served is asked to answer when it has a new entry. After a silence it is
- * asked to answer at once. If it refuses or stays silent, the others are tried, in rounds.
+ * asked to answer at once. If it refuses or stays silent, the others are tried, in rounds. A page
+ * that comes late is still taken, and lengthens the wait, so that copies do not congest a slow
+ * link.
  *
  * @param <A> addresses of replicas
  */
 public final class LogCursor<A> {
-  /** Longest wait for an answer, and the interval at which a hold is renewed. */
+  /** The usual wait for an answer, and the interval at which a hold is renewed. */
   static final long PATIENCE = Duration.ofSeconds(5).toNanos();
 
   /** Time in which a replica with a longer log may come back, before compaction is reported. */
   static final long GRACE = 2 * PATIENCE;
+
+  /** The longest wait on a slow link. A hold must outlast it. */
+  private static final long MOST_PATIENCE = 5 * PATIENCE;
+
+  private static final int MAX_UNANSWERED = 32;
+
+  private record Request<A>(A replica, long sentAt) {}
 
   /**
    * The way to the replicas.
@@ -79,6 +90,10 @@ public final class LogCursor<A> {
   /** Receiver of the open request, null if there is none. */
   private @Nullable A asked;
 
+  /** The unanswered requests for the page after {@link #position}, by their numbers. */
+  private final NavigableMap<Long, Request<A>> unanswered = new TreeMap<>();
+
+  private long patience = PATIENCE;
   private boolean mayAwait;
   private long number;
   private long deadline;
@@ -157,6 +172,11 @@ public final class LogCursor<A> {
       mayAwait &= asked.equals(holder);
       holding.add(asked);
       tell(asked, mayAwait ? Kind.AWAIT : Kind.READ);
+      deadline = now + patience;
+      unanswered.put(number, new Request<>(asked, now));
+      if (unanswered.size() > MAX_UNANSWERED) {
+        unanswered.pollFirstEntry();
+      }
     }
   }
 
@@ -201,10 +221,15 @@ public final class LogCursor<A> {
    * @throws ForeignTokenException if the position is of another history
    */
   public void answered(FollowedPage answer, long now) {
-    A replica = asked;
-    if (replica == null || answer.number() != number) {
+    Request<A> request = unanswered.remove(answer.number());
+    boolean isLate = asked == null || answer.number() != number;
+    if (request == null || (isLate && answer.outcome() != Outcome.READ)) {
       return;
     }
+    // The time of an answer that was awaited includes the wait for a new entry.
+    long most = isLate || !mayAwait ? MOST_PATIENCE : patience;
+    patience = Math.max(PATIENCE, Math.min(most, 2 * (now - request.sentAt())));
+    A replica = request.replica();
     asked = null;
     mayAwait = answer.outcome() == Outcome.READ;
     switch (answer.outcome()) {
@@ -216,6 +241,7 @@ public final class LogCursor<A> {
   }
 
   private void served(A replica, FollowedPage answer) {
+    unanswered.clear();
     page.addAll(answer.entries());
     position = Optional.of(endOf(answer));
     holding.remove(replica);

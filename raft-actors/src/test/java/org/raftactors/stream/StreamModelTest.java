@@ -45,6 +45,17 @@ class StreamModelTest {
   }
 
   @Test
+  void latePages_areTakenAndSoonSentOnlyOnce() {
+    int needed = 30;
+    world.commit(needed * ModelReplica.PAGE);
+    world.nanosForAPage = 7 * StreamWorld.SECOND;
+    Follower follower = world.follow(token(0));
+    world.run(300);
+    follower.assertComplete();
+    assertThat(world.pages).isLessThan(needed * 3 / 2);
+  }
+
+  @Test
   void stream_movesOn_whenItsReplicaIsCutOff() {
     Follower follower = world.follow(token(0));
     world.run(1);

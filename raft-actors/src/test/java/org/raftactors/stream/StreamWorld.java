@@ -36,6 +36,12 @@ final class StreamWorld {
   long now;
   long committed;
   boolean faulty;
+
+  /** The time for which each page with entries occupies the one link to all consumers. */
+  long nanosForAPage;
+
+  int pages;
+  private long linkBusyUntil;
   private final List<Follower> followers = new ArrayList<>();
   private final EventQueue<Runnable> events = new EventQueue<>();
 
@@ -154,7 +160,14 @@ final class StreamWorld {
   }
 
   void answer(String reader, FollowedPage page) {
-    transmit(() -> followers.get(Integer.parseInt(reader)).step(page));
+    Runnable delivery = () -> followers.get(Integer.parseInt(reader)).step(page);
+    if (nanosForAPage == 0 || page.entries().isEmpty()) {
+      transmit(delivery);
+    } else {
+      pages++;
+      linkBusyUntil = Math.max(now, linkBusyUntil) + nanosForAPage;
+      events.add(linkBusyUntil, delivery);
+    }
   }
 
   private void transmit(Runnable delivery) {
