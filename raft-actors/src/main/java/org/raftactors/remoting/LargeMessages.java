@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -59,6 +60,12 @@ public final class LargeMessages implements Extension {
   private static final int MAX_WRAPPED_BYTES =
       MessagePart.MAX_PAYLOAD_BYTES + MessagePart.ENVELOPE_BYTES / 2;
 
+  /** Remoting's own bound of 3,072 messages in a queue is enough for smaller answers. */
+  private static final int COUNTED_FROM_BYTES = 4 << 10;
+
+  /** The mean number of bytes of counted answers for each question whether they have arrived. */
+  private static final int SAMPLE_BYTES = 256 << 10;
+
   /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
   private final long maxBytes;
 
@@ -73,6 +80,7 @@ public final class LargeMessages implements Extension {
   private final long frameRoom;
   private final long largeFrameRoom;
   private final Reassembly arriving;
+  private final QueuedAnswers queued;
   private final AtomicLong leavingBytes = new AtomicLong();
 
   private LargeMessages(ActorSystem<?> system) {
@@ -81,6 +89,7 @@ public final class LargeMessages implements Extension {
     this.maxBytes = Math.min(128 << 20, process.maxHeapBytes() / 8);
     this.maxReadBytes = maxBytes / 4;
     this.arriving = new Reassembly(maxBytes);
+    this.queued = new QueuedAnswers(2 * maxReadBytes);
     Config config = system.settings().config();
     boolean remoting = system.address().hasGlobalScope();
     this.frameRoom = remoting ? room(config, "maximum-frame-size") : Long.MAX_VALUE;
@@ -197,9 +206,32 @@ public final class LargeMessages implements Extension {
    * @param busy sent instead if too much is on its way
    */
   public <T> void answerRead(ActorRef<T> to, T answer, long payloadBytes, T tooLarge, T busy) {
-    if (!answer(to, answer, payloadBytes, tooLarge, maxReadBytes)) {
+    boolean isCounted =
+        payloadBytes >= COUNTED_FROM_BYTES
+            && !exceedsFrame(payloadBytes)
+            && to.path().address().hasGlobalScope();
+    boolean isSent =
+        isCounted
+            ? answerInAFrame(to, answer, payloadBytes)
+            : answer(to, answer, payloadBytes, tooLarge, maxReadBytes);
+    if (!isSent) {
       to.tell(busy);
     }
+  }
+
+  /** A question after each answer would cost too much, so a random sample stands for all. */
+  private <T> boolean answerInAFrame(ActorRef<T> to, T answer, long bytes) {
+    Address asker = to.path().address();
+    if (!queued.hasRoom(asker)) {
+      return false;
+    }
+    to.tell(answer);
+    if (process.random().nextInt(SAMPLE_BYTES) < bytes) {
+      long counted = Math.max(bytes, SAMPLE_BYTES);
+      queued.add(asker, counted);
+      var unused = receiverBeside(to).whenComplete((any, failure) -> queued.remove(asker, counted));
+    }
+    return true;
   }
 
   /**
@@ -305,10 +337,13 @@ public final class LargeMessages implements Extension {
 
   private @Nullable Object whole(MessagePart part) {
     long id = part.id();
-    if (part.offset() == 0) {
+    // A message is lost when no further part follows, however long all its parts take together.
+    int filled = part.offset() + part.bytes().length;
+    if (filled < part.total()) {
       system
           .scheduler()
-          .scheduleOnce(LOST_AFTER, () -> arriving.forget(id), system.executionContext());
+          .scheduleOnce(
+              LOST_AFTER, () -> arriving.forgetIfStillAt(id, filled), system.executionContext());
     }
     byte[] bytes = arriving.add(part);
     if (bytes == null) {

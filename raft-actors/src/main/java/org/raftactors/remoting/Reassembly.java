@@ -53,6 +53,14 @@ final class Reassembly {
     return partial.bytes;
   }
 
+  /** Gives a message up if no more than so many of its bytes have arrived. */
+  synchronized void forgetIfStillAt(long id, int filled) {
+    Partial partial = partials.get(id);
+    if (partial != null && partial.filled == filled) {
+      forget(id);
+    }
+  }
+
   synchronized void forget(long id) {
     Partial partial = partials.remove(id);
     if (partial != null) {
