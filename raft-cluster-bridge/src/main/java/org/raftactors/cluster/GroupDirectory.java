@@ -23,6 +23,7 @@ import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.SinglePartitionMap;
 import org.raftactors.core.membership.ReplicaId;
 import org.slf4j.Logger;
@@ -199,6 +200,12 @@ final class GroupDirectory implements Routes, ClientHost {
       }
     }
     return nearest;
+  }
+
+  @Override
+  public boolean isWell(MappedReplica replica) {
+    Listed found = listed.get(replica.id());
+    return found != null && found.reachable();
   }
 
   /** The application may stop a local replica at any time, so the client must not rely on it. */

@@ -49,7 +49,7 @@ final class ReplicaFinder {
     state.deferred().needAll();
   }
 
-  /** The replicas that serve streams: this node's first, then those on nodes that are heard. */
+  /** The replicas that serve streams: those on well nodes first, beginning with this node. */
   List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition) {
     if (state.isMapped() && !state.stopped().isDone()) {
       ClusterMap map = state.map();
@@ -84,7 +84,8 @@ final class ReplicaFinder {
     return partition.replicas().stream()
         .filter(replica -> wanted.test(replica.node()))
         .sorted(
-            Comparator.comparing((MappedReplica replica) -> !replica.node().equals(presence.self()))
+            Comparator.comparing((MappedReplica replica) -> !routes.isWell(replica))
+                .thenComparing(replica -> !replica.node().equals(presence.self()))
                 .thenComparing(replica -> !presence.isPresent(replica.node())))
         .flatMap(replica -> routes.replica(id, replica.id()).stream())
         .toList();

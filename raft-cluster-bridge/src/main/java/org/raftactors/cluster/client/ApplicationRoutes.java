@@ -11,6 +11,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedApplication;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -108,6 +109,11 @@ public final class ApplicationRoutes implements Routes {
   @Override
   public ReplicaId nearest(MappedPartition partition) {
     return cluster.nearest(partition);
+  }
+
+  @Override
+  public boolean isWell(MappedReplica replica) {
+    return cluster.isWell(replica);
   }
 
   @Override

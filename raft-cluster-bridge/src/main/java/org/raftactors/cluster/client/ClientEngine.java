@@ -66,6 +66,7 @@ public final class ClientEngine {
         new ClientEnvironment(
             settings,
             routes,
+            new StandIns(routes, process::nanoTime),
             maxRequestBytes,
             BatchReplies.get(system),
             LargeMessages.get(system),
@@ -78,7 +79,12 @@ public final class ClientEngine {
     this.senders = process.newWeakSet();
     this.exactlyOnce = ExactlyOnceSettings.read(system.settings().config());
     this.routing = new Routing(environment);
-    this.reading = new PendingRead.Client(environment, routing, new LeaseHolders(environment));
+    this.reading =
+        new PendingRead.Client(
+            environment,
+            routing,
+            new LeaseHolders(environment),
+            new ReadLink.Table(settings.readAttemptTimeout().toNanos()));
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
     this.traffic = routes.hasClusterKeys() ? KeyTraffic.get(system)::saw : position -> {};
     this.counters = ClientCounters.get(system);
@@ -247,6 +253,7 @@ public final class ClientEngine {
         read.answer.thenApply(
             result -> {
               reads.remove(read);
+              read.ended();
               release(owner, bytes, result);
               return counted(owner, result);
             });
@@ -267,6 +274,7 @@ public final class ClientEngine {
     List.copyOf(senders).forEach(sender -> inbox.put(sender::follow));
     reads.forEach(read -> inbox.put(read::follow));
     reading.holders().follow(environment.routes().map());
+    environment.standIns().follow(environment.routes().map());
     mapListeners.forEach(Runnable::run);
   }
 

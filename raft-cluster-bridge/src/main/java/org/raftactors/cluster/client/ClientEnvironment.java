@@ -16,6 +16,7 @@ import scala.concurrent.ExecutionContextExecutor;
  *
  * @param settings settings of the client
  * @param routes references to the replicas
+ * @param standIns chooses the replica that is asked first
  * @param maxRequestBytes the largest command or query that a partition accepts
  * @param replies receiver of the answers to batches
  * @param large sends requests that exceed a frame of remoting
@@ -28,6 +29,7 @@ import scala.concurrent.ExecutionContextExecutor;
 record ClientEnvironment(
     ClientSettings settings,
     Routes routes,
+    StandIns standIns,
     int maxRequestBytes,
     BatchReplies replies,
     LargeMessages large,

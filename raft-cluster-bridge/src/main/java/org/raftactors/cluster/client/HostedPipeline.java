@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.settings.ClientSettings;
@@ -119,6 +120,11 @@ final class HostedPipeline {
     return leader.target();
   }
 
+  /** See {@link LeaderTracker#takeStandIn}. */
+  @Nullable ReplicaId takeStandIn() {
+    return leader.takeStandIn();
+  }
+
   /** Takes in answers, of which the first is for the copy at {@code first}. */
   void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results, long now) {
     boolean current = inFlight.contains(batch);
@@ -171,7 +177,9 @@ final class HostedPipeline {
 
   private void failed(ProposalResult<byte[]> result, long now) {
     if (result instanceof ProposalResult.Rejected<byte[]> rejected) {
-      notBefore = Math.max(notBefore, now + leader.waitAfter(rejected).toNanos());
+      Duration wait =
+          leader.rejected(rejected, leader.target(), leader.isTarget(effects.nearest()));
+      notBefore = Math.max(notBefore, now + wait.toNanos());
       if (rejected.reason() != RejectReason.OVERLOADED) {
         load.restart(now);
         leader.doubt();
@@ -199,6 +207,9 @@ final class HostedPipeline {
       startOver(named);
     } else if (term >= leader.term() && !leader.isSure() && !leader.isTarget(named)) {
       leader.hint(named);
+      if (stopped && inFlight.isEmpty() && leader.takesShortcutTo(named)) {
+        resume(named);
+      }
     }
     leader.sawTerm(term);
     advance(now);
@@ -254,6 +265,9 @@ final class HostedPipeline {
     }
     if (now >= timeout.dueAt(oldest())) {
       timeout.expired(oldest());
+      if (leader.isTarget(effects.nearest())) {
+        leader.silent(leader.target());
+      }
       startOver(leader.hintOr(effects.nearest()));
       effects.look(true);
     } else if (now >= lookAt()) {
@@ -271,7 +285,7 @@ final class HostedPipeline {
   }
 
   private void resume(ReplicaId with) {
-    leader.moveTo(with);
+    leader.resumeWith(with);
     stopped = false;
     notBefore = 0;
     resumeAt = NEVER;

@@ -165,6 +165,10 @@ final class HostedRoute implements HostedEffects {
     later(
         () -> {
           pipeline.answered(batch, first, results, environment.now());
+          ReplicaId standIn = pipeline.takeStandIn();
+          if (standIn != null && !environment.routes().isHere(partition)) {
+            environment.standIns().served(partition.id(), standIn);
+          }
           armTimer();
         });
   }
@@ -209,7 +213,7 @@ final class HostedRoute implements HostedEffects {
 
   @Override
   public ReplicaId nearest() {
-    return environment.routes().nearest(mapped());
+    return environment.standIns().nearest(mapped());
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.raftactors.cluster.client;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult.Rejected;
+import org.raftactors.RejectReason;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -31,6 +32,18 @@ final class LeaderTracker {
   private long term;
   private int hops;
   private long silentSince;
+
+  /** The nearest replica, if it has neither served nor named a leader since the last success. */
+  private @Nullable ReplicaId useless;
+
+  /** True during a pause that only the nearest replica has caused. */
+  private boolean waitsForNearest;
+
+  private int shortcuts;
+  private @Nullable ReplicaId standIn;
+
+  /** Until then, the nearest replica is known to miss a leader that other replicas know. */
+  private long distrustedUntil = Long.MIN_VALUE;
 
   /**
    * Makes a tracker that knows no leader.
@@ -84,9 +97,55 @@ final class LeaderTracker {
    * @param flowing false if another request has failed, so that the target remains in doubt
    */
   void served(boolean flowing) {
+    if (useless != null && !isTarget(useless)) {
+      standIn = target;
+      distrustedUntil = silentSince + StandIns.LASTS;
+    }
+    useless = null;
+    shortcuts = 0;
     hops = 0;
     pauses.reset();
     sure |= flowing;
+  }
+
+  /** Returns, once, the leader that has served after the nearest replica was of no use. */
+  @Nullable ReplicaId takeStandIn() {
+    ReplicaId found = standIn;
+    standIn = null;
+    return found;
+  }
+
+  /** Notes that the nearest replica has not answered. */
+  void silent(ReplicaId nearest) {
+    useless = nearest;
+  }
+
+  /**
+   * Takes in a rejection, and returns the shortest wait before the next attempt.
+   *
+   * @param isNearest true if the sender is the replica that is asked when no leader is known
+   */
+  Duration rejected(Rejected<?> rejected, ReplicaId sender, boolean isNearest) {
+    boolean isOwn = Retries.isOfOneReplica(rejected);
+    boolean namesAnother = rejected.leader().filter(named -> !named.equals(sender)).isPresent();
+    if (isNearest && namesAnother) {
+      useless = null;
+    } else if (isNearest && (isOwn || rejected.reason() == RejectReason.NOT_LEADER)) {
+      useless = sender;
+      waitsForNearest = (isOwn || silentSince < distrustedUntil) && !pauses.isBrisk();
+    }
+    return isOwn && (namesAnother || !isNearest) ? Duration.ZERO : pauses.after(rejected);
+  }
+
+  /** Tells whether a pause may end early, since a replica that has not caused it leads. */
+  boolean takesShortcutTo(ReplicaId leader) {
+    return waitsForNearest && !leader.equals(useless) && shortcuts++ < MAX_HOPS;
+  }
+
+  /** Notes that the next attempt begins. */
+  void resumeWith(ReplicaId next) {
+    moveTo(next);
+    waitsForNearest = false;
   }
 
   void doubt() {
@@ -99,9 +158,9 @@ final class LeaderTracker {
     target = nearest;
   }
 
-  /** Replaces the target if it is the replica that was the nearest so far. */
+  /** Replaces the target if it is the replica that was the nearest so far, unless it serves. */
   void replace(ReplicaId former, ReplicaId nearest) {
-    target = isTarget(former) ? nearest : target;
+    target = !sure && isTarget(former) ? nearest : target;
   }
 
   void hint(ReplicaId leader) {
@@ -128,14 +187,10 @@ final class LeaderTracker {
     hint = null;
   }
 
-  /** Returns the shortest wait that a rejection demands. */
-  Duration waitAfter(Rejected<?> rejected) {
-    return pauses.after(rejected.reason(), rejected.retryAfter());
-  }
-
   /**
    * Returns the nanoseconds until the next attempt. The first hints in a row are followed without a
-   * back-off. Once several attempts have failed, all replicas are asked during the pause.
+   * back-off. Once the nearest replica or several attempts have failed, all replicas are asked
+   * during the pause.
    *
    * @param followsHint true if the next attempt goes to a replica that was named as the leader
    */
@@ -145,7 +200,7 @@ final class LeaderTracker {
     }
     hops = 0;
     long pause = pauses.next(atLeast);
-    if (!sure && pauses.isLookDue()) {
+    if (!sure && (waitsForNearest || pauses.isLookDue())) {
       askAllReplicas.run();
     }
     return pause;

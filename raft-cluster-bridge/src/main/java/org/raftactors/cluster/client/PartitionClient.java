@@ -73,7 +73,7 @@ final class PartitionClient {
     this.owner = Owner.of(partition, map);
     this.releasable = releasable;
     this.mapVersion = map.version();
-    this.nearest = environment.routes().nearest(partition);
+    this.nearest = environment.standIns().nearest(partition);
     this.hosted = environment.routes().isHere(partition);
     this.pipeline =
         new ProposalPipeline(
@@ -164,6 +164,10 @@ final class PartitionClient {
   private synchronized Runnable step(Runnable input) {
     followMap();
     input.run();
+    ReplicaId standIn = pipeline.takeStandIn();
+    if (standIn != null && !hosted) {
+      environment.standIns().served(partition, standIn);
+    }
     boolean over = holdUntil != NEVER && mayRelease();
     if (over) {
       completions.add(0, releasable);
@@ -182,7 +186,7 @@ final class PartitionClient {
     boolean isNew = map.version() != mapVersion;
     MappedPartition present = isNew || !hosted ? map.partition(partition) : null;
     if (present != null) {
-      ReplicaId next = environment.routes().nearest(present);
+      ReplicaId next = environment.standIns().nearest(present);
       isNew |= !next.equals(nearest);
       nearest = next;
       hosted = environment.routes().isHere(present);

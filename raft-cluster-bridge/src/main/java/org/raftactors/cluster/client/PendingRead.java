@@ -1,6 +1,7 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -24,7 +25,8 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Carries out one read, by a {@link ReadPlan} for the present owner of its key. A map with another
- * owner or other replicas begins a new plan. Guarded by its own lock; completed without it.
+ * owner or other replicas begins a new plan. Guarded by its own lock; completed without it. The
+ * first answer to any attempt ends the read, since every attempt was sent after the read had begun.
  *
  * <p>A read that names its partition asks about the keys that the node listed for that partition at
  * the call. It is rejected once the partition has other keys, since the answer would mean something
@@ -33,7 +35,8 @@ import org.raftactors.core.membership.ReplicaId;
 final class PendingRead extends Addressed {
 
   /** The parts of a client that its reads use. */
-  record Client(ClientEnvironment environment, Routing routing, LeaseHolders holders) {}
+  record Client(
+      ClientEnvironment environment, Routing routing, LeaseHolders holders, ReadLink.Table links) {}
 
   private record Course(Owner owner, List<MappedReplica> replicas, ReadPlan plan) {}
 
@@ -48,6 +51,12 @@ final class PendingRead extends Addressed {
   private final @Nullable MappedPartition listed;
 
   private @Nullable Course course;
+
+  /** The latest attempt, and the earlier attempts that may still be answered. */
+  private final List<ReadAttempt> attempts = new ArrayList<>(1);
+
+  /** The first replica that has cost this read time, by its silence or by a trouble of its own. */
+  private volatile @Nullable ReplicaId failed;
 
   PendingRead(
       Client client,
@@ -79,21 +88,34 @@ final class PendingRead extends Addressed {
         && course.replicas().equals(to.replicas())) {
       return PendingRead::nothing;
     }
-    ReplicaId nearest = environment.routes().nearest(to);
-    ReplicaId first =
-        level instanceof ReadLevel.Stale
-            ? nearest
-            : client
-                .holders()
-                .of(to.id(), level)
-                .or(() -> client.routing().leader(to.id()))
-                .orElse(nearest);
+
     RetryPauses pauses =
         new RetryPauses(
             environment.settings(), environment.random(), () -> environment.isReshaping(to.id()));
-    ReadPlan plan = new ReadPlan(environment.settings(), to.replicas(), first, pauses, deadline);
+    ReadPlan plan =
+        new ReadPlan(environment.settings(), to.replicas(), firstOf(to), pauses, deadline);
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     return perform(course, plan.proceed(environment.now()));
+  }
+
+  private ReplicaId firstOf(MappedPartition to) {
+    StandIns standIns = environment.standIns();
+    if (level instanceof ReadLevel.Stale stale) {
+      return stale.token().isEmpty() ? standIns.nearest(to) : standIns.nearestCurrent(to);
+    }
+    return client
+        .holders()
+        .of(to.id(), level)
+        .or(() -> client.routing().leader(to.id()))
+        .filter(leader -> standIns.isWell(to, leader))
+        .orElseGet(() -> standIns.nearestCurrent(to));
+  }
+
+  /**
+   * Called once the read has its outcome, so that unanswered attempts do not keep it on the heap.
+   */
+  synchronized void ended() {
+    attempts.forEach(ReadAttempt::abandon);
   }
 
   private Runnable rejection(Rejection rejection) {
@@ -115,7 +137,7 @@ final class PendingRead extends Addressed {
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Ask ask) {
-      ask(on, ask.replica(), Duration.ofNanos(ask.timeout()));
+      ask(on, ask.replica(), ask.timeout());
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Pause pause) {
@@ -123,36 +145,85 @@ final class PendingRead extends Addressed {
       return PendingRead::nothing;
     }
     ReadPlan.Step.Finish finish = (ReadPlan.Step.Finish) step;
-    return () -> answer.complete(finish.result());
+    Runnable rejection = () -> answer.complete(finish.result());
+    long left = deadline - environment.now();
+    if (left > 0
+        && Retries.isWorthwhile(finish.result())
+        && attempts.stream().anyMatch(ReadAttempt::mayBeAnswered)) {
+      environment.schedule(left, () -> rejection);
+      return PendingRead::nothing;
+    }
+    return rejection;
   }
 
-  private void ask(Course on, ReplicaId to, Duration timeout) {
+  private void ask(Course on, ReplicaId to, long patience) {
     Owner owner = on.owner();
     ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), to);
     if (replica == null) {
-      put(on, Rejections.withoutRoute(owner, environment.routes()).asReadResult());
+      Rejection none = Rejections.withoutRoute(owner, environment.routes());
+      environment.inbox().put(() -> rejected(on, none.asReadResult()));
       return;
     }
-    long fence = owner.fence(environment.routes().map());
-    DirectAsk.<RaftPartition.Command, Object>ask(
-        replica,
-        replyTo ->
-            environment
-                .large()
-                .fit(replica, new Read(query, level, true, replyTo, fence), query.length()),
-        timeout,
-        environment,
-        reply -> {
-          if (reply instanceof ReadResult.Answered<?> done && level.equals(ReadLevel.LEASE)) {
-            client.holders().answered(owner.id(), replica, done.token().term());
-          }
-          put(on, checked(outcome(reply)));
-        },
-        () -> {
-          client.routing().doubt(owner.id(), to);
-          client.holders().forget(owner.id());
-          environment.inbox().put(() -> proceed(on, on.plan()::lost));
-        });
+    ReadAttempt attempt = new ReadAttempt(client, replica, query.length(), patience, deadline);
+    attempts.removeIf(earlier -> !earlier.mayBeAnswered());
+    attempts.add(attempt);
+    attempt.start(new Asked(on, to, replica));
+  }
+
+  /** The side of this read in one attempt. */
+  private final class Asked implements ReadAttempt.Reader {
+    private final Course on;
+    private final ReplicaId to;
+    private final ActorRef<RaftPartition.Command> replica;
+
+    Asked(Course on, ReplicaId to, ActorRef<RaftPartition.Command> replica) {
+      this.on = on;
+      this.to = to;
+      this.replica = replica;
+    }
+
+    @Override
+    public RaftPartition.Command message(ActorRef<Object> replyTo) {
+      long fence = on.owner().fence(environment.routes().map());
+      return environment
+          .large()
+          .fit(replica, new Read(query, level, true, replyTo, fence), query.length());
+    }
+
+    @Override
+    public Runnable answered(Object reply, boolean isLate) {
+      ReadResult<byte[]> result = checked(outcome(reply));
+      if (result instanceof ReadResult.Rejected<byte[]> no) {
+        if (isLate && Retries.isWorthwhile(no)) {
+          return PendingRead::nothing; // The plan has moved on.
+        } else if (replica.path().address().hasGlobalScope()
+            && (Retries.isOfOneReplica(no) || no.reason() == RejectReason.NOT_LEADER)) {
+          hasFailed();
+        }
+        return rejected(on, no);
+      }
+      if (result instanceof ReadResult.Answered<?> done && level.equals(ReadLevel.LEASE)) {
+        client.holders().answered(on.owner().id(), replica, done.token().term());
+      }
+      if (failed != null && !to.equals(failed)) {
+        environment.standIns().served(on.owner().id(), to);
+      }
+      return () -> answer.complete(result);
+    }
+
+    @Override
+    public Runnable overdue() {
+      hasFailed();
+      client.holders().forget(on.owner().id());
+      return proceed(on, on.plan()::lost);
+    }
+
+    private void hasFailed() {
+      if (failed == null) {
+        failed = to;
+      }
+      client.routing().doubt(on.owner().id(), to);
+    }
   }
 
   @SuppressWarnings("unchecked") // the result was asked for as bytes
@@ -181,18 +252,10 @@ final class PendingRead extends Addressed {
         && one.index() < other.index();
   }
 
-  private void put(Course on, ReadResult<byte[]> result) {
-    environment
-        .inbox()
-        .put(
-            () -> {
-              if (result instanceof ReadResult.Rejected<byte[]> rejected) {
-                if (rejected.reason() != RejectReason.OVERLOADED) {
-                  client.holders().forget(on.owner().id());
-                }
-                return proceed(on, now -> on.plan().rejected(rejected, now));
-              }
-              return () -> answer.complete(result);
-            });
+  private Runnable rejected(Course on, ReadResult.Rejected<byte[]> rejected) {
+    if (rejected.reason() != RejectReason.OVERLOADED) {
+      client.holders().forget(on.owner().id());
+    }
+    return proceed(on, now -> on.plan().rejected(rejected, now));
   }
 }

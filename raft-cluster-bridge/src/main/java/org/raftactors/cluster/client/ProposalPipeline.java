@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.ProposalResult.Rejected;
@@ -43,7 +44,9 @@ import org.raftactors.core.membership.ReplicaId;
  * each time it says that it still leads: what it did not answer may be lost. Proposals go to the
  * replica on this node, which answers quickly in every state, or to a replica that was named as the
  * leader: never to one about which nothing is known, which may be dead. A leader that was not heard
- * for a moment counts as one about which nothing is known: it may have stopped since.
+ * for a moment counts as one about which nothing is known: it may have stopped since. If the
+ * nearest replica is broken, all replicas are asked who leads, and the leader's own answer ends the
+ * pause.
  */
 final class ProposalPipeline {
 
@@ -189,6 +192,10 @@ final class ProposalPipeline {
       if (stopped && !leader.isTarget(named)) {
         leader.hint(named);
       }
+      if (stopped && itself && leader.takesShortcutTo(named)) {
+        leader.hint(named);
+        resume(now);
+      }
     } else if (isQuiet(now)) {
       if (termOfTarget == 0 && leader.isTarget(named)) {
         termOfTarget = term;
@@ -242,6 +249,11 @@ final class ProposalPipeline {
       next = Math.min(next, silence.nextDeadline());
     }
     return next;
+  }
+
+  /** See {@link LeaderTracker#takeStandIn}. */
+  @Nullable ReplicaId takeStandIn() {
+    return leader.takeStandIn();
   }
 
   /** The leader, if it is known. */
@@ -329,7 +341,8 @@ final class ProposalPipeline {
     }
     obstacle = Retries.toReport(obstacle, rejected);
     proposal.lastRejection = obstacle;
-    leader.hintFrom(rejected, batchOf(proposal).to);
+    ReplicaId sender = batchOf(proposal).to;
+    leader.hintFrom(rejected, sender);
     proposal.state = PendingProposal.State.WAITING;
     waiting.putBack(proposal);
     stop();
@@ -339,7 +352,7 @@ final class ProposalPipeline {
     } else {
       load.forget();
     }
-    Duration wait = leader.waitAfter(rejected);
+    Duration wait = leader.rejected(rejected, sender, sender.equals(local));
     if (wait.compareTo(pause) > 0) {
       pause = wait;
     }
@@ -374,7 +387,7 @@ final class ProposalPipeline {
   }
 
   private void resume(long now) {
-    leader.moveTo(leader.hintOr(leader.target()));
+    leader.resumeWith(leader.hintOr(leader.target()));
     stopped = false;
     resumeAt = NEVER;
     sendWaiting(now);
@@ -458,6 +471,9 @@ final class ProposalPipeline {
     for (PendingProposal proposal : sent) {
       if (land(proposal)) {
         inflight.givenUp(batchOf(proposal));
+      }
+      if (batchOf(proposal).to.equals(local)) {
+        leader.silent(local);
       }
       complete(proposal, new Unknown<>(reason));
     }

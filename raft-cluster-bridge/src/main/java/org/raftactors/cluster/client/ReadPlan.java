@@ -13,7 +13,9 @@ import org.raftactors.core.membership.ReplicaId;
  * The attempts of one read: a state machine without I/O, clock or threads. A read changes nothing,
  * so another attempt is always safe, also after one that was not answered: then at once, at another
  * replica. After a rejection it follows the hint, or pauses and tries the next replica; any of them
- * can serve a read, or obtain from its leader what it needs to do so.
+ * can serve a read, or obtain from its leader what it needs to do so. A replica that is broken or
+ * starts holds up no other replica. The wait for an answer doubles after each round of silent
+ * replicas.
  */
 final class ReadPlan {
 
@@ -44,6 +46,7 @@ final class ReadPlan {
   }
 
   private static final int MAX_HOPS = 2;
+  private static final int MAX_DOUBLINGS = 2;
   private static final Rejected<byte[]> NO_ANSWER = Rejections.NO_ANSWER.asReadResult();
 
   private final long attemptTimeout;
@@ -53,6 +56,8 @@ final class ReadPlan {
 
   private ReplicaId target;
   private int hops;
+  private int losses;
+  private int skips;
   private Rejected<byte[]> last = NO_ANSWER;
 
   /**
@@ -77,9 +82,10 @@ final class ReadPlan {
 
   /** The next attempt: at the start, and after a pause. */
   Step proceed(long now) {
+    long timeout = attemptTimeout << Math.min(MAX_DOUBLINGS, losses / replicas.size());
     return now >= deadline
         ? new Step.Finish(last)
-        : new Step.Ask(target, Math.min(attemptTimeout, deadline - now));
+        : new Step.Ask(target, Math.min(timeout, deadline - now));
   }
 
   /** The replica would not serve it. */
@@ -88,22 +94,25 @@ final class ReadPlan {
     if (!Retries.isWorthwhile(rejection)) {
       return new Step.Finish(rejection);
     }
-    Duration wait = pauses.after(rejection.reason(), rejection.retryAfter());
+    Duration wait = pauses.after(rejection);
+    boolean skipsWait =
+        !wait.isZero() && Retries.isOfOneReplica(rejection) && ++skips % replicas.size() != 0;
     @Nullable ReplicaId hint = rejection.leader().orElse(null);
     if (hint != null && !hint.equals(target) && hops < MAX_HOPS) {
       hops++;
       target = hint;
-      return pause(wait.toNanos(), now);
+      return pause(skipsWait ? 0 : wait.toNanos(), now);
     }
     hops = 0;
     if (rejection.reason() != RejectReason.OVERLOADED) {
       target = next();
     }
-    return pause(pauses.next(wait), now);
+    return pause(skipsWait ? 0 : pauses.next(wait), now);
   }
 
   /** The replica did not answer in time. */
   Step lost(long now) {
+    losses++;
     last = Retries.toReport(last, NO_ANSWER);
     target = next();
     return proceed(now);

@@ -1,12 +1,28 @@
 package org.raftactors.cluster.client;
 
+import java.util.Set;
 import org.raftactors.RejectCause;
+import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 
 /** Decides which rejections the client retries, and which rejection it reports at the deadline. */
 final class Retries {
 
+  private static final Set<RejectCause> OF_THE_PARTITION =
+      Set.of(RejectCause.RESHAPING, RejectCause.LEADER_TRANSFER, RejectCause.LEVEL_NOT_RAISED);
+
   private Retries() {}
+
+  /**
+   * Tells whether a rejection describes only the replica that has sent it, so that another replica
+   * may serve the request now. Its {@code retryAfter} then says nothing about the other replicas.
+   */
+  static boolean isOfOneReplica(Rejection rejection) {
+    return rejection.reason() == RejectReason.RESTORING
+        || (rejection.reason() == RejectReason.UNAVAILABLE
+            && !OF_THE_PARTITION.contains(rejection.cause())
+            && !Rejections.isBeforeStart(rejection.cause()));
+  }
 
   /**
    * Tells whether the client retries by itself. A full disk takes too long for that. A query that

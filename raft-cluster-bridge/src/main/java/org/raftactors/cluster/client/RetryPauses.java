@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.util.BackOff;
 
@@ -56,10 +57,19 @@ final class RetryPauses {
     briskWait = 0;
   }
 
-  /** The wait that a rejection needs. A replica that starts names the time of an election. */
-  Duration after(RejectReason reason, Duration retryAfter) {
-    boolean starts = reason == RejectReason.RESTORING || reason == RejectReason.NOT_LEADER;
-    return starts && isBrisk() ? Duration.ZERO : retryAfter;
+  /**
+   * The wait that a rejection needs. A replica that starts names the time of an election. A broken
+   * replica names the time until its restart, but another replica may serve long before.
+   */
+  Duration after(Rejection rejection) {
+    RejectReason reason = rejection.reason();
+    if ((reason == RejectReason.RESTORING || reason == RejectReason.NOT_LEADER) && isBrisk()) {
+      return Duration.ZERO;
+    }
+    Duration longest = Duration.ofNanos(max);
+    return Retries.isOfOneReplica(rejection) && rejection.retryAfter().compareTo(longest) > 0
+        ? longest
+        : rejection.retryAfter();
   }
 
   /** The next pause in nanoseconds, at least the given one. */
@@ -68,7 +78,7 @@ final class RetryPauses {
     return Math.max(atLeast.toNanos(), wasBrisk ? nextBrisk() : nextDoubled());
   }
 
-  private boolean isBrisk() {
+  boolean isBrisk() {
     return briskWait < BRISK_FOR && reshaping.getAsBoolean();
   }
 

@@ -3,9 +3,10 @@ package org.raftactors.cluster.client;
 /**
  * Decides when a {@link HostedPipeline} stops waiting for its oldest message, and sends another
  * copy. On a slow link, a copy that comes too early delays all later messages, which causes even
- * more copies. So the wait for a large message adapts like the retransmission timeout of TCP. A
- * failover is not delayed, since the pipeline follows a new leader at once. Times are monotonic
- * nanoseconds.
+ * more copies. So the wait adapts like the retransmission timeout of TCP. A small message may have
+ * a large result, or share its link with many others. Its wait follows the answers too, but a loss
+ * does not double it. A failover is not delayed, since the pipeline follows a new leader at once.
+ * Times are monotonic nanoseconds.
  */
 final class RetryTimeout {
 
@@ -17,16 +18,18 @@ final class RetryTimeout {
 
   private final long suspectAfter;
   private long forLarge;
+  private long forSmall;
   private long progressAt = Long.MIN_VALUE;
 
   RetryTimeout(long suspectAfter) {
     this.suspectAfter = suspectAfter;
     this.forLarge = suspectAfter;
+    this.forSmall = suspectAfter;
   }
 
   /** Returns the time at which the oldest message in flight is overdue. */
   long dueAt(HostedBatch oldest) {
-    return Math.max(oldest.sentAt, progressAt) + (isLarge(oldest) ? forLarge : suspectAfter);
+    return Math.max(oldest.sentAt, progressAt) + (isLarge(oldest) ? forLarge : forSmall);
   }
 
   /** Notes an answer to a message that did not leave after the oldest message in flight. */
@@ -37,18 +40,20 @@ final class RetryTimeout {
   /** Notes that the leader has committed an entry of a message. */
   void committed(HostedBatch batch, long now) {
     if (isLarge(batch)) {
-      waitTwice(now - batch.sentAt);
+      forLarge = twice(now - batch.sentAt);
+    } else {
+      forSmall = twice(now - batch.sentAt);
     }
   }
 
   void expired(HostedBatch oldest) {
     if (isLarge(oldest)) {
-      waitTwice(forLarge);
+      forLarge = twice(forLarge);
     }
   }
 
-  private void waitTwice(long time) {
-    forLarge = Math.max(suspectAfter, Math.min(2 * time, LONGEST * suspectAfter));
+  private long twice(long time) {
+    return Math.max(suspectAfter, Math.min(2 * time, LONGEST * suspectAfter));
   }
 
   private static boolean isLarge(HostedBatch batch) {

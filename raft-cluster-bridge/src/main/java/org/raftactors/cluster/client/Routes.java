@@ -7,6 +7,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Ways to the replicas of partitions, as of now. Used by many threads. */
@@ -20,6 +21,14 @@ public interface Routes {
    * not long ago.
    */
   ReplicaId nearest(MappedPartition partition);
+
+  /**
+   * Tells whether a replica can be expected to answer promptly: its node is heard, and has reported
+   * neither a bad disk nor its stop.
+   */
+  default boolean isWell(MappedReplica replica) {
+    return true;
+  }
 
   /** Tells whether the node has started, and knows its cluster. Until then it has no routes. */
   default boolean isStarted() {

@@ -53,10 +53,19 @@ final class Contacts {
    * @param session changes when the node is heard again after a silence
    * @param applications the named applications that the node is known to run
    */
-  record Way(Place place, boolean plain, int rank, long session, List<String> applications) {}
+  record Way(Place place, boolean plain, int rank, long session, List<String> applications) {
+    boolean isWell() {
+      return rank < 1 << 16;
+    }
+  }
 
   /** A node's introduction, without what only the actor needs. */
-  record Heard(NodeId node, List<String> lineage, List<Detour> detours, List<String> applications) {
+  record Heard(
+      NodeId node,
+      List<String> lineage,
+      List<Detour> detours,
+      List<String> applications,
+      boolean unwell) {
     String cluster() {
       return lineage.isEmpty() ? "" : lineage.get(lineage.size() - 1);
     }
@@ -197,13 +206,14 @@ final class Contacts {
     Map.Entry<Place, Contact> own = own(node.id());
     if (own != null) {
       Contact contact = own.getValue();
-      List<String> applications = Objects.requireNonNull(contact.heard).applications();
-      return new Way(own.getKey(), false, preference(own.getKey()), contact.session, applications);
+      Heard heard = Objects.requireNonNull(contact.heard);
+      int rank = (heard.unwell() ? 1 << 16 : 0) + preference(own.getKey());
+      return new Way(own.getKey(), false, rank, contact.session, heard.applications());
     } else if (detour != null) {
       Place place = new Place(detour.host(), detour.port());
-      return new Way(place, detour.plain(), (1 << 16) + preference(place), -1, List.of());
+      return new Way(place, detour.plain(), (2 << 16) + preference(place), -1, List.of());
     }
-    return new Way(mapped(node), false, (2 << 16) + preference(mapped(node)), -1, List.of());
+    return new Way(mapped(node), false, (3 << 16) + preference(mapped(node)), -1, List.of());
   }
 
   private Map.@Nullable Entry<Place, Contact> own(NodeId node) {

@@ -10,6 +10,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +82,11 @@ public final class MainRoutes implements Routes {
   @Override
   public ReplicaId nearest(MappedPartition partition) {
     return cluster.nearest(partition);
+  }
+
+  @Override
+  public boolean isWell(MappedReplica replica) {
+    return cluster.isWell(replica);
   }
 
   @Override

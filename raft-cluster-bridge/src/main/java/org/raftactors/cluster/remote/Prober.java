@@ -212,7 +212,11 @@ final class Prober extends AbstractBehavior<Object> {
     Place place = placeOf(node.courier().path().address());
     var heard =
         new Contacts.Heard(
-            new NodeId(node.node()), node.lineage(), node.detours(), node.applications());
+            new NodeId(node.node()),
+            node.lineage(),
+            node.detours(),
+            node.applications(),
+            node.unwell());
     if (!contacts.heard(place, heard)) {
       contacts.replacement().ifPresent(listener::replaced);
       return;

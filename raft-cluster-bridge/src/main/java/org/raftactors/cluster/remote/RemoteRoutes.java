@@ -141,6 +141,12 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     return best.id();
   }
 
+  @Override
+  public boolean isWell(MappedReplica replica) {
+    Way way = view.ways().get(replica.node());
+    return way != null && way.isWell();
+  }
+
   /** Of two replicas, the replica with the lower rank is asked first. */
   int rank(MappedPartition partition, MappedReplica replica) {
     Way way = view.ways().get(replica.node());

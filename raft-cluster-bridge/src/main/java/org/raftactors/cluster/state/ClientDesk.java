@@ -55,7 +55,9 @@ final class ClientDesk {
         releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
         maxEntryBytes,
         courier,
-        releases.gate().reachable(state.map()));
+        releases.gate().reachable(state.map()),
+        !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
+            || presence.conditions().isStopping(presence.self()));
   }
 
   private List<Detour> detours(ClusterMap map) {

@@ -50,6 +50,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param courier the sender
    * @param reachableLevel the highest format level that all nodes are known to read; zero from
    *     release 0.3.0
+   * @param unwell true if clients should prefer other nodes, because this node stops or has a bad
+   *     disk
    */
   record Introduction(
       String node,
@@ -61,7 +63,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       Optional<String> refusalOfParts,
       long maxEntryBytes,
       ActorRef<MapMessage> courier,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell)
       implements MapMessage {}
 
   /**

@@ -10,6 +10,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -83,9 +84,26 @@ public final class NodeRoutes implements Routes {
         .filter(each -> !each.node().equals(self))
         .filter(each -> each.role() != ReplicaRole.LEAVING && presence.isPresent(each.node()))
         .filter(each -> !lacks(each.node(), partition.id()))
-        .min(Comparator.comparing(each -> presence.isSuspected(each.node())))
+        .min(
+            Comparator.comparingInt(
+                each -> presence.isSuspected(each.node()) ? 2 : isWell(each) ? 0 : 1))
         .orElse(partition.replicas().get(0))
         .id();
+  }
+
+  @Override
+  public boolean isWell(MappedReplica replica) {
+    Presence presence = state.presence();
+    NodeId node = replica.node();
+    return presence.isPresent(node)
+        && keepsUp(presence.conditions().disk(node))
+        && (node.equals(self)
+            || !(presence.isSuspected(node) || presence.conditions().isStopping(node)));
+  }
+
+  /** Tells whether a follower on a disk applies new entries soon, which its readers wait for. */
+  static boolean keepsUp(DiskVerdict disk) {
+    return disk.stores() && !disk.isSlow();
   }
 
   @Override

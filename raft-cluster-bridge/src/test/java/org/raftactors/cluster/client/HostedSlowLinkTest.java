@@ -153,6 +153,16 @@ class HostedSlowLinkTest implements HostedEffects {
     assertThat(sentBytes).isLessThan(101 * (50 << 10));
   }
 
+  /** Each copy of a small command gets the whole result, which may be what takes so long. */
+  @Test
+  void smallCommands_areSoonSentOnlyOnce_whenTheirAnswersTakeSeconds() {
+    latency = 3 * SECOND;
+    complete(1, 1);
+    sentBytes = 0;
+    complete(1, 1_000);
+    assertThat(sentBytes).isLessThan(2_000);
+  }
+
   @Test
   void overdueRefusal_leadsToTheLeader() {
     leader = FAR;

@@ -136,6 +136,18 @@ class ProposalPipelineTest extends PipelineFixture {
   }
 
   @Test
+  void brokenNearestReplica_delaysAProposal_untilTheLeaderNamesItself() {
+    PendingProposal a = submit();
+    reject(a, RejectReason.UNAVAILABLE, null, 11_000);
+    pipeline.sawLeader(THIRD, 3, false, now);
+    assertThat(log()).containsExactly("a>r1", "look");
+    pipeline.sawLeader(THIRD, 3, true, now);
+    assertThat(log()).containsExactly("a>r3");
+    commit(a);
+    assertThat(pipeline.takeStandIn()).isEqualTo(THIRD);
+  }
+
+  @Test
   void replicasThatNameEachOther_areAskedWithPauses() {
     PendingProposal a = submit();
     reject(a, RejectReason.NOT_LEADER, SECOND, 0);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ReadResult.Rejected;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.MappedReplica;
@@ -55,7 +56,7 @@ class ReadPlanTest {
     assertThat(plan.proceed(0)).isEqualTo(new ReadPlan.Step.Ask(ONE, SECOND));
     assertThat(asked(plan.lost(SECOND))).isEqualTo(TWO);
     assertThat(asked(plan.lost(2 * SECOND))).isEqualTo(THREE);
-    assertThat(asked(plan.lost(3 * SECOND))).isEqualTo(ONE);
+    assertThat(plan.lost(3 * SECOND)).isEqualTo(new ReadPlan.Step.Ask(ONE, 2 * SECOND));
   }
 
   @Test
@@ -98,7 +99,15 @@ class ReadPlanTest {
       assertThat(pause).isBetween(SECOND / 200, Math.max(SECOND / 100, waited / 8));
       waited += pause;
     }
-    assertThat(plan.rejected(starting, 0)).isEqualTo(new ReadPlan.Step.Pause(SECOND));
+    assertThat(plan.rejected(starting, 0)).isInstanceOf(ReadPlan.Step.Ask.class);
+  }
+
+  @Test
+  void brokenReplicas_causeOneShortPauseInEachRound() {
+    Rejected<byte[]> broken = Rejected.of(RejectCause.REPLICA_RESTARTING, Duration.ofSeconds(11));
+    assertThat(asked(plan.rejected(broken, 0))).isEqualTo(TWO);
+    assertThat(asked(plan.rejected(broken, 0))).isEqualTo(THREE);
+    assertThat(plan.rejected(broken, 0)).isEqualTo(new ReadPlan.Step.Pause(SECOND / 5));
   }
 
   @Test

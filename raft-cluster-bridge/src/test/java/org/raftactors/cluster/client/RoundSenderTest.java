@@ -87,9 +87,11 @@ class RoundSenderTest {
             Scheduler.class.getClassLoader(),
             new Class<?>[] {Scheduler.class},
             (proxy, method, arguments) -> Cancellable.alreadyCancelled());
+    Routes routes = new NoReplicas(PlainMaps.of(0, 1, List.of(), PartitionTable.of(PARTITIONS), 2));
     return new ClientEnvironment(
         new ClientSettings(LONG, 100, 1 << 20, LONG, LONG, LONG, LONG, LONG, LONG, false),
-        new NoReplicas(PlainMaps.of(0, 1, List.of(), PartitionTable.of(PARTITIONS), 2)),
+        routes,
+        new StandIns(routes, System::nanoTime),
         100,
         null,
         null,

@@ -32,7 +32,7 @@ final class SteeredCluster implements AutoCloseable {
 
   final World world = new World(1);
   final Site site;
-  private final Clients clients;
+  final Clients clients;
   private boolean writing;
   private int writes;
 

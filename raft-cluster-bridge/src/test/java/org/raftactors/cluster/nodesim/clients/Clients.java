@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,6 +28,7 @@ import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -170,6 +173,32 @@ public final class Clients {
           calls.watch(write(at, key, entry, command -> session(at, key).propose(key, command)));
       default -> writeWithId(at, key, entry);
     }
+  }
+
+  /** Returns the clients without a replica that run. */
+  public List<RemoteProcess> remotes() {
+    return calls.remotes.up();
+  }
+
+  /** Returns the kinds of requests by their names. Each tells whether it has succeeded. */
+  public Map<String, BiFunction<Caller, String, CompletableFuture<Boolean>>> kinds() {
+    Map<String, BiFunction<Caller, String, CompletableFuture<Boolean>>> kinds = new TreeMap<>();
+    kinds.put("writes", this::write);
+    kinds.put("linearizable reads", (at, key) -> read(at, key, ReadLevel.LINEARIZABLE));
+    kinds.put("lease reads", (at, key) -> read(at, key, ReadLevel.LEASE));
+    kinds.put("stale reads", (at, key) -> read(at, key, ReadLevel.stale(Duration.ofSeconds(2))));
+    return kinds;
+  }
+
+  /** Makes a plain write that lengthens the value of a key by so many bytes. */
+  public CompletableFuture<Boolean> writePadded(Caller at, String key, int bytes) {
+    String entry = calls.newEntry() + "-".repeat(bytes);
+    return write(at, key, entry, command -> at.client(key).propose(key, command));
+  }
+
+  /** Makes a write in a session, and tells whether it was acknowledged. */
+  public CompletableFuture<Boolean> writeInSession(Caller at, String key) {
+    return write(at, key, command -> session(at, key).propose(key, command));
   }
 
   /** Writes and then reads a key, and tells whether both succeeded. */

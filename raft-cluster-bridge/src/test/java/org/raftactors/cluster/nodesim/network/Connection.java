@@ -41,9 +41,15 @@ final class Connection {
 
   /** Sends a message, whose delivery runs as a task of the receiving process. */
   void send(Consumer<Endpoint> delivery) {
+    send(0, delivery);
+  }
+
+  /** Sends a message whose size counts if the receiver's bandwidth is limited. */
+  void send(int bytes, Consumer<Endpoint> delivery) {
     Endpoint to = receiver.get();
     long delay = network.delay(from.machine(), to == null ? "" : to.machine(), port);
     if (delay >= 0) {
+      delay += to == null ? 0 : network.transmit(to.machine(), bytes);
       queue.add(new Message(world.now(), world.now() + delay, delivery));
       if (queue.size() == 1) {
         world.after(delay, this::pump);

@@ -43,6 +43,22 @@ public final class Network {
     }
   }
 
+  /** A line of limited bandwidth, whose queue has no bound. */
+  public static final class Line {
+    private final long bytesPerSecond;
+    private long busyUntil;
+    private long carried;
+
+    private Line(long bytesPerSecond) {
+      this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Returns the bytes that have entered the line. */
+    public long carried() {
+      return carried;
+    }
+  }
+
   private static final long LEAST_DELAY = 50_000;
 
   /** A write with this delay on each of its four ways still takes only two seconds. */
@@ -55,6 +71,7 @@ public final class Network {
   private final List<Fault> faults = new ArrayList<>();
   private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
   private final Set<UniqueAddress> downedByJoins = new HashSet<>();
+  private final Map<String, Line> lines = new HashMap<>();
   private long lastRepair;
 
   /** Creates a network without faults, in which a message takes at most the given time. */
@@ -72,6 +89,25 @@ public final class Network {
     }
     process.onEnd(() -> listening.remove(address));
     return endpoint;
+  }
+
+  /** Makes all messages of remoting to a machine share one line. */
+  public Line limit(String machine, long bytesPerSecond) {
+    Line line = new Line(bytesPerSecond);
+    lines.put(machine, line);
+    return line;
+  }
+
+  /** Puts a message on the line to a machine, and returns the time that it needs there. */
+  long transmit(String to, int bytes) {
+    Line line = lines.get(to);
+    if (line == null) {
+      return 0;
+    }
+    line.carried += bytes;
+    line.busyUntil =
+        Math.max(line.busyUntil, world.now()) + bytes * 1_000_000_000L / line.bytesPerSecond;
+    return line.busyUntil - world.now();
   }
 
   public void add(Fault fault) {

@@ -1,0 +1,146 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.core.Role;
+
+/**
+ * Judges what clients see in a calm. While a partition is led within a working majority, nearly all
+ * requests of every client must succeed promptly. That includes the nodes without a replica, the
+ * nodes with a bad disk, and the clients outside the cluster.
+ */
+public final class Promptness {
+
+  private static final Duration PROMPT = Duration.ofMillis(900);
+
+  /** Long enough for a client to stop trusting the leader that it knew. */
+  private static final Duration BETWEEN = Duration.ofMillis(600);
+
+  private static final int REQUESTS = 8;
+
+  /** A client makes this many requests before it can know that a replica is silent. */
+  private static final int MAY_BE_SLOW = 2;
+
+  private final Site site;
+  private final World world;
+  private final Clients clients;
+
+  public Promptness(Site site, Clients clients) {
+    this.site = site;
+    this.world = site.world();
+    this.clients = clients;
+  }
+
+  /**
+   * Judges the partition of one key. The first series may still see the end of the storm, so a
+   * second series decides if the first was slow. A series counts only if the cluster has not
+   * changed.
+   */
+  public void demand(int round) {
+    List<String> keys = Clients.keys(site);
+    String key = keys.get(world.random("promptness " + round).nextInt(keys.size()));
+    Optional<Calm> calm = calmOf(key);
+    List<String> slow = List.of();
+    for (int series = 0; series < 2 && calm.isPresent(); series++) {
+      slow = slowRequests(calm.get().callers(), key, clients.kinds());
+      world.count(slow.isEmpty() ? "prompt series" : "slow series");
+      if (slow.isEmpty() || !calm.equals(calmOf(key))) {
+        return;
+      }
+    }
+    if (!slow.isEmpty()) {
+      world.fail("promptness", "too few prompt answers for " + key + ": " + slow);
+    }
+  }
+
+  /** Makes a series of requests, and names the kinds and callers with too few prompt successes. */
+  public List<String> slowRequests(
+      List<Caller> callers,
+      String key,
+      Map<String, BiFunction<Caller, String, CompletableFuture<Boolean>>> kinds) {
+    Map<String, Integer> missed = new TreeMap<>();
+    // The requests are spread, since many concurrent writes make linearizability costly to check.
+    Duration step = BETWEEN.dividedBy(Math.max(1, callers.size() * kinds.size()));
+    for (int i = 0; i < REQUESTS; i++) {
+      for (var kind : kinds.entrySet()) {
+        for (Caller at : callers) {
+          String name = kind.getKey() + " through " + at.process();
+          long due = world.now() + PROMPT.toNanos();
+          missed.merge(name, 1, Integer::sum);
+          var unused =
+              kind.getValue()
+                  .apply(at, key)
+                  .thenAccept(
+                      done ->
+                          missed.merge(name, done && world.now() <= due ? -1 : 0, Integer::sum));
+          world.runFor(step);
+        }
+      }
+    }
+    world.runFor(PROMPT);
+    return missed.entrySet().stream()
+        .filter(each -> each.getValue() > MAY_BE_SLOW)
+        .map(each -> "%d of %d %s".formatted(each.getValue(), REQUESTS, each.getKey()))
+        .toList();
+  }
+
+  private record Calm(ClusterPartition partition, long term, List<Caller> callers) {}
+
+  private Optional<Calm> calmOf(String key) {
+    View view = View.newest(site).orElse(View.NONE);
+    ClusterPartition partition = view.ownerOf(key).orElse(null);
+    if (partition == null || partition.plan().isPresent()) {
+      return Optional.empty();
+    }
+    return new Majorities(site, view)
+        .ableToServe(partition).stream()
+            .filter(each -> site.serving().contains(each) && hasSoundNetwork(each.name()))
+            .flatMap(each -> Explanations.askNode(each, RaftNode::partitions).stream())
+            .flatMap(List::stream)
+            .filter(status -> status.partition().equals(partition.id()))
+            .filter(status -> status.role() == Role.LEADER && status.leaderPublished())
+            .findFirst()
+            .map(status -> new Calm(partition, status.term(), callersOf(partition)));
+  }
+
+  /** Whether a caller can learn the present map is a matter for {@link Progress}. */
+  private List<Caller> callersOf(ClusterPartition partition) {
+    return Stream.<Caller>concat(
+            site.serving().stream()
+                .filter(each -> hasSoundNetwork(each.name()))
+                .map(Machine::process),
+            clients.remotes().stream()
+                .filter(each -> hasSoundNetwork(each.host()) && isAnyAddressKnown()))
+        .filter(at -> at.partitions().stream().anyMatch(known -> isSame(known, partition)))
+        .toList();
+  }
+
+  /** clients.md: a client needs a running node at an address that it knows. */
+  private boolean isAnyAddressKnown() {
+    return site.serving().stream().anyMatch(each -> !each.hasMoved());
+  }
+
+  private static boolean isSame(ClusterPartition one, ClusterPartition other) {
+    return one.id().equals(other.id())
+        && one.generation() == other.generation()
+        && one.replicas().equals(other.replicas());
+  }
+
+  private boolean hasSoundNetwork(String machine) {
+    return site.machines().stream().allMatch(each -> site.network().isSound(machine, each.name()));
+  }
+}
