@@ -14,8 +14,10 @@ import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
+import org.raftactors.UnknownReason;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
 
@@ -25,7 +27,12 @@ import org.raftactors.journal.machine.Query;
  */
 public final class Requests {
 
+  /** The wait for a small command, which doubles each time that it has not sufficed. */
   private static final long ATTEMPT_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** The size from which copies of a command can congest a link. */
+  private static final int LARGE_BYTES = 32 << 10;
+
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
   private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -55,7 +62,27 @@ public final class Requests {
 
   /** Gives the answer to a command, or fails with a {@link JournalException}. */
   public CompletionStage<Answer> write(Command.OfEntity command) {
-    return new Call("write", command.id(), within -> propose(command, within)).begin();
+    long patience =
+        sizeOf(command) < LARGE_BYTES
+            ? ATTEMPT_NANOS
+            : Math.max(ATTEMPT_NANOS, deadline.toNanos() * 3 / 4);
+    return new Call("write", command.id(), patience, within -> propose(command, within)).begin();
+  }
+
+  private static long sizeOf(Command command) {
+    long bytes = 0;
+    if (command instanceof Command.Append append) {
+      for (Change event : append.events()) {
+        bytes += event.body().size();
+      }
+    } else if (command instanceof Command.PutState put) {
+      bytes = put.state().body().size();
+    } else if (command instanceof Command.SavePart part) {
+      bytes = part.bytes().size();
+    } else if (command instanceof Command.PublishSnapshot publish) {
+      bytes = publish.lastPart().size();
+    }
+    return bytes;
   }
 
   private CompletionStage<?> propose(Command command, Duration within) {
@@ -76,8 +103,12 @@ public final class Requests {
 
   /** Gives the answer of a linearizable read, or fails with a {@link JournalException}. */
   public CompletionStage<Answer> read(Query.OfEntity query) {
+    // The client retries a read itself, and takes a late answer only while its call lasts.
     return new Call(
-            "read", query.id(), within -> cluster.read(query, ReadLevel.LINEARIZABLE, within))
+            "read",
+            query.id(),
+            deadline.toNanos(),
+            within -> cluster.read(query, ReadLevel.LINEARIZABLE, within))
         .begin();
   }
 
@@ -89,11 +120,13 @@ public final class Requests {
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final long end = setup.nanoTime() + deadline.toNanos();
     private long pause = FIRST_PAUSE_NANOS;
+    private long patience;
     private boolean mayBeStored;
     private String problem = "";
 
-    Call(String verb, String id, Function<Duration, CompletionStage<?>> send) {
+    Call(String verb, String id, long patience, Function<Duration, CompletionStage<?>> send) {
       this.verb = verb;
+      this.patience = patience;
       this.id = Texts.checked("persistence id", id);
       this.send = send;
     }
@@ -107,7 +140,7 @@ public final class Requests {
       long left = Math.max(FIRST_PAUSE_NANOS, end - setup.nanoTime());
       try {
         var unused =
-            send.apply(Duration.ofNanos(Math.min(left, ATTEMPT_NANOS)))
+            send.apply(Duration.ofNanos(Math.min(left, patience)))
                 .thenAccept(this::onOutcome)
                 .exceptionally(
                     failure -> {
@@ -129,11 +162,12 @@ public final class Requests {
         retry(rejection.reason() != RejectReason.TOO_LARGE && !ENDED.contains(rejection.cause()));
       } else {
         mayBeStored = true;
+        UnknownReason reason = ((ProposalResult.Unknown<?>) outcome).reason();
+        if (reason == UnknownReason.TIMED_OUT) {
+          patience = Math.min(2 * patience, deadline.toNanos());
+        }
         if (problem.isEmpty()) { // An earlier rejection says more about the cause.
-          problem =
-              "The partition has not confirmed it ("
-                  + ((ProposalResult.Unknown<?>) outcome).reason()
-                  + ").";
+          problem = "The partition has not confirmed it (" + reason + ").";
         }
         retry(true);
       }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class SystemPort implements Port {
 
   private static final Logger LOG = LoggerFactory.getLogger(SystemPort.class);
-  private static final Duration READ_WITHIN = Duration.ofSeconds(5);
+  private static final Duration POLL_WITHIN = Duration.ofSeconds(5);
   private static final Duration WRITE_WITHIN = Duration.ofSeconds(2);
   private static final long END_OF_A_PROBLEM_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long FIRST_WARNING_NANOS = Duration.ofSeconds(10).toNanos();
@@ -102,8 +102,10 @@ final class SystemPort implements Port {
 
   @Override
   public void read(Query query, ReadLevel level, Consumer<ReadResult<Answer>> then) {
+    // A page may need longer than a poll on a slow link, and a new call would fetch it again.
+    Duration within = query instanceof Query.Poll ? POLL_WITHIN : connection.settings().deadline();
     send(
-        () -> connection.cluster().read(query, level, READ_WITHIN),
+        () -> connection.cluster().read(query, level, within),
         ReadResult.Rejected::asReadResult,
         then);
   }
