@@ -1,5 +1,6 @@
 package org.raftactors.monitoring;
 
+import java.util.Objects;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,18 +62,21 @@ public final class LogText {
    *
    * @param failure the exception
    * @return classes and stack traces of it and its causes; itself if the logger {@code
-   *     org.raftactors.payloads} is at TRACE, or if it is a {@link ReturnedNull}
+   *     org.raftactors.payloads} is at TRACE, or if the library has written all its messages
    */
   public static Throwable redact(Throwable failure) {
     return payloads.isTraceEnabled() ? failure : redact(failure, MAX_DEPTH);
   }
 
   private static Throwable redact(Throwable failure, int depth) {
-    if (failure instanceof ReturnedNull && failure.getCause() == null) {
-      return failure;
-    }
     Throwable cause = failure.getCause();
-    return new Redacted(failure, cause == null || depth == 0 ? null : redact(cause, depth - 1));
+    Throwable shown = cause == null || depth == 0 ? null : redact(cause, depth - 1);
+    boolean isHarmless =
+        Objects.equals(shown, cause)
+            && !(cause instanceof Redacted)
+            && failure.getSuppressed().length == 0
+            && OwnMessages.quotesNoData(failure);
+    return isHarmless ? failure : new Redacted(failure, shown);
   }
 
   /**

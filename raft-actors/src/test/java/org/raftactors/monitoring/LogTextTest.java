@@ -1,9 +1,12 @@
 package org.raftactors.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.raftactors.CborCodec;
+import org.raftactors.PlainCodecs;
 
 /** What the log shows of an exception of the application. */
 class LogTextTest {
@@ -20,5 +23,23 @@ class LogTextTest {
         .doesNotContain("secret");
     assertThat(logged.getCause()).hasMessageNotContaining("secret");
     assertThat(LogText.rootClass(logged)).isEqualTo("java.io.IOException");
+  }
+
+  @Test
+  void sentenceOfTheLibrary_isShown_withoutTheMessagesAroundIt() {
+    Throwable own = catchThrowable(() -> PlainCodecs.TEXT.decode(new byte[] {-1}, 0, 1));
+
+    Throwable logged = LogText.redact(new IllegalStateException("secret", own));
+
+    assertThat(logged).hasMessageNotContaining("secret").cause().hasMessageContaining("not UTF-8");
+  }
+
+  @Test
+  void sentenceOfTheLibrary_isHidden_whenItQuotesItsCause() {
+    byte[] text = CborCodec.of(String.class).encode("secret");
+    Throwable own = catchThrowable(() -> CborCodec.of(Long.class).decode(text, 0, text.length));
+
+    assertThat(own).hasMessageContaining("secret");
+    assertThat(LogText.redact(own)).hasMessageNotContaining("secret");
   }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.StorageFailure;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
@@ -81,6 +82,15 @@ class CommandsTest {
     for (int i = 0; i < names.size(); i++) {
       assertThat(replica.put("q", names.get(i), "v").end().content()).hasSize(i + 1);
     }
+  }
+
+  @Test
+  void putInAQuery_isExplained_inTheLog() {
+    var put = TestReplica.step(state -> state.of("a").put("n", TEXT, "v"));
+
+    Throwable logged = LogText.redact(catchThrowable(() -> replica.machine.query(put)));
+
+    assertThat(logged).hasMessageContaining("a query can only read");
   }
 
   @Test

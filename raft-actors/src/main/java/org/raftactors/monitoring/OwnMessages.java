@@ -1,0 +1,61 @@
+package org.raftactors.monitoring;
+
+import java.io.EOFException;
+import java.nio.BufferUnderflowException;
+import java.nio.charset.MalformedInputException;
+import java.util.Set;
+import org.raftactors.KeyNotOwnedException;
+
+/**
+ * Recognizes the exceptions that the library throws within a call of the application, and whose
+ * messages hold only its own words, numbers and names of classes. These exceptions have the JDK's
+ * types, so they are told by the class that has made them.
+ */
+final class OwnMessages {
+
+  private static final String ROOT = "org.raftactors.";
+
+  /** No message of these classes may quote a key or a value, except through that of its cause. */
+  private static final Set<String> AUTHORS =
+      Set.of(
+"CborCodec",
+"FrozenMap",
+"KeyRange",
+"codec.KeyedCodec",
+"PlainCodecs",
+"StateMachine",
+"actor.ResultWriter",
+"cluster.work.OutboxFormat",
+"journal.machine.Answer",
+"journal.machine.Command",
+"journal.machine.In",
+"journal.machine.Index",
+"journal.machine.Query",
+"snapshot.SnapshotInput",
+"snapshot.SnapshotOutput",
+"state.Rows",
+"state.rows.Access",
+"state.rows.Call",
+"state.rows.Catalog",
+"state.rows.DiskMachineFactory",
+"state.rows.KeyRows",
+"state.rows.RowsMachine",
+"state.rows.SnapshotParser",
+"state.rows.SplitPart");
+
+  private OwnMessages() {}
+
+  /** Tells whether the message of an exception is free of data, provided that its cause is. */
+  static boolean quotesNoData(Throwable failure) {
+    if (failure instanceof ReturnedNull
+        || failure instanceof KeyNotOwnedException
+        || failure.getClass() == MalformedInputException.class
+        || failure.getClass() == BufferUnderflowException.class
+        || (failure.getClass() == EOFException.class && failure.getMessage() == null)) {
+      return true;
+    }
+    StackTraceElement[] trace = failure.getStackTrace();
+    String author = trace.length == 0 ? "" : trace[0].getClassName().split("\\$", 2)[0];
+    return author.startsWith(ROOT) && AUTHORS.contains(author.substring(ROOT.length()));
+  }
+}
