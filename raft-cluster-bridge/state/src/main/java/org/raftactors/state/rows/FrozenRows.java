@@ -11,6 +11,9 @@ import org.raftactors.state.storage.Reader;
 /** The rows of a partition as they were at one moment, to be written on another thread. */
 final class FrozenRows implements AutoCloseable {
 
+  /** A cursor keeps all data files of the node on the disk, also after they have been compacted. */
+  static final int BYTES_OF_A_CURSOR = 8 << 20;
+
   private final Access access;
   private final Database.View view;
   private final Overlay overlay;
@@ -33,15 +36,33 @@ final class FrozenRows implements AutoCloseable {
     writer.header(keySpace, clock, seed);
     Reader reader = new OverlayReader(view, overlay);
     for (Extent extent : spaces.extents()) {
-      try (Reader.Cursor rows = reader.cursor(extent.start(), extent.end(), false)) {
-        while (rows.next()) {
-          writer.row(rows.key(), rows.value());
+      try {
+        byte[] from = extent.start();
+        while (from != null) {
+          from = writeSome(reader, from, extent.end(), writer);
         }
       } catch (StorageFailure e) {
         throw access.failed(e);
       }
     }
     writer.end();
+  }
+
+  /** Gives the address to continue at, or null at the end. */
+  private static byte @Nullable [] writeSome(
+      Reader reader, byte[] start, byte[] end, SnapshotWriter writer) throws IOException {
+    long bytes = 0;
+    try (Reader.Cursor rows = reader.cursor(start, end, false)) {
+      while (rows.next()) {
+        if (bytes >= BYTES_OF_A_CURSOR) {
+          return rows.key();
+        }
+        byte[] value = rows.value();
+        writer.row(rows.key(), value);
+        bytes += (long) rows.key().length + value.length;
+      }
+    }
+    return null;
   }
 
   @Override

@@ -8,6 +8,7 @@ import static org.raftactors.PlainCodecs.BYTES;
 import static org.raftactors.PlainCodecs.TEXT;
 import static org.raftactors.state.rows.TestReplica.step;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,16 @@ class CommandsTest {
     Throwable logged = LogText.redact(catchThrowable(() -> replica.machine.query(put)));
 
     assertThat(logged).hasMessageContaining("a query can only read");
+  }
+
+  @Test
+  void largeSnapshot_hasEachRow_acrossItsCursors() throws IOException {
+    String value = "v".repeat(FrozenRows.BYTES_OF_A_CURSOR / 2);
+    replica.put("a", "1", value).put("a", "2", value).put("a", "3", "v").put("a", "4", "v").end();
+
+    TestReplica copy = node.start(2).restore(4, replica.snapshot());
+
+    assertThat(copy.content().keySet()).containsExactly("a/1", "a/2", "a/3", "a/4");
   }
 
   @Test
