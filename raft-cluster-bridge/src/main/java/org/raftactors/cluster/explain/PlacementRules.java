@@ -209,7 +209,10 @@ record PlacementRules(
           .cause(List.of(wanted, staying))
           .figure("voters", staying)
           .figure("votersWanted", wanted)
-          .remedy("Start or add a node, or lower the number with the command " + group.mapped().factorCommand() + ".");
+          .remedy(
+              "Start or add a node, or lower the number with the command "
+                  + group.mapped().factorCommand()
+                  + ".");
     }
     return !hasTarget;
   }
