@@ -37,6 +37,15 @@ public interface ReplicaContext {
   void restart(Throwable cause);
 
   /**
+   * Lets the replica keep the results of exactly-once requests in the state machine's own storage.
+   * Call it in {@link StateMachineFactory#create(ReplicaContext)}. It has no effect for a temporary
+   * instance, or in an inspection.
+   *
+   * @param results used until the instance that is being created is closed
+   */
+  default void keepResultsIn(ResultStore results) {}
+
+  /**
    * Makes the context of a replica that does not run, as inspection and tests need it.
    *
    * @param spec identity of the replica

@@ -62,6 +62,7 @@ final class HostedReplay<C, Q, R> {
   private final RecoveredStateMachine.Outcome<C, Q, R> outcome;
   private final Executor blocking;
   private final long savedGeneration;
+  private final StoredResults results;
   private final List<SnapshotHeader> seeds = new ArrayList<>();
   private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> done =
       new CompletableFuture<>();
@@ -75,6 +76,7 @@ final class HostedReplay<C, Q, R> {
     this.durable = durable;
     this.outcome = outcome;
     this.blocking = blocking;
+    this.results = new StoredResults(incarnation.blueprint().label(), incarnation.tenancy());
     this.savedGeneration = outcome.start().hosted().fence().generation();
   }
 
@@ -191,7 +193,7 @@ final class HostedReplay<C, Q, R> {
   private boolean replay(LogEntry entry) {
     HostedState hosted = outcome.start().hosted();
     Attachment attachment = Attachment.of(entry);
-    hosted.replay(entry);
+    hosted.replay(entry, results.of(entry));
     if (attachment instanceof Attachment.Split split) {
       hosted.split(split, Birth.SEED.index());
       seeds.add(Seeding.header(incarnation.blueprint().spec(), entry, split));

@@ -160,7 +160,12 @@ record RecoveredStateMachine<C, Q, R>(
     }
     if (own.position().index() > 0 && own.position().index() >= base) {
       Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
-      if (kept != null && !(kept.mustReshapeAgain() && own.canBeRebuilt(durable, snapshots))) {
+      if (kept != null
+          && own.lacksResultsAfter(kept.hostedIndex())
+          && own.canBeRebuilt(durable, snapshots)) {
+        own = own.discarded(durable, "was just restored from a snapshot that is lost");
+      } else if (kept != null
+          && !(kept.mustReshapeAgain() && own.canBeRebuilt(durable, snapshots))) {
         return kept;
       } else if (kept != null) {
         own = own.discarded(durable, "has applied a split or merge that no snapshot includes");
@@ -197,6 +202,15 @@ record RecoveredStateMachine<C, Q, R>(
     // Storage of its own is of no use without the hosted state that belongs to it.
     return new Outcome<>(
         base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
+  }
+
+  /** A restored state gets the results and refusals of its snapshot only with its next batch. */
+  private boolean lacksResultsAfter(long index) {
+    boolean hasDigest = origin.digest().value().isPresent() || hosted.storedMark().isPresent();
+    return traits.rebuildable()
+        && tenancy.results() != null
+        && !hasDigest
+        && index < position.index();
   }
 
   /** Reads a whole snapshot, since the state that is about to be deleted may be the last copy. */
@@ -402,7 +416,7 @@ record RecoveredStateMachine<C, Q, R>(
                 blueprint,
                 () ->
                     Objects.requireNonNull(
-                        blueprint.factory().create(new TenantContext(blueprint, tenancy)),
+                        blueprint.factory().create(new TenantContext(blueprint, tenancy, true)),
                         "the factory returned null")));
   }
 

@@ -18,8 +18,10 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
+import org.raftactors.ResultStore;
 import org.raftactors.StateMachine;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -242,6 +244,9 @@ final class StateMachineHost<C, Q, R> {
         if (waiter != null) {
           produced.addResult(answers.prepare(waiter, result, entry));
         }
+        if (result instanceof Outcome outcome && tenancy.results() != null) {
+          produced.addResult(outcome.resultBytes()); // The store gets a copy.
+        }
         count++;
         digests.applied(entry.index(), source, hosted.state().writes());
       }
@@ -406,9 +411,14 @@ final class StateMachineHost<C, Q, R> {
       return;
     }
     long bytes = count == batch.entries().size() ? batch.sizeBytes() : 0;
+    long before = position.index();
     position = batch.entries().get(count - 1).position();
     byte[] digest = digests.endBatch(batch.entries().get(count - 1), hosted.state());
     try {
+      ResultStore results = tenancy.results();
+      if (results != null) {
+        StoredResults.write(results, hosted.state().takeResultChanges(), before);
+      }
       machine.endBatch(position.index(), digest);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ResultStore;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
@@ -57,6 +58,7 @@ final class Tenancy {
 
   private @Nullable Tenancy before;
   private @Nullable StateMachine<?, ?, ?> machine;
+  private volatile @Nullable ResultStore results;
   private @Nullable TrackedView view;
   private boolean open;
   private volatile boolean left;
@@ -246,6 +248,16 @@ final class Tenancy {
     return made;
   }
 
+  /** Notes the table of results of the state machine that is being made. */
+  void keepResultsIn(ResultStore store) {
+    results = store;
+  }
+
+  /** Returns the table of results of the present state machine, to be called only within a use. */
+  @Nullable ResultStore results() {
+    return results;
+  }
+
   /** Takes an instance that another replica has made as its first. Only within a use. */
   synchronized void inherit(StateMachine<?, ?, ?> first) {
     machine = first;
@@ -279,6 +291,7 @@ final class Tenancy {
   private synchronized @Nullable StateMachine<?, ?, ?> takeMachine() {
     StateMachine<?, ?, ?> present = machine;
     machine = null;
+    results = null;
     return present;
   }
 

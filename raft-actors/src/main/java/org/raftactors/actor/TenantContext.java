@@ -3,11 +3,24 @@ package org.raftactors.actor;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.ResultStore;
 import org.raftactors.StorageFailure;
 
 /** The context that the factory gets from one incarnation of a replica. */
-record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy)
+record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boolean isForOwnInstance)
     implements ReplicaContext {
+
+  /** Makes the context for a temporary instance, or for deleting the storage. */
+  TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy) {
+    this(blueprint, tenancy, false);
+  }
+
+  @Override
+  public void keepResultsIn(ResultStore results) {
+    if (isForOwnInstance) {
+      tenancy.keepResultsIn(results);
+    }
+  }
 
   @Override
   public ReplicaSpec spec() {

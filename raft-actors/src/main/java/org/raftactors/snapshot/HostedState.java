@@ -18,6 +18,7 @@ import org.raftactors.core.hosted.HostedImage;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.ResultChanges;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
@@ -27,8 +28,8 @@ import org.raftactors.core.reshape.Span;
 /**
  * A replica's table of sessions, request ids, tickets and timers, its key range, and the part of
  * the log for which it knows the entries without effect. Belongs to the thread that applies.
- * Durable in snapshots only: after a crash it is made again from one, and from the entries behind
- * it.
+ * Durable in snapshots only: after a crash it is made again from one, and from the entries after
+ * it. The results of these entries may come from a {@link org.raftactors.ResultStore}.
  *
  * <p>It also holds the {@link WriteDigest}, which takes the same ways through snapshots, splits and
  * merges.
@@ -245,6 +246,15 @@ public final class HostedState {
    * @param entry the next entry
    */
   public void replay(LogEntry entry) {
+    replay(entry, null);
+  }
+
+  /**
+   * Follows such an entry, whose result the state machine's storage may have kept.
+   *
+   * @param result the encoded result, or null if it is lost
+   */
+  public void replay(LogEntry entry, byte @Nullable [] result) {
     OptionalLong refusedKey = refused.positionAt(entry.index());
     if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
@@ -255,10 +265,17 @@ public final class HostedState {
           hosted -> {
             throw new EntryRefused(new NotOwned(partition.value(), refusedKey.getAsLong()));
           });
+    } else if (result != null) {
+      apply(entry, hosted -> result);
     } else {
       lastIndex = entry.index();
       table.replay(entry);
     }
+  }
+
+  /** {@return the changes of the kept results since the previous call} */
+  public ResultChanges takeResultChanges() {
+    return table.takeResultChanges();
   }
 
   /**

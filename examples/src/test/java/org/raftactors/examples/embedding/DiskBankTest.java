@@ -39,7 +39,6 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.Token;
-import org.raftactors.UnknownReason;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
@@ -354,13 +353,9 @@ class DiskBankTest {
 
   /** Retries the first request with its id, which must have no effect, and checks all accounts. */
   private void check(String step) {
-    assertThat(cluster.await(client.proposeOnce(once, idOf(once))))
+    assertThat(cluster.await(client.proposeOnce(once, idOf(once))).resultOrThrow().bookings())
         .as(step)
-        .satisfiesAnyOf(
-            retry -> assertThat(retry.resultOrThrow().bookings()).containsExactly(once.id()),
-            retry ->
-                assertThat(retry)
-                    .isEqualTo(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST)));
+        .containsExactly(once.id());
     audit.check(step, this::read);
   }
 

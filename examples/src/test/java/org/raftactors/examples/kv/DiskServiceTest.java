@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
@@ -171,18 +170,10 @@ class DiskServiceTest {
     return done(run.client().propose("sum", add(10), ID)).resultOrThrow();
   }
 
-  /**
-   * A retry has no second effect. A replica that has started from its rows did not apply the
-   * command again, so it knows the result only if a snapshot has it.
-   */
+  /** A retry has no second effect, and gets the first result. */
   private static void retryAddition(Run run, KvResult first) {
     KvResult.Found before = read(run, "sum");
-    ProposalResult<KvResult> outcome = done(run.client().propose("sum", add(10), ID));
-    if (outcome instanceof ProposalResult.Unknown<KvResult> unknown) {
-      assertThat(unknown.reason().name()).isEqualTo("RESULT_LOST");
-    } else {
-      assertThat(outcome.resultOrThrow()).isEqualTo(first);
-    }
+    assertThat(addOnce(run)).isEqualTo(first);
     assertThat(read(run, "sum")).isEqualTo(before);
   }
 

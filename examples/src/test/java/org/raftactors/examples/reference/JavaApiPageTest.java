@@ -55,7 +55,8 @@ class JavaApiPageTest {
               "See [state machines](state-machine.md) and [snapshots](snapshots.md).",
               """
               StateMachine StateMachineFactory ApplyContext SnapshotView SnapshotReader PartitionId
-              KeySpace KeyRange FrozenMap ReplicaContext StorageFailure KeyNotOwnedException
+              KeySpace KeyRange FrozenMap ReplicaContext ResultStore
+              StorageFailure KeyNotOwnedException
               """),
           new Task("Keep a state on disk", "See [state on disk](state-on-disk.md).", "state.*"),
           new Task(

@@ -76,6 +76,9 @@ public final class HostedTable {
   /** Null while there is no lane, id, ticket or timer. */
   private @Nullable TableState state;
 
+  /** Null unless {@link #takeResultChanges} was called in this generation. */
+  private @Nullable ResultChanges changes;
+
   /**
    * Makes an empty table.
    *
@@ -138,6 +141,7 @@ public final class HostedTable {
     }
     TableState used =
         state != null ? state : new TableState(partition, keptResultBytes, entry.timestampMillis());
+    used.results.noteIn(changes);
     Step<X> step = new Step<>(entry, used.clock(), read, machine);
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
@@ -212,6 +216,20 @@ public final class HostedTable {
 
   private void become(HostedImage.Rows rows) {
     state = TableState.of(partition, keptResultBytes, rows);
+    changes = null;
+  }
+
+  /** {@return the changes of the kept results since the previous call} */
+  public ResultChanges takeResultChanges() {
+    ResultChanges taken = changes == null ? new ResultChanges(true) : changes;
+    changes = new ResultChanges(false);
+    if (state != null) {
+      if (taken.fromNothing()) {
+        state.results.listIn(taken);
+      }
+      state.results.noteIn(changes);
+    }
+    return taken;
   }
 
   private HostedImage.Rows rows() {

@@ -62,6 +62,7 @@ final class KeptResults {
   private long bytes;
   private long encodedBytes;
   private long recordBytes;
+  private @Nullable ResultChanges changes;
 
   KeptResults(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -71,6 +72,20 @@ final class KeptResults {
   /** Returns the sum of {@link Holder#recordBytes}. */
   long recordBytes() {
     return recordBytes;
+  }
+
+  /** Notes all later changes there, or nowhere. */
+  void noteIn(@Nullable ResultChanges next) {
+    changes = next;
+  }
+
+  /** Adds all present results. */
+  void listIn(ResultChanges all) {
+    for (SizeClass sizes : classes) {
+      for (Holder each = sizes.oldest; each != null; each = each.newer) {
+        all.add(each.outcome);
+      }
+    }
   }
 
   void add(Holder holder) {
@@ -83,6 +98,9 @@ final class KeptResults {
     }
     sizes.newest = holder;
     count(holder, sizes, 1);
+    if (changes != null) {
+      changes.add(holder.outcome);
+    }
     trim(Long.MAX_VALUE);
   }
 
@@ -126,6 +144,9 @@ final class KeptResults {
     holder.older = null;
     holder.newer = null;
     count(holder, sizes, -1);
+    if (changes != null) {
+      changes.remove(holder.outcome);
+    }
   }
 
   private void count(Holder holder, SizeClass sizes, long sign) {

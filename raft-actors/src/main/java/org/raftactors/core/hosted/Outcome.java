@@ -141,7 +141,8 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
     return new Outcome(kind, result, index, term);
   }
 
-  int resultBytes() {
+  /** {@return the size of the result, 0 without one} */
+  public int resultBytes() {
     return result == null ? 0 : result.length;
   }
 

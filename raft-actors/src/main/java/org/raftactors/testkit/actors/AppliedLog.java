@@ -68,6 +68,13 @@ final class AppliedLog {
     return byName.get(name);
   }
 
+  /**
+   * An upper bound of the memory that a replica needs to keep the results of all named commands.
+   */
+  long costOfNamedResults() {
+    return byName.values().stream().mapToLong(entry -> 256L + entry.result().length).sum();
+  }
+
   @Nullable Entry last() {
     return entries.isEmpty() ? null : entries.lastEntry().getValue();
   }

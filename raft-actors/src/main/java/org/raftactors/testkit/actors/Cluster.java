@@ -36,6 +36,8 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final RandomGenerator random;
   private final RandomGenerator machines;
   private final long stallNanos;
+  private final long keptResultsBytes;
+  private boolean storageKeepsResults;
   private boolean calm;
   private long starts;
   private long restored;
@@ -60,6 +62,7 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
         ConfigFactory.parseString(settings(plan, conditions, load, randoms.of("features")))
             .withFallback(system.classic().settings().config());
     PartitionSettings settings = PartitionSettings.of(config);
+    this.keptResultsBytes = settings.keptResultsBytes();
     boolean slow = stallNanos > 0;
     this.staleness =
         new Staleness(findings, settings.core().electionTimeoutMax(), conditions.maxDelayNanos());
@@ -151,6 +154,18 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
   void calm() {
     calm = true;
     nodes.forEach(Node::calm);
+  }
+
+  void storageKeepsResults() {
+    storageKeepsResults = true;
+  }
+
+  /**
+   * Tells whether a retry may lack its result. The node's budget depends on the heap of the test.
+   */
+  boolean mayLoseResults() {
+    return (plan.storages() != null && !storageKeepsResults)
+        || log.costOfNamedResults() > Math.min(keptResultsBytes, 1 << 20);
   }
 
   SimulatedSystem system() {

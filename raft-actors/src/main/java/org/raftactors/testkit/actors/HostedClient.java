@@ -194,7 +194,7 @@ final class HostedClient<C, Q> {
   private void applied(History.Recorded<C, Q> record, Outcome outcome) {
     byte[] result = outcome.result();
     if (result == null) {
-      expect(Kind.LOST, record, outcome);
+      expect(cluster.mayLoseResults() ? Kind.LOST : Kind.RESULT, record, outcome);
       takeResultFromLog(record);
     } else {
       settle(record, result, outcome.term(), outcome.index());

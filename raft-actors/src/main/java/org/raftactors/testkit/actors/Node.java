@@ -215,7 +215,8 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
 
       @Override
       public StateMachine<C, Q, R> create(ReplicaContext replica) {
-        return observer.apply((M) stored.create(replica));
+        return observer.apply(
+            (M) stored.create(new ObservedContext(replica, cluster::storageKeepsResults)));
       }
 
       @Override

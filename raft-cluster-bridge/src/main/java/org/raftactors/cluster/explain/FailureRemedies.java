@@ -32,6 +32,9 @@ final class FailureRemedies {
               "Keep its files. Remove the reason why StateMachine.endBatch threw, which is often in"
                   + " the state machine's own storage, and restart the node."),
           new Remedy(
+              "cannot read its ResultStore",
+              "Remove the reason why the state machine's ResultStore threw, and restart the node."),
+          new Remedy(
               "cannot restore",
               "Keep its files. Deploy a state machine whose restore reads this snapshot, which"
                   + " another release may have written, and restart the node."),

@@ -3,10 +3,15 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +20,10 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.SnapshotResult;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.Ticket;
+import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
@@ -123,6 +132,97 @@ class RestartScenariosTest {
     cluster.pass(10);
 
     assertThat(read(only).resultOrThrow()).isEqualTo("A X Y Z ");
+  }
+
+  @Test
+  void results_answerRetries_afterStopsCrashesSnapshotsSplitsAndMerges() {
+    create(1);
+    Machine only = cluster.start().node(1);
+    Runnable crash =
+        () -> {
+          only.kill();
+          only.start();
+          cluster.pass(10);
+        };
+    Map<Supplier<Object>, Object> results = new LinkedHashMap<>();
+    List<Runnable> events =
+        List.of(() -> {}, crash, () -> snapshot(only), this::split, crash, this::merge);
+    for (Runnable event : events) {
+      request(only, results);
+      event.run();
+      request(only, results);
+      restart(only);
+
+      results.forEach((retry, first) -> assertThat(retry.get()).isEqualTo(first));
+    }
+    LeftRows.demandNone(cluster.site);
+  }
+
+  @Test
+  void results_answerRetries_whenTheSnapshotIsLostThatWasJustRestored() throws IOException {
+    create(3);
+    Machine restored = cluster.start().node(1);
+    lead(2);
+    Supplier<String> byId =
+        () -> call(restored, client -> client.propose(KEY, KEY + " a", RequestId.of("a")));
+    String first = byId.get();
+    cluster.pass(1);
+    snapshot(restored);
+    String file = snapshotFile(restored);
+    stop(restored);
+    restored.state().wipe();
+    runWith(restored);
+    Files.delete(restored.disk().path(file));
+
+    restored.start();
+    cluster.pass(10);
+    lead(1);
+
+    assertThat(byId.get()).isEqualTo(first);
+  }
+
+  private String snapshotFile(Machine at) {
+    String folder = "/" + partition().value() + "/1/";
+    return at.disk().files("/data").stream()
+        .filter(each -> each.contains(folder))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** Sends a request with an id and commits a ticket for each key, and notes how to retry them. */
+  private void request(Machine at, Map<Supplier<Object>, Object> results) {
+    for (String key : Clients.KEYS) {
+      String command = key + " e" + results.size();
+      Ticket ticket = call(at, client -> client.prepare(key, command + "t", Duration.ofHours(1)));
+      Supplier<Object> byId =
+          () -> call(at, client -> client.propose(key, command, RequestId.of(command)));
+      Supplier<Object> byTicket = () -> call(at, client -> client.commit(ticket));
+      results.put(byId, byId.get());
+      results.put(byTicket, byTicket.get());
+    }
+  }
+
+  private <T> T call(
+      Machine at,
+      Function<RaftClient<String, String, String>, CompletionStage<ProposalResult<T>>> request) {
+    return cluster.ask(at, node -> request.apply(at.process().client())).resultOrThrow();
+  }
+
+  private void split() {
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().split(new PartitionId(1)));
+    awaitPartitions(4);
+  }
+
+  private void merge() {
+    cluster.ask(
+        cluster.node(1),
+        node -> node.cluster().partitions().merge(new PartitionId(2), new PartitionId(3)));
+    awaitPartitions(3);
+  }
+
+  private void awaitPartitions(int count) {
+    cluster.pass(20);
+    assertThat(cluster.leaders()).hasSize(count);
   }
 
   private void runWith(Machine machine, String... entries) {

@@ -46,6 +46,7 @@ final class Attempts {
             calls.world.count("all attempts rejected");
             calls.chronicle.forbid(entry, "each attempt was rejected");
           }
+          calls.demandKeptResult(entry, result);
           then.accept(result);
         });
   }

@@ -10,6 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
+import org.raftactors.UnknownReason;
 import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
@@ -100,6 +102,14 @@ final class Calls {
               }
               return result;
             });
+  }
+
+  /** Judges the answer to an exactly-once request. No run exceeds the budget for results. */
+  void demandKeptResult(String entry, @Nullable ProposalResult<?> result) {
+    if (result instanceof ProposalResult.Unknown<?> unknown
+        && unknown.reason() == UnknownReason.RESULT_LOST) {
+      world.fail("exactly once", "the result of " + entry + " is lost");
+    }
   }
 
   /** Passes a result to a judge. */

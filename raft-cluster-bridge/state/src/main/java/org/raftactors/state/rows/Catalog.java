@@ -64,11 +64,12 @@ public final class Catalog {
   public static Catalog open(Database database, LongSupplier nanoTime, RandomGenerator random) {
     Sweep sweep = new Sweep(database);
     Catalog catalog = new Catalog(database, nanoTime, random, sweep);
-    if (!sweep.unreadable.isEmpty() || !sweep.orphans.isEmpty()) {
+    if (!sweep.unreadable.isEmpty() || !sweep.orphans.isEmpty() || !sweep.leftResults.isEmpty()) {
       catalog.write(
           write -> {
             sweep.unreadable.forEach(write::delete);
             write.drop(sweep.orphans);
+            sweep.leftResults.forEach(write::deleteResults);
           });
     }
     return catalog;
@@ -215,6 +216,7 @@ public final class Catalog {
       write(
           write -> {
             write.delete(Layout.record(replica));
+            write.deleteResults(replica);
             write.drop(record == null ? List.of() : record.spaces().extents());
           });
       recorded.remove(replica);

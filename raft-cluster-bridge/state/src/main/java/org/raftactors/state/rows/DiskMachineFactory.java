@@ -53,7 +53,11 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
           name == null
               ? null
               : access.<@Nullable ReplicaRecord>get(() -> catalog.claim(replica.spec(), keySpace));
-      StoredState stored = new StoredState(catalog, name, found, keySpace);
+      ResultRows results = name == null ? null : new ResultRows(access, name);
+      if (results != null) {
+        replica.keepResultsIn(results);
+      }
+      StoredState stored = new StoredState(catalog, name, found, keySpace, results);
       return new RowsMachine<>(machine, leases, replica, access, stored);
     } catch (Throwable e) {
       access.close();

@@ -8,6 +8,7 @@ import java.util.Arrays;
  * the application. Numbers are big-endian.
  *
  * <pre>
+ * result: 0x00, persistence id, 0xff, index (8 bytes)
  * record: 0x01, persistence id
  * row:    0x02, space (8 bytes), position (8), length of the key (4), key, name
  * </pre>
@@ -20,10 +21,36 @@ final class Layout {
   /** The offset of the key in a row's address. */
   static final int KEY = PORTABLE + Integer.BYTES;
 
+  private static final byte RESULT = 0;
   private static final byte RECORD = 1;
   private static final byte ROW = 2;
 
   private Layout() {}
+
+  static byte[] resultsStart() {
+    return new byte[] {RESULT};
+  }
+
+  /** Gives the bytes that the addresses of a replica's results begin with. No text has 0xff. */
+  static byte[] results(String replica) {
+    return join(join(resultsStart(), Text.encode(replica)), new byte[] {-1});
+  }
+
+  static byte[] result(byte[] prefix, long index) {
+    return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(index).array();
+  }
+
+  static byte[] afterResults(byte[] prefix) {
+    return result(prefix, -1);
+  }
+
+  static long indexOfResult(byte[] address) {
+    return ByteBuffer.wrap(address).getLong(address.length - Long.BYTES);
+  }
+
+  static String replicaOfResult(byte[] address) {
+    return Text.decode(address, 1, address.length - Long.BYTES - 1);
+  }
 
   static byte[] recordsStart() {
     return new byte[] {RECORD};

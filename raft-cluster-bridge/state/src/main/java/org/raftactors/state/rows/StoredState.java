@@ -22,6 +22,9 @@ final class StoredState {
   /** The persistence id, or null for a temporary state. */
   private final @Nullable String replica;
 
+  /** Null for a temporary state. */
+  private final @Nullable ResultRows results;
+
   private ReplicaRecord record;
 
   /** The index in the database's copy of the record. */
@@ -34,7 +37,12 @@ final class StoredState {
   private boolean spilled;
 
   StoredState(
-      Catalog catalog, @Nullable String replica, @Nullable ReplicaRecord found, int keySpace) {
+      Catalog catalog,
+      @Nullable String replica,
+      @Nullable ReplicaRecord found,
+      int keySpace,
+      @Nullable ResultRows results) {
+    this.results = results;
     this.catalog = catalog;
     this.replica = replica;
     this.record =
@@ -61,6 +69,7 @@ final class StoredState {
   /** Ends a batch. Its rows and the record reach the database in one write. */
   void advance(ReplicaRecord next, @Nullable Overlay rows, List<Extent> dropped) {
     if ((rows != null && !rows.isEmpty())
+        || (results != null && results.hasChanges())
         || next.clock() != record.clock()
         || !next.spaces().equals(record.spaces())
         || writtenIndex == NO_RECORD
@@ -123,6 +132,9 @@ final class StoredState {
             write -> {
               if (rows != null) {
                 rows.writeTo(write);
+              }
+              if (rows != null && results != null) { // only at the end of a batch
+                results.moveChangesTo(write);
               }
               write.drop(dropped);
               if (replica != null) {

@@ -3,7 +3,9 @@ package org.raftactors.state.rows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
 
@@ -21,6 +23,9 @@ final class Sweep {
 
   /** The extents with rows that no readable record names. */
   final List<Extent> orphans = new ArrayList<>();
+
+  /** The replicas that have results, but no readable record. */
+  final List<String> leftResults = new ArrayList<>();
 
   private final Database database;
   private long highestSpace;
@@ -43,6 +48,25 @@ final class Sweep {
     }
     for (int i = 0; i < gaps.size(); i += 2) {
       search(gaps.get(i), gaps.get(i + 1));
+    }
+    searchResults();
+  }
+
+  /** Reads one result of each replica. */
+  private void searchResults() {
+    Set<String> recorded = new HashSet<>(replicas);
+    byte[] from = Layout.resultsStart();
+    while (true) {
+      try (Reader.Cursor results = database.cursor(from, Layout.recordsStart(), false)) {
+        if (!results.next()) {
+          return;
+        }
+        String replica = Layout.replicaOfResult(results.key());
+        if (!recorded.contains(replica)) {
+          leftResults.add(replica);
+        }
+        from = Layout.afterResults(Layout.results(replica));
+      }
     }
   }
 

@@ -41,6 +41,12 @@ final class Write implements AutoCloseable {
     deleteRows(start, end);
   }
 
+  /** Deletes the results that a replica has kept for retries. */
+  void deleteResults(String replica) {
+    byte[] prefix = Layout.results(replica);
+    deleteRows(prefix, Layout.afterResults(prefix));
+  }
+
   /** Returns false if the range has no rows. */
   private boolean deleteRows(byte[] start, byte[] end) {
     List<byte[]> found = new ArrayList<>();
