@@ -115,9 +115,11 @@ final class StateMachineRecovery<C, Q, R> {
     CompletionStage<Done<C, Q, R>> prepared =
         tenancy
             .opened()
-            .thenApplyAsync(none -> open(context), blocking)
+            .thenComposeAsync(
+                none -> check(open(context), durable, incarnation.journalReader()), blocking)
             .thenCompose(
                 snapshots -> {
+                  self.tell(Opened.INSTANCE);
                   firstAttempt(() -> restore(durable, snapshots), incarnation.pause());
                   return made.thenCompose(
                       outcome -> checkAndReplay(incarnation, durable, snapshots, outcome));
@@ -265,18 +267,18 @@ final class StateMachineRecovery<C, Q, R> {
       close(snapshots, blueprint.label());
       failIf(true);
     }
-    failIfOutvoted(snapshots);
-    self.tell(Opened.INSTANCE);
     return snapshots;
   }
 
-  /** Neither the state nor a snapshot of an outvoted replica may reach a client or a peer. */
-  private void failIfOutvoted(Snapshots snapshots) {
+  /** Keeps an outvoted state, and snapshots of another history, from clients and peers. Blocks. */
+  private CompletionStage<Snapshots> check(
+      Snapshots snapshots, DurableState durable, JournalReader journal) {
     try {
       Optional<Outvoted> verdict = snapshots.verdict();
       if (verdict.isPresent()) {
         throw new StateDiverged(verdict.get());
       }
+      return SnapshotFit.check(snapshots, durable, journal);
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
     }

@@ -234,7 +234,7 @@ public final class Snapshots implements Closeable {
   }
 
   /** Reading a snapshot has shown that it cannot be used, until another of its name is written. */
-  void foundDamaged(SnapshotInfo info, UnusableSnapshotException damage) {
+  public void foundDamaged(SnapshotInfo info, UnusableSnapshotException damage) {
     foundDamaged.put(info.name(), damage);
   }
 

@@ -114,12 +114,7 @@ class RestartScenariosTest {
 
   @Test
   void rowsOfAnotherHistory_areRebuilt_whenTheirTermFits() {
-    cluster = new SteeredCluster(1, Map.of(StateDisk.SETTING, true), false);
-    Machine only = cluster.node(1);
-    only.settings().put(DiskLedger.CHANGED, true); // The judges know only one history.
-    cluster.start();
-    write(only, "a").resultOrThrow();
-    stop(only);
+    Machine only = stoppedAfterFirstEntry();
     var copy = only.state().addTo(only.disk().copy());
     runWith(only, "b", "c");
     var otherRows = only.state().addTo(only.disk().copy());
@@ -223,6 +218,36 @@ class RestartScenariosTest {
   private void awaitPartitions(int count) {
     cluster.pass(20);
     assertThat(cluster.leaders()).hasSize(count);
+  }
+
+  @Test
+  void snapshotOfAnotherHistory_isNotRestored_whenItsTermFits() throws IOException {
+    Machine only = stoppedAfterFirstEntry();
+    var copy = only.state().addTo(only.disk().copy());
+    only.start();
+    cluster.pass(10);
+    write(only, "b").resultOrThrow();
+    snapshot(only);
+    String file = snapshotFile(only);
+    stop(only);
+    byte[] otherSnapshot = only.disk().read(file);
+    only.putBack(copy);
+    Files.write(only.disk().path(file), otherSnapshot);
+    runWith(only, "x", "y");
+
+    only.state().wipe();
+    only.start();
+    cluster.pass(10);
+
+    assertThat(read(only).resultOrThrow()).isEqualTo("A X Y ");
+  }
+
+  /** The judges know only one history, and do not watch the changed ledger. */
+  private Machine stoppedAfterFirstEntry() {
+    cluster =
+        new SteeredCluster(1, Map.of(StateDisk.SETTING, true, DiskLedger.CHANGED, true), false);
+    runWith(cluster.node(1), "a");
+    return cluster.node(1);
   }
 
   private void runWith(Machine machine, String... entries) {
