@@ -158,7 +158,7 @@ public final class Clients {
       case 6 ->
           calls.watch(
               partitions.read(at, key, random.nextInt(4) == 0 ? stale : ReadLevel.LINEARIZABLE));
-      case 7, 8 -> calls.watch(write(at, key, command -> session(at, key).propose(key, command)));
+      case 7, 8 -> calls.watch(write(at, key, command -> inSession(at, key, command)));
       case 9 -> writeWithId(at, key, calls.newEntry());
       case 10 -> tickets.prepare(at, key);
       default -> timers.set(at, key);
@@ -279,6 +279,12 @@ public final class Clients {
 
   private RaftSession<String, String> newSession(Caller at, String key) {
     return sessions.size() % 2 == 0 ? at.client(key).renewingSession() : at.client(key).session();
+  }
+
+  private CompletionStage<ProposalResult<String>> inSession(Caller at, String key, String command) {
+    return session(at, key)
+        .propose(key, command)
+        .whenComplete((result, failure) -> calls.demandKeptResult(command, result));
   }
 
   /** Reads a key, and tells whether the read was answered. */
