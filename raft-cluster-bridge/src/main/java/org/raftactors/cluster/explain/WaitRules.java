@@ -36,7 +36,8 @@ final class WaitRules {
       case FEW_VOTERS -> info("Raise its replication factor to 3, or use the command `move`.");
       case NO_NODE -> new Advice(Severity.WARNING, Code.TOO_FEW_NODES, "Start or add a node.");
       case NO_ROOM -> warning("Free disk space there, or add a node.");
-      case NO_MAJORITY -> warning("Bring its other voters back, or replace their nodes.");
+      case NO_MAJORITY ->
+          warning("Bring its other voters back, repair their disks, or replace their nodes.");
       case OLDER_RELEASE -> warning("Upgrade all nodes.");
       case HOT_KEY ->
           new Advice(

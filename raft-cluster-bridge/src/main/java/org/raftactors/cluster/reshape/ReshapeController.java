@@ -268,7 +268,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       ClusterMap map, MappedPartition partition, Planner.Sight sight) {
     List<NodeId> able =
         map.nodes().stream()
-            .filter(node -> node.standing() == NodeStanding.UP && sight.isPresent(node.id()))
+            .filter(node -> node.standing() == NodeStanding.UP && sight.isWorking(node.id()))
             .map(MappedNode::id)
             .toList();
     boolean hasFreeNode = able.stream().anyMatch(node -> partition.replicaOn(node) == null);

@@ -50,6 +50,10 @@ public final class JointLog {
 
   /** The status of the leader, or of one that was deposed some configurations ago. */
   public PartitionStatus status(int ago) {
+    return status(ago, PartitionStatus.Snapshots.UNKNOWN);
+  }
+
+  PartitionStatus status(int ago, PartitionStatus.Snapshots snapshots) {
     Stated known = committed.get(Math.max(0, committed.size() - 1 - ago));
     Configuration members = known.members();
     return new PartitionStatus(
@@ -65,7 +69,7 @@ public final class JointLog {
         lastIndex,
         lastIndex,
         lastIndex,
-        PartitionStatus.Snapshots.UNKNOWN,
+        snapshots,
         members.voters(),
         members.learners(),
         true,

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.placement.MoveStep;
@@ -297,6 +298,23 @@ class WaysBackTest {
     log(1).lagging.clear();
     pass(5);
     assertThat(voters(1)).containsExactly(node(1), node(2), node(4));
+  }
+
+  @Test
+  void move_outlastsRepairAfter_whileItsSnapshotArrivesAndIsRestored() {
+    fleet.join("");
+    fleet.apply(move(2, 4));
+    log(1).lagging.add(new ReplicaId(4));
+    for (int bytes = 1; bytes <= 5; bytes++) {
+      pass(50);
+      fleet.moves.receiverSeen(
+          log(1).status(0, new PartitionStatus.Snapshots(0, 0, bytes == 5, bytes, 5)));
+    }
+    pass(500);
+    assertThat(fleet.partition(1).move()).isPresent();
+
+    pass(150);
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
   }
 
   @Test

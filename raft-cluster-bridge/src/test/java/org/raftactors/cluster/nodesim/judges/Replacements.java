@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
@@ -41,7 +42,12 @@ final class Replacements {
   }
 
   private boolean isDue(ClusterPartition partition, View view, Majorities majorities) {
-    List<Machine> voters = majorities.voters(partition.id());
+    // The logs of an idle partition do not show that its last configuration is committed.
+    Set<String> listed = majorities.listedVoters(partition.id());
+    List<Machine> voters =
+        majorities.voters(partition.id()).stream()
+            .filter(each -> listed.contains(each.nodeId()))
+            .toList();
     return partition.plan().stream().allMatch(plan -> plan.kind() == PartitionPlan.Kind.MOVE)
         && voters.stream().anyMatch(VoterChanges::isOutOfOrder)
         && majorities
