@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -55,22 +54,21 @@ final class LastWrites {
     LastWrites writes = new LastWrites(system);
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-            MARKER,
-            () -> {
-              // A typed actor system also runs the phases when it terminates without waiting for
-              // them.
-              if (!((ExtendedActorSystem) system.classicSystem()).isTerminating()) {
-                writes.marker =
-                    system.systemActorOf(
-                        Behaviors.receiveMessage(done -> Behaviors.stopped()),
-                        MARKER,
-                        Props.empty());
-                writes.others = others.get();
-              }
-              return CompletableFuture.completedStage(Done.getInstance());
-            });
+            CoordinatedShutdown.PhaseBeforeServiceUnbind(), MARKER, () -> writes.begin(others));
     return writes;
+  }
+
+  private CompletionStage<Done> begin(Supplier<Set<Address>> list) {
+    try {
+      marker =
+          system.systemActorOf(
+              Behaviors.receiveMessage(done -> Behaviors.stopped()), MARKER, Props.empty());
+    } catch (IllegalStateException terminating) {
+      // A typed actor system also runs the phases when it terminates without waiting for them.
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    others = list.get();
+    return CompletableFuture.completedStage(Done.getInstance());
   }
 
   /** Removes the own marker, and waits until no other process has a marker or the time is over. */
