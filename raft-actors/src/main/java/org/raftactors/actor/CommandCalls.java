@@ -5,6 +5,8 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls the application's codec and state machine for a committed command, and says what their
@@ -14,10 +16,14 @@ import org.raftactors.monitoring.ApplicationFailures;
  * @param <R> results
  */
 final class CommandCalls<C, R> {
+  private static final Logger logger = LoggerFactory.getLogger(CommandCalls.class);
+
+  private final ChangedKeys<C> keys;
   private final ReplicaBlueprint<C, ?, R> blueprint;
   private final UnansweredRequests.Progress progress;
 
-  CommandCalls(ReplicaBlueprint<C, ?, R> blueprint, UnansweredRequests.Progress progress) {
+  CommandCalls(ReplicaBlueprint<C, ?, R> blueprint, UnansweredRequests.Progress progress, ChangedKeys<C> keys) {
+    this.keys = keys;
     this.blueprint = blueprint;
     this.progress = progress;
   }
@@ -33,8 +39,17 @@ final class CommandCalls<C, R> {
 
   R apply(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
     try {
+      keys.begin(command);
       R result = machine.apply(context, command);
       progress.returned();
+      if (keys.end()) {
+        logger.warn(
+            "{}: the command in entry {} has used other keys, but not the key that Codecs.withKeys"
+                + " gives for it. Such a command is rejected if another partition owns those keys,"
+                + " now or after a split. Pass the command's key to DiskState.of unchanged, without"
+                + " a prefix",
+            blueprint.label(), entry.position());
+      }
       return result;
     } catch (KeyNotOwnedException e) {
       progress.returned();

@@ -85,6 +85,9 @@ final class SnapshotSource {
   /** Age of the newest snapshot from which the periodic snapshot ignores the growth. */
   private static final long MAX_AGE_MILLIS = Duration.ofDays(7).toMillis();
 
+  /** The time that an entry is taken to have needed if an earlier process has applied it. */
+  private static final long ASSUMED_APPLY_NANOS = 10_000;
+
   private final ReplicaSpec spec;
   private Configuration configuration;
   private long timestampMillis;
@@ -92,6 +95,8 @@ final class SnapshotSource {
   private long lastSizeBytes;
   private long entries;
   private long bytes;
+  private long applyNanos;
+  private long applyNanosInView;
   private long entriesInView;
   private long bytesInView;
   private long generationInView;
@@ -146,6 +151,7 @@ final class SnapshotSource {
       savedMillis = newest == null ? 0 : newest.header().timestampMillis();
       entries = unsaved.entries();
       bytes = unsaved.bytes();
+      applyNanos = entries * ASSUMED_APPLY_NANOS;
     }
   }
 
@@ -191,6 +197,8 @@ final class SnapshotSource {
     sizeKnown = true;
     entries = 0;
     bytes = 0;
+    applyNanos = 0;
+    applyNanosInView = 0;
     entriesInView = 0;
     bytesInView = 0;
     told = false;
@@ -205,6 +213,11 @@ final class SnapshotSource {
       configuration = entry.configuration();
     }
     return digest.add(entry);
+  }
+
+  /** Counts the time that applying some entries has taken. */
+  void took(long nanos) {
+    applyNanos += nanos;
   }
 
   /** Of all that is applied; empty if storage of its own has not kept the digest. */
@@ -249,7 +262,7 @@ final class SnapshotSource {
     if (taker != null
         && policy != null
         && !told
-        && (isReshaped() || policy.isDue(entries, bytes, lastSizeBytes))) {
+        && (isReshaped() || policy.isDue(entries, bytes, lastSizeBytes) || (wallClock != null && hasNews() && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
       told = true;
       taker.tell(SnapshotTaker.Take.INSTANCE);
     }
@@ -259,6 +272,7 @@ final class SnapshotSource {
   SnapshotHeader label(LogPosition position) {
     entriesInView = entries;
     bytesInView = bytes;
+    applyNanosInView = applyNanos;
     millisInView = timestampMillis;
     generationInView = fence().generation();
     SnapshotBase base = new SnapshotBase(position, configuration);
@@ -277,6 +291,8 @@ final class SnapshotSource {
     timed = false;
     entries -= entriesInView;
     bytes -= bytesInView;
+    applyNanos -= applyNanosInView;
+    applyNanosInView = 0;
     entriesInView = 0;
     bytesInView = 0;
     told = false;

@@ -86,6 +86,7 @@ final class StateMachineHost<C, Q, R> {
   private final UnansweredRequests.Progress progress;
   private final HostAnswers<Q, R> answers;
   private final SnapshotSource source;
+  private final ChangedKeys<C> keys;
   private final CommandCalls<C, R> calls;
   private final HostedApplier<C, R> hosted;
   private final DigestReports digests;
@@ -123,7 +124,9 @@ final class StateMachineHost<C, Q, R> {
     this.progress = progress;
     this.answers = new HostAnswers<>(blueprint, actor.getSystem(), progress);
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
-    this.calls = new CommandCalls<>(blueprint, progress);
+    boolean mayRefuseKeys = start.traits().rebuildable() && (start.hosted().range().isPresent() || blueprint.environment().lookup().initialRange().isPresent());
+    this.keys = new ChangedKeys<>(blueprint.codecs(), mayRefuseKeys);
+    this.calls = new CommandCalls<>(blueprint, progress, keys);
     this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
     this.digests = new DigestReports(start, shell);
     this.views = new HostViews(tenancy, source, progress);
@@ -229,9 +232,11 @@ final class StateMachineHost<C, Q, R> {
         new EntryContext(
             blueprint.spec().partition(),
             source.fence().generation(),
-            hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange),
+            keys.watching(hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange)),
             entries.get(0),
             produced);
+    ReplicaClock clock = blueprint.environment().clock();
+    long began = clock.nanos();
     int count = 0;
     try {
       while (count < entries.size() && !source.changesFence(entries.get(count))) {
@@ -251,6 +256,7 @@ final class StateMachineHost<C, Q, R> {
         digests.applied(entry.index(), source, hosted.state().writes());
       }
       endBatch(machine, batch, count);
+      source.took(clock.nanos() - began);
       if (count < entries.size()) {
         reshape(machine, rest(batch, count));
       }

@@ -1,5 +1,6 @@
 package org.raftactors.snapshot;
 
+import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.core.SavedSnapshot;
@@ -11,9 +12,20 @@ import org.raftactors.core.SavedSnapshot;
  * @param afterEntries number of entries that are enough
  * @param afterBytes bytes of entries that are enough
  * @param growth minimum size of these entries, as a multiple of the last snapshot's size
+ * @param afterApplyNanos time for applying the entries that is enough for a rebuildable state
  */
 @InternalApi
-public record SnapshotPolicy(long afterEntries, long afterBytes, double growth) {
+public record SnapshotPolicy(long afterEntries, long afterBytes, double growth, long afterApplyNanos) {
+
+  private static final long AFTER_APPLY_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** That is 20 s for a gigabyte, so that a large state is not written all the time. */
+  private static final long APPLY_NANOS_PER_BYTE = 20;
+
+  /** A policy with the usual bound on the time of a replay. */
+  public SnapshotPolicy(long afterEntries, long afterBytes, double growth) {
+    this(afterEntries, afterBytes, growth, AFTER_APPLY_NANOS);
+  }
 
   /**
    * The policy of a partition.
@@ -36,7 +48,7 @@ public record SnapshotPolicy(long afterEntries, long afterBytes, double growth) 
     return new SnapshotPolicy(
         Math.min(afterEntries, retention.tailEntries()),
         Math.min(afterBytes, retention.tailBytes()),
-        Math.max(growth, 1));
+        Math.max(growth, 1), Long.MAX_VALUE);
   }
 
   /**
@@ -49,5 +61,16 @@ public record SnapshotPolicy(long afterEntries, long afterBytes, double growth) 
    */
   public boolean isDue(long entries, long bytes, long lastSizeBytes) {
     return (entries >= afterEntries || bytes >= afterBytes) && bytes >= growth * lastSizeBytes;
+  }
+
+  /**
+   * Tells whether applying the entries since the last snapshot again would take too long. Short
+   * commands may do any amount of work, and very many of them fit into the size of a large state.
+   *
+   * @param applyNanos the time that applying them has taken
+   * @param lastSizeBytes the size of the last snapshot, 0 if there is none
+   */
+  public boolean isReplayLong(long applyNanos, long lastSizeBytes) {
+    return applyNanos >= afterApplyNanos && applyNanos >= growth * lastSizeBytes * APPLY_NANOS_PER_BYTE;
   }
 }

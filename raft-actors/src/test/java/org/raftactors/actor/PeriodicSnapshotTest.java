@@ -76,4 +76,26 @@ class PeriodicSnapshotTest {
     apply(1);
     assertThat(source.wantsView()).isFalse();
   }
+
+  @Test
+  void rebuildableState_isWritten_whenItsReplayWouldTakeLongForItsSize() {
+    attachRebuildable();
+    assertDueAfter(30);
+
+    source.label(new LogPosition(index, 1));
+    source.saved(4_000_000_000L);
+    assertDueAfter(80);
+  }
+
+  private void assertDueAfter(int seconds) {
+    apply(1);
+    source.took(Duration.ofSeconds(seconds).toNanos() - 1);
+    source.tellIfDue();
+    assertThat(taker.getAllReceived()).doesNotContain(SnapshotTaker.Take.INSTANCE);
+
+    source.took(1);
+    source.tellIfDue();
+    assertThat(taker.getAllReceived()).containsExactly(SnapshotTaker.Take.INSTANCE);
+    assertThat(source.wantsView()).isTrue();
+  }
 }
