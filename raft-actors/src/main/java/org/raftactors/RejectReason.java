@@ -23,7 +23,9 @@ public enum RejectReason {
   RESTORING,
   /**
    * The command is larger than {@code raft-actors.partition.max-entry-bytes}, or the leader cannot
-   * read it and says why in its log; or the answer to a query does not fit a message. The reason also stands for other mistakes in a request that have nothing to do with size, such as a key of another partition: see {@link Rejection#cause()}. Do not try again.
+   * read it and says why in its log; or the answer to a query does not fit a message. The reason
+   * also stands for other mistakes in a request that have nothing to do with size, such as a key of
+   * another partition: see {@link Rejection#cause()}. Do not try again.
    */
   TOO_LARGE,
   /**

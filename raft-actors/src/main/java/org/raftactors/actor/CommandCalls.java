@@ -22,7 +22,10 @@ final class CommandCalls<C, R> {
   private final ReplicaBlueprint<C, ?, R> blueprint;
   private final UnansweredRequests.Progress progress;
 
-  CommandCalls(ReplicaBlueprint<C, ?, R> blueprint, UnansweredRequests.Progress progress, ChangedKeys<C> keys) {
+  CommandCalls(
+      ReplicaBlueprint<C, ?, R> blueprint,
+      UnansweredRequests.Progress progress,
+      ChangedKeys<C> keys) {
     this.keys = keys;
     this.blueprint = blueprint;
     this.progress = progress;
@@ -48,7 +51,8 @@ final class CommandCalls<C, R> {
                 + " gives for it. Such a command is rejected if another partition owns those keys,"
                 + " now or after a split. Pass the command's key to DiskState.of unchanged, without"
                 + " a prefix",
-            blueprint.label(), entry.position());
+            blueprint.label(),
+            entry.position());
       }
       return result;
     } catch (KeyNotOwnedException e) {

@@ -262,7 +262,11 @@ final class SnapshotSource {
     if (taker != null
         && policy != null
         && !told
-        && (isReshaped() || policy.isDue(entries, bytes, lastSizeBytes) || (wallClock != null && hasNews() && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
+        && (isReshaped()
+            || policy.isDue(entries, bytes, lastSizeBytes)
+            || (wallClock != null
+                && hasNews()
+                && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
       told = true;
       taker.tell(SnapshotTaker.Take.INSTANCE);
     }

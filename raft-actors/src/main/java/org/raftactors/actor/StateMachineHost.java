@@ -124,7 +124,10 @@ final class StateMachineHost<C, Q, R> {
     this.progress = progress;
     this.answers = new HostAnswers<>(blueprint, actor.getSystem(), progress);
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
-    boolean mayRefuseKeys = start.traits().rebuildable() && (start.hosted().range().isPresent() || blueprint.environment().lookup().initialRange().isPresent());
+    boolean mayRefuseKeys =
+        start.traits().rebuildable()
+            && (start.hosted().range().isPresent()
+                || blueprint.environment().lookup().initialRange().isPresent());
     this.keys = new ChangedKeys<>(blueprint.codecs(), mayRefuseKeys);
     this.calls = new CommandCalls<>(blueprint, progress, keys);
     this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());

@@ -15,7 +15,8 @@ import org.raftactors.core.SavedSnapshot;
  * @param afterApplyNanos time for applying the entries that is enough for a rebuildable state
  */
 @InternalApi
-public record SnapshotPolicy(long afterEntries, long afterBytes, double growth, long afterApplyNanos) {
+public record SnapshotPolicy(
+    long afterEntries, long afterBytes, double growth, long afterApplyNanos) {
 
   private static final long AFTER_APPLY_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -48,7 +49,8 @@ public record SnapshotPolicy(long afterEntries, long afterBytes, double growth, 
     return new SnapshotPolicy(
         Math.min(afterEntries, retention.tailEntries()),
         Math.min(afterBytes, retention.tailBytes()),
-        Math.max(growth, 1), Long.MAX_VALUE);
+        Math.max(growth, 1),
+        Long.MAX_VALUE);
   }
 
   /**
@@ -71,6 +73,7 @@ public record SnapshotPolicy(long afterEntries, long afterBytes, double growth, 
    * @param lastSizeBytes the size of the last snapshot, 0 if there is none
    */
   public boolean isReplayLong(long applyNanos, long lastSizeBytes) {
-    return applyNanos >= afterApplyNanos && applyNanos >= growth * lastSizeBytes * APPLY_NANOS_PER_BYTE;
+    return applyNanos >= afterApplyNanos
+        && applyNanos >= growth * lastSizeBytes * APPLY_NANOS_PER_BYTE;
   }
 }

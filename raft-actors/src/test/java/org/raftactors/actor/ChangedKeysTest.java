@@ -11,7 +11,8 @@ import org.raftactors.Codecs;
 class ChangedKeysTest {
 
   private final ChangedKeys<String> keys =
-      new ChangedKeys<>(new Codecs<>(TEXT, TEXT, TEXT).withKeys(command -> command.substring(1)), true);
+      new ChangedKeys<>(
+          new Codecs<>(TEXT, TEXT, TEXT).withKeys(command -> command.substring(1)), true);
 
   private boolean isReported(String command, String... used) {
     Predicate<String> owned = keys.watching(key -> true);

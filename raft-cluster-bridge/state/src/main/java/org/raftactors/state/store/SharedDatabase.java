@@ -251,7 +251,7 @@ public final class SharedDatabase implements Leases {
       }
       hung = List.copyOf(last.holders);
       last.holders.clear();
-      last.revocation = health.failure();
+      last.revocation = hung.isEmpty() ? null : health.failure();
     }
     if (hung.isEmpty()) {
       last.database.close();
