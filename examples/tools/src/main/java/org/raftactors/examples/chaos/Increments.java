@@ -3,7 +3,6 @@ package org.raftactors.examples.chaos;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -23,9 +22,6 @@ final class Increments {
 
   /** Well within the time for which the service keeps an id. */
   private static final long REPEAT_WITHIN_MILLIS = 120_000;
-
-  /** Another replica may still have the result, which the judge can then check. */
-  private static final int ATTEMPTS_FOR_A_LOST_RESULT = 10;
 
   private static final int REPEAT_ONE_IN = 8;
   private static final int USUAL_PER_SECOND = 10;
@@ -65,14 +61,9 @@ final class Increments {
   private final AtomicInteger inDoubt = new AtomicInteger();
   private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
 
-  /** Counts the answers 410 of each id. */
-  private final Map<Integer, Integer> lostResults = new ConcurrentHashMap<>();
+  private final Set<Integer> lostResults = ConcurrentHashMap.newKeySet();
 
-  /** A start does not apply commands to rows again, so all replicas may have lost a result. */
-  private final boolean mayLoseResults;
-
-  Increments(Calls calls, Waiting waiting, Clock clock, Findings findings, boolean onDisk) {
-    this.mayLoseResults = onDisk;
+  Increments(Calls calls, Waiting waiting, Clock clock, Findings findings) {
     this.calls = calls;
     this.waiting = waiting;
     this.clock = clock;
@@ -121,9 +112,11 @@ final class Increments {
       answers.add(
           new Answer(
               request.id(), reply.json().path("value").asLong(), token, reply.body().strip()));
-    } else if (status == 410 && mayLoseResults) {
-      return lostResults.merge(request.id(), 1, Integer::sum) >= ATTEMPTS_FOR_A_LOST_RESULT;
-    } else if (status == 410 || status == 504 || status == Reply.NO_ANSWER) {
+    } else if (status == 410) {
+      lostResults.add(request.id());
+      findings.violation(node + " has lost the result of increment " + request.id());
+      return true;
+    } else if (status == 504 || status == Reply.NO_ANSWER) {
       inDoubt.incrementAndGet();
     } else if (status != 503 && status != Reply.NOT_SENT && !Calls.isIncomplete(reply)) {
       findings.violation(node + " answered increment " + request.id() + " with " + reply);
@@ -147,12 +140,12 @@ final class Increments {
 
   /** Ids that got the final answer 410: the increment was applied, but its result is lost. */
   Set<Integer> lostResults() {
-    return Set.copyOf(lostResults.keySet());
+    return Set.copyOf(lostResults);
   }
 
   /** Number of ids of which no answer has said that they were applied. */
   int unknown() {
-    Set<Integer> applied = new HashSet<>(lostResults.keySet());
+    Set<Integer> applied = new HashSet<>(lostResults);
     answers.forEach(answer -> applied.add(answer.id()));
     return sent() - applied.size();
   }

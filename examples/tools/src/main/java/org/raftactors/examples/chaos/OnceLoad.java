@@ -63,7 +63,7 @@ final class OnceLoad implements AutoCloseable {
     this.findings = findings;
     this.random = new Random(options.seed());
     this.calls = new Calls(cluster, clock, waiting, findings);
-    this.increments = new Increments(calls, waiting, clock, findings, options.onDisk());
+    this.increments = new Increments(calls, waiting, clock, findings);
     this.trials = new Trials(calls, waiting, findings);
     this.floods = new Floods(options, cluster, calls, clock, findings);
     this.cluster = cluster;
