@@ -218,7 +218,7 @@ class ApplicationScenariosTest {
       cluster.until(
           "the replicas have left n1",
           () ->
-              cluster.any().partitions().stream()
+              cluster.node(2).process().partitions().stream()
                   .filter(partition -> partition.name().isPresent())
                   .flatMap(partition -> partition.replicas().stream())
                   .noneMatch(replica -> replica.node().equals(new NodeId("n1"))));
