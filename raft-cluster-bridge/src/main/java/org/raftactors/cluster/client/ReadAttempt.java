@@ -60,7 +60,7 @@ final class ReadAttempt {
     this.queryBytes = queryBytes;
     this.patience = patience;
     this.deadline = deadline;
-    this.turn = new ReadLink.Turn(deadline, this::send);
+    this.turn = new ReadLink.Turn(replica, deadline, this::send);
   }
 
   void start(Reader of) {

@@ -1,19 +1,22 @@
 package org.raftactors.cluster.client;
 
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.Address;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reads of one client at one other node. A short query can have a long answer, so the link
  * bounds the bytes that it expects by what it has lately delivered, and lets further reads wait. It
  * also tells a slow link from a silent replica, since another copy of a read helps only with the
- * latter. It has no I/O and no clock, and calls nobody. Thread-safe; times are monotonic
+ * latter. The replicas of the node get equal shares, so that a silent replica does not hold up the
+ * others. It has no I/O and no clock, and calls nobody. Thread-safe; times are monotonic
  * nanoseconds.
  */
 final class ReadLink {
@@ -45,12 +48,14 @@ final class ReadLink {
     /** Run by whoever gets this turn from {@link ReadLink#leave}. */
     final Runnable send;
 
+    private final Object replica;
     private final long deadline;
     private long since;
     private long deliveredBefore;
     private boolean isOpen;
 
-    Turn(long deadline, Runnable send) {
+    Turn(Object replica, long deadline, Runnable send) {
+      this.replica = replica;
       this.deadline = deadline;
       this.send = send;
     }
@@ -61,6 +66,9 @@ final class ReadLink {
   private static final long MOST_BUDGET = 32 << 20;
   private static final int ALWAYS_OPEN = 2;
 
+  /** So many replicas may have one open attempt each, whatever the budget is. */
+  private static final int ALWAYS_ASKED = 3;
+
   /** A link that delivers less than a byte in this time (33 kB/s) is not why an answer is late. */
   private static final long NANOS_FOR_A_BYTE = 30_000;
 
@@ -70,7 +78,8 @@ final class ReadLink {
   private static final int MAX_LISTENERS = 512;
 
   private final long timeout;
-  private final Set<Turn> waiting = new LinkedHashSet<>();
+  private final Map<Object, Set<Turn>> waiting = new LinkedHashMap<>();
+  private final Map<Object, Integer> openAt = new HashMap<>();
   private int open;
   private int listeners;
   private long budget = FIRST_BUDGET;
@@ -92,20 +101,27 @@ final class ReadLink {
   /** Returns true if an attempt may be sent now. Otherwise it waits for its turn. */
   synchronized boolean enter(Turn turn, long now) {
     turn.since = now;
-    if (waiting.isEmpty() && hasRoom()) {
+    if (hasRoom(turn) && !(waiting.containsKey(turn.replica) && openBeside(turn) > 0)) {
       begin(turn, now);
     } else {
-      waiting.add(turn);
+      waiting.computeIfAbsent(turn.replica, any -> new LinkedHashSet<>()).add(turn);
     }
     return turn.isOpen;
   }
 
-  private boolean hasRoom() {
-    return open < ALWAYS_OPEN || (open + 1) * expected <= budget;
+  private boolean hasRoom(Turn turn) {
+    return open < ALWAYS_OPEN
+        || (open + 1) * expected <= budget
+        || (openAt.size() < ALWAYS_ASKED && openBeside(turn) == 0);
+  }
+
+  private int openBeside(Turn turn) {
+    return openAt.getOrDefault(turn.replica, 0);
   }
 
   private void begin(Turn turn, long now) {
     open++;
+    openAt.merge(turn.replica, 1, Integer::sum);
     turn.isOpen = true;
     turn.since = now;
     turn.deliveredBefore = delivered;
@@ -116,16 +132,16 @@ final class ReadLink {
     if (turn.isOpen) {
       turn.isOpen = false;
       open--;
+      openAt.computeIfPresent(turn.replica, (same, count) -> count == 1 ? null : count - 1);
     } else {
-      waiting.remove(turn);
+      dequeue(turn);
     }
     if (waiting.isEmpty()) {
       return List.of();
     }
     List<Turn> admitted = new ArrayList<>();
-    for (Iterator<Turn> each = waiting.iterator(); each.hasNext() && hasRoom(); ) {
-      Turn next = each.next();
-      each.remove();
+    for (Turn next = next(now); next != null && hasRoom(next); next = next(now)) {
+      dequeue(next);
       // In a lasting overload the oldest read is always about to expire, and would waste the link.
       if (next.deadline - now > Math.min(2 * delay, 2 * timeout)) {
         begin(next, now);
@@ -133,6 +149,35 @@ final class ReadLink {
       }
     }
     return admitted;
+  }
+
+  /**
+   * Chooses the oldest attempt for the replicas with the fewest open attempts. An attempt that has
+   * waited long on a silent link is passed over. It will soon go to another replica, whereas
+   * sending it would begin its wait anew.
+   */
+  private @Nullable Turn next(long now) {
+    Turn best = null;
+    for (Set<Turn> queue : waiting.values()) {
+      Turn first = queue.iterator().next();
+      if (now - Math.max(first.since, answeredAt) <= timeout / 2
+          && (best == null || goesBefore(first, best))) {
+        best = first;
+      }
+    }
+    return best;
+  }
+
+  private boolean goesBefore(Turn one, Turn other) {
+    int more = openBeside(one) - openBeside(other);
+    return more < 0 || (more == 0 && one.since < other.since);
+  }
+
+  private void dequeue(Turn turn) {
+    Set<Turn> queue = waiting.get(turn.replica);
+    if (queue != null && queue.remove(turn) && queue.isEmpty()) {
+      waiting.remove(turn.replica);
+    }
   }
 
   /** Learns from an answer, however late it is. The bytes include the query. */
