@@ -70,6 +70,11 @@ record ReportedSight(
   }
 
   @Override
+  public boolean hangsBriefly(NodeId node) {
+    return heard.hangsBriefly(node);
+  }
+
+  @Override
   public boolean isStopping(NodeId node) {
     return heard.isStopping(node);
   }

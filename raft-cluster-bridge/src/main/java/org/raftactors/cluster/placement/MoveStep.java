@@ -227,7 +227,9 @@ public sealed interface MoveStep {
             .anyMatch(each -> each.role() == ReplicaRole.LEAVING && sight.works(id, each));
     return sight.isLost(id, newcomer)
         || progress.overdue()
-        || (progress.stalled() && !sight.disk(newcomer.node()).stores())
+        || (progress.stalled()
+            && !sight.disk(newcomer.node()).stores()
+            && !sight.hangsBriefly(newcomer.node()))
         || sight.lacks(id, newcomer.node())
         || hasRunOutOfRoom(partition, newcomer, sight)
         || (replacesWorkingReplica

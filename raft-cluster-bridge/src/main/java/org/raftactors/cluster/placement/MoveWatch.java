@@ -2,6 +2,7 @@ package org.raftactors.cluster.placement;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -30,6 +31,9 @@ public final class MoveWatch {
 
   private static final int MOST_DOUBLINGS = 8;
 
+  /** A transfer may begin again so often, as under a new leader, and still count as progress. */
+  private static final int MOST_RESTARTS = 3;
+
   /** The time that a move spends with the same members. */
   private static final class Stage {
     final Move move;
@@ -40,7 +44,9 @@ public final class MoveWatch {
     long dueIndex;
     long nextDueIndex;
     long nextDueAt;
+    List<NodeId> targets = List.of();
     long receivedBytes;
+    int restarts;
     boolean restoring;
 
     Stage(Move move, PartitionStatus leader, long now) {
@@ -70,6 +76,11 @@ public final class MoveWatch {
         noteOutcome(partition, leader, stage);
       }
       stage = new Stage(move, leader, now);
+      stage.targets =
+          Occupancy.voters(partition).stream()
+              .filter(voter -> !leader.voters().contains(voter.id()))
+              .map(MappedReplica::node)
+              .toList();
       stages.put(partition.id(), stage);
     }
     // Without a leader, or while another node directed the move, nobody was to blame.
@@ -108,11 +119,29 @@ public final class MoveWatch {
     Stage stage = stages.get(receiver.partition());
     if (stage != null) {
       stage.restoring = receiver.snapshots().installing();
-      if (receiver.snapshots().receivedBytes() > stage.receivedBytes) {
-        stage.receivedBytes = receiver.snapshots().receivedBytes();
+      long bytes = receiver.snapshots().receivedBytes();
+      if (bytes > stage.receivedBytes) {
+        stage.receivedBytes = bytes;
         stage.idleNanos = 0;
+        excuseMovesTo(stage.targets);
+      } else if (bytes < stage.receivedBytes && stage.restarts < MOST_RESTARTS) {
+        stage.receivedBytes = bytes;
+        stage.restarts++;
       }
     }
+  }
+
+  /** A node receives only a few snapshots at a time, so its other new voters may have to wait. */
+  private void excuseMovesTo(List<NodeId> targets) {
+    stages.forEach(
+        (id, other) -> {
+          // A waiting move of the system partition must still give way to a node that joins.
+          if (!id.equals(ClusterMap.SYSTEM)
+              && other.receivedBytes == 0
+              && other.targets.stream().anyMatch(targets::contains)) {
+            other.idleNanos = 0;
+          }
+        });
   }
 
   /** Each failure on a node doubles the patience with it, so that even the slowest copy ends. */

@@ -59,6 +59,11 @@ public final class Planner {
       return false;
     }
 
+    /** Tells whether a node's disk has hung for so short a time that it may only be busy. */
+    default boolean hangsBriefly(NodeId node) {
+      return false;
+    }
+
     /** Tells whether a node has begun to stop. */
     default boolean isStopping(NodeId node) {
       return false;

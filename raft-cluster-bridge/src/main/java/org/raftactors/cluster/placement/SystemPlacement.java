@@ -91,7 +91,22 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
                   null,
                   "%d of the %d voters that it needs stay".formatted(fit.size(), wanted)));
     }
-    return unfit.isEmpty() ? spread(fit, next, wanted) : demote(unfit.get(0));
+    return unfit.isEmpty()
+        ? offAFullDisk(fit, next, wanted).or(() -> spread(fit, next, wanted))
+        : demote(unfit.get(0));
+  }
+
+  /** A learner with room becomes a voter, and then the voter on a full disk becomes a learner. */
+  private Optional<Intent> offAFullDisk(List<NodeId> voters, Optional<NodeId> next, int wanted) {
+    NodeId full = voters.stream().filter(sight::staysFull).findFirst().orElse(null);
+    if (full == null) {
+      return Optional.empty();
+    }
+    String reason = full + " has had a full disk for longer than repair-after";
+    return voters.size() > wanted
+        ? toLearner(full, reason)
+        : next.filter(node -> sight.room(node) > 0 && !sight.isSuspected(node))
+            .flatMap(node -> move(node, VOTER, null, reason));
   }
 
   /** A node that is there goes on to learn: else it would hear of no new map. */

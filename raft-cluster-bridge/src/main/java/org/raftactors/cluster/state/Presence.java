@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
@@ -238,6 +239,12 @@ public final class Presence {
         return disk(node) == DiskVerdict.FULL
             && isPresent(node)
             && conditions.troubleTime(node).compareTo(repairAfter) >= 0;
+      }
+
+      @Override
+      public boolean hangsBriefly(NodeId node) {
+        return disk(node) == DiskVerdict.HANGING
+            && conditions.troubleTime(node).compareTo(MoveWatch.STALL) < 0;
       }
 
       @Override

@@ -21,6 +21,7 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.nodesim.judges.VoterChanges;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
@@ -134,6 +135,47 @@ class BadDisksTest {
     }
 
     awaitVoters("n1", "n2", "n4");
+  }
+
+  @Test
+  void map_survivesTheLossOfANode_afterAnotherDiskHasStayedFull() {
+    start(1, SOON);
+    cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
+    awaitVoters("n1", "n2", "n4");
+    cluster.pass(10);
+    cluster.node(2).hold();
+    cluster.pass(5);
+
+    NodeCall.join(cluster.site, cluster.node(2));
+
+    awaitVoters("n1", "n4", "n5");
+  }
+
+  @Test
+  void slowMove_survivesOneLongWriteOnItsTarget() {
+    start(1, Map.of());
+    PartitionId id = new PartitionId(1);
+    NodeId target = new NodeId("n4");
+    String director = cluster.explain().partitions().get(0).leader().orElseThrow().value();
+    Machine leader = cluster.node(director.equals("n2") ? 1 : 2);
+    cluster.transfer(1, id.value(), leader.nodeId());
+    cluster
+        .site
+        .network()
+        .add(Network.Fault.cut(Set.of(leader.name()), Set.of(cluster.node(4).name())));
+    cluster.ask(
+        cluster.node(3), node -> node.cluster().partitions().move(id, new NodeId("n3"), target));
+    cluster.pass(12);
+    assertThat(map().partition(id).move()).isPresent();
+
+    cluster.node(4).device().hang();
+    cluster.ask(cluster.node(3), node -> node.cluster().drain(new NodeId("n3")));
+    cluster.pass(3);
+    cluster.node(4).device().resume();
+    cluster.site.network().heal();
+
+    await(() -> map().partition(id).move().isEmpty());
+    assertThat(map().partition(id).replicaOn(target)).isNotNull();
   }
 
   @Test

@@ -317,6 +317,53 @@ class WaysBackTest {
     assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
   }
 
+  private void beginSlowMoveToN4(long id) {
+    log(id).lagging.add(new ReplicaId(4));
+    fleet.apply(
+        new SystemCommand.Assign(
+            fleet.map.version(),
+            p(id),
+            Optional.of(new SystemCommand.NewReplica(node(4), ReplicaRole.VOTER)),
+            Optional.of(new ReplicaId(3))));
+    advance(id);
+    fleet.moves.leaderSeen(fleet.partition(id), log(id).status(0), nanos);
+  }
+
+  /** Lets a snapshot arrive from its beginning, with one byte a second. */
+  private void receive(long id, int seconds) {
+    for (int bytes = 1; bytes <= seconds; bytes++) {
+      var snapshots = new PartitionStatus.Snapshots(0, 0, false, bytes, 1_000);
+      fleet.moves.receiverSeen(log(id).status(0, snapshots));
+      pass(1);
+    }
+  }
+
+  @Test
+  void move_survivesOnlyAFewRestartsOfItsTransfer() {
+    fleet.join("");
+    beginSlowMoveToN4(1);
+    receive(1, 100);
+    receive(1, 100);
+    assertThat(fleet.partition(1).move()).isPresent();
+
+    for (int i = 0; i < 4; i++) {
+      receive(1, 100);
+    }
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
+  }
+
+  @Test
+  void move_waitsForItsTurn_whileItsTargetReceivesAnotherSnapshot() {
+    fleet.join("");
+    beginSlowMoveToN4(1);
+    beginSlowMoveToN4(2);
+    receive(2, 100);
+    assertThat(fleet.partition(1).move()).isPresent();
+
+    pass(65);
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
+  }
+
   @Test
   void surplusVoter_isTheVoterThatIsHeardButNotReached() {
     for (int number = 1; number <= 3; number++) {
