@@ -22,6 +22,7 @@ import org.raftactors.core.Effect;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
 import org.raftactors.snapshot.EntryMark;

@@ -3,11 +3,11 @@ package org.raftactors.cluster.status;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionStatus;
-import org.raftactors.actor.StuckReplicas;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.monitoring.StuckReplicas;
 
 /**
  * Keeps the failure of a named application from making its nodes unready. A load balancer would

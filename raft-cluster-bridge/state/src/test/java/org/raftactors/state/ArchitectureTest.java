@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.BatchContext;
-import org.raftactors.actor.EndedIds;
-import org.raftactors.actor.StuckReplicas;
+import org.raftactors.monitoring.EndedIds;
+import org.raftactors.monitoring.StuckReplicas;
 
 @AnalyzeClasses(
     packages = "org.raftactors.state",

@@ -5,8 +5,8 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.actor.StuckReplicas;
 import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.monitoring.StuckReplicas;
 
 /**
  * Tells how far the replicas of a node have rebuilt their rows after damage. The damaged database

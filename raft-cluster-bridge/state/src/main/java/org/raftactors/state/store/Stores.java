@@ -15,7 +15,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.MessageDispatcher;
-import org.raftactors.actor.EndedIds;
+import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
 import org.raftactors.state.storage.RocksStorage;

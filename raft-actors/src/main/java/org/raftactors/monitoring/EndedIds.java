@@ -1,16 +1,18 @@
-package org.raftactors.actor;
+package org.raftactors.monitoring;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The persistence ids of the replicas that have ended on a node for good. The node adds them, also
  * those of earlier processes, and the state store deletes their rows. Thread-safe; nothing is
  * durable here.
  */
+@InternalApi
 public final class EndedIds implements Extension {
 
   private static final ExtensionId<EndedIds> ID =

@@ -1,14 +1,15 @@
-package org.raftactors.actor;
+package org.raftactors.monitoring;
 
 import java.time.Duration;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.MachineCondition;
-import org.raftactors.monitoring.ReplicaSample;
 
 /** Tells the replicas that will catch up by themselves from those that nobody should wait for. */
+@InternalApi
 public final class StuckReplicas {
 
   /** Begins the detail of a replica whose earlier state machine has not returned from a call. */
-  static final String WAITS_FOR_A_CALL = "waiting for its state machine, which ";
+  public static final String WAITS_FOR_A_CALL = "waiting for its state machine, which ";
 
   /** Time for a replica that has started to hear of a leader. */
   private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
