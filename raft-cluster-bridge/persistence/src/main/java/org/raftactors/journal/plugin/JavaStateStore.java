@@ -25,16 +25,17 @@ final class JavaStateStore
 
   private final ExtendedActorSystem system;
   private final ScalaStateStore store;
+  private final StateCalls calls;
 
-  JavaStateStore(ExtendedActorSystem system, ScalaStateStore store) {
+  JavaStateStore(ExtendedActorSystem system, ScalaStateStore store, StateCalls calls) {
     this.system = system;
     this.store = store;
+    this.calls = calls;
   }
 
   @Override
   public CompletionStage<GetObjectResult<Object>> getObject(String id) {
-    return FutureConverters.asJava(
-        store.getObject(id).map(result -> result.toJava(), system.dispatcher()));
+    return FutureConverters.asJava(Outcomes.of(() -> calls.getWithoutPermit(id), result -> result));
   }
 
   @Override

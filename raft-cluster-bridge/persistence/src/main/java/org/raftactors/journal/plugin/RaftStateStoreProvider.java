@@ -13,8 +13,9 @@ public final class RaftStateStoreProvider implements DurableStateStoreProvider {
 
   /** Pekko makes the plugin. */
   public RaftStateStoreProvider(ExtendedActorSystem system) {
-    this.forScala = new ScalaStateStore(system, new StateCalls(Connection.of(system)));
-    this.forJava = new JavaStateStore(system, forScala);
+    StateCalls calls = new StateCalls(Connection.of(system));
+    this.forScala = new ScalaStateStore(system, calls);
+    this.forJava = new JavaStateStore(system, forScala, calls);
   }
 
   @Override

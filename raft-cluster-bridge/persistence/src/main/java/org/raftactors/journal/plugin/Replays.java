@@ -33,6 +33,14 @@ final class Replays {
 
   /** Gives the highest number, and keeps the events for a replay that begins at {@code from}. */
   CompletionStage<Long> highest(String id, long from) {
+    // A recovery that has not asked the replicated snapshot store begins with this read.
+    boolean isFirstRead = from <= 1 && connection.withoutSnapshot().get(id).isEmpty();
+    return isFirstRead
+        ? connection.beginning(id, () -> readFirstPage(id, from))
+        : readFirstPage(id, from);
+  }
+
+  private CompletionStage<Long> readFirstPage(String id, long from) {
     return connection.replaying(
         id,
         () ->

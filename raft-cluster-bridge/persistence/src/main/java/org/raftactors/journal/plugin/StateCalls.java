@@ -47,10 +47,11 @@ final class StateCalls {
   }
 
   CompletionStage<GetObjectResult<Object>> get(String id) {
-    return connection.beginning(id, () -> getInTurn(id));
+    return connection.beginning(id, () -> getWithoutPermit(id));
   }
 
-  private CompletionStage<GetObjectResult<Object>> getInTurn(String id) {
+  /** Reads for a caller that is no recovering entity, and so has no permit to lend. */
+  CompletionStage<GetObjectResult<Object>> getWithoutPermit(String id) {
     return connection.recovering(
         id,
         () ->

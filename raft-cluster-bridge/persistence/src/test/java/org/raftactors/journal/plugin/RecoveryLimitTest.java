@@ -17,6 +17,7 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.machine.Slices;
 import org.raftactors.journal.reading.ModelPartitions;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
@@ -81,6 +82,58 @@ class RecoveryLimitTest {
 
       reads.forEach(ScriptedCluster.Held::deliver);
       entities.forEach(each -> assertThat(TypedEntities.add(journal.system, each, "")).isEmpty());
+    }
+  }
+
+  @Test
+  void entitiesOfASilentPartition_leavePermits_whenTheyLoadNoSnapshot() {
+    String store =
+        ", pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store";
+    try (var journal = new ScriptedJournal(LIMIT + 10 + store)) {
+      var reads = IntStream.range(0, 8).mapToObj(i -> journal.cluster.hold(Query.class)).toList();
+      var recoveries =
+          IntStream.range(0, 30)
+              .mapToObj(i -> new Entity(journal.system, ModelPartitions.idIn("a", i, 0)).state())
+              .toList();
+      reads.forEach(ScriptedCluster.Held::request);
+      until(() -> journal.sample().waitingRecoveries() == 22);
+
+      assertThat(journal.recover(ModelPartitions.idIn("other", 1000, 0))).isEmpty();
+
+      reads.forEach(ScriptedCluster.Held::deliver);
+      recoveries.forEach(each -> assertThat(await(each)).isEmpty());
+    }
+  }
+
+  @Test
+  void limit_holds_whileReadsWithoutAPermitWait() {
+    try (var journal = new ScriptedJournal(LIMIT + 5)) {
+      var ids =
+          IntStream.range(0, 9999)
+              .mapToObj(i -> "b" + i)
+              .filter(id -> Slices.of(id) >= 512)
+              .limit(20)
+              .toList();
+      ids.forEach(id -> journal.entity(id, "event").stop());
+      var reads = IntStream.range(0, 8).mapToObj(i -> journal.cluster.hold(Query.class)).toList();
+      var states =
+          new RaftStateStoreProvider((ExtendedActorSystem) journal.system.classicSystem())
+              .javadslDurableStateStore();
+      var direct =
+          IntStream.range(0, 40)
+              .mapToObj(i -> states.getObject(ModelPartitions.idIn("a", i, 0)))
+              .toList();
+      reads.forEach(ScriptedCluster.Held::request);
+      try {
+        ids.forEach(id -> start(journal, id));
+
+        until(() -> begun.get() >= 5 && begun.get() + journal.sample().waitingRecoveries() == 52);
+        assertThat(begun).hasValue(5);
+        reads.forEach(ScriptedCluster.Held::deliver);
+        direct.forEach(JournalNodes::await);
+      } finally {
+        handlersGoOn.complete(Done.done());
+      }
     }
   }
 
