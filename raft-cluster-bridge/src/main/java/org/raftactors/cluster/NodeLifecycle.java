@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -442,14 +443,17 @@ final class NodeLifecycle {
     Config config = system.settings().config();
     String terminate = CoordinatedShutdown.PhaseActorSystemTerminate();
     shutdown.addTask(terminate, "raft-stop", this::stopReplicas);
-    String order = PHASES + terminate + ".depends-on";
-    List<String> earlier = config.getStringList(order);
-    if (earlier.isEmpty() || !earlier.get(earlier.size() - 1).equals(LAST_PHASE)) {
+    Set<String> late = phasesBefore(terminate, config);
+    late.removeAll(phasesBefore(LAST_PHASE, config));
+    if (!late.equals(Set.of(LAST_PHASE))) {
       LOG.warn(
-          "{} = {} should end with {}. Otherwise the node stops with its actor system, and does not"
-              + " wait for the last writes of other members that stop at the same time",
-          order,
-          earlier,
+          "{}{} depends on {}, but {} should come last. Let it depend on that phase, and add your"
+              + " own phases to {}.depends-on. Otherwise the node stops with its actor system, and"
+              + " does not wait for the last writes of other members that stop at the same time",
+          PHASES,
+          terminate,
+          config.getStringList(PHASES + terminate + ".depends-on"),
+          LAST_PHASE,
           LAST_PHASE);
       return;
     }
@@ -464,6 +468,20 @@ final class NodeLifecycle {
                 .awaitOthers(sixth.multipliedBy(4))
                 .thenCompose(done -> HandOver.beforeStop(system, state, within))
                 .thenCompose(done -> stopReplicas()));
+  }
+
+  /** Gives the phases that certainly run earlier. Pekko ignores the order within depends-on. */
+  private static Set<String> phasesBefore(String phase, Config config) {
+    Set<String> earlier = new LinkedHashSet<>();
+    String path = PHASES + ConfigUtil.joinPath(phase, "depends-on");
+    if (config.hasPath(path)) {
+      for (String each : config.getStringList(path)) {
+        if (earlier.add(each)) {
+          earlier.addAll(phasesBefore(each, config)); // Pekko has refused any cycle.
+        }
+      }
+    }
+    return earlier;
   }
 
   /** Lists the other nodes and members that answer, or nothing if this node cannot serve them. */

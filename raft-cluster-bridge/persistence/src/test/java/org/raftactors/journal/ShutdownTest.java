@@ -66,6 +66,20 @@ class ShutdownTest {
   }
 
   @Test
+  void phasesOfTheApplication_persist_whenTheyStandBesideThePhaseOfTheNode() {
+    // Pekko orders independent phases by the hash codes of their names.
+    List<String> names = List.of("flush", "close-books", "drain", "last-writes");
+    StringBuilder phases = new StringBuilder("pekko.coordinated-shutdown.phases {\n");
+    names.forEach(name -> phases.append("%s.depends-on = [%s]\n".formatted(name, LAST)));
+    phases.append("actor-system-terminate.depends-on = %s [raft-stop] }".formatted(names));
+    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT + phases)) {
+      names.forEach(name -> persistIn(nodes.system(1), name, NOW));
+      nodes.stop(1);
+      assertWritten();
+    }
+  }
+
+  @Test
   void slowestMember_persists_whenAllMembersStopTogether() {
     try (JournalNodes nodes = JournalNodes.alone(3, PATIENT)) {
       var client = nodes.client("pekko.actor.provider = cluster");
