@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The settings of {@code raft-actors.persistence.replicated}.
@@ -26,6 +27,10 @@ public record JournalSettings(
   // An answer with such an event must stay below the 16 MiB that can travel between nodes.
   private static final long LARGEST_COMMAND_BYTES = 8 << 20;
 
+  private static final String RULE_OF_CLIENTS =
+      "client in a process that has raft-actors.remote.nodes and no node id. To say in which mode"
+          + " the nodes run, set mode-of-nodes = ";
+
   /** Reads the settings, and throws a {@code ConfigException} for a wrong value. */
   public static JournalSettings read(Config config) {
     String mode = choice(config, "mode", List.of("alone", "beside", "client"));
@@ -36,16 +41,12 @@ public record JournalSettings(
     boolean inRange = deadline.toSeconds() >= 1 && deadline.compareTo(Duration.ofMinutes(10)) <= 0;
     require(inRange, config, "deadline", "from 1s to 10m");
     boolean isClient = mode.equals("client");
-    boolean hasOnlyRemoteNodes =
-        config.getString("raft-actors.node.node-id").isEmpty()
-            && !config.getStringList("raft-actors.remote.nodes").isEmpty();
+    // In the mode beside, such a process works as long as it does not use the journal.
     require(
-        isClient || !hasOnlyRemoteNodes,
+        !mode.equals("alone") || !hasOnlyRemoteNodes(config),
         config,
         "mode",
-        "client in a process that has raft-actors.remote.nodes and no node id. To say in which mode"
-            + " the nodes run, set mode-of-nodes = "
-            + mode);
+        RULE_OF_CLIENTS + mode);
     // A node of the other mode would begin an empty journal, or apply another application's log.
     String kind = config.getString("raft-actors.node.cluster-kind");
     String other = mode.equals("alone") ? "beside" : "alone";
@@ -59,6 +60,18 @@ public record JournalSettings(
         partitions,
         deadline,
         config.getBytes(MAX_ENTRY_BYTES));
+  }
+
+  /** Names the mistake, if this is a client that has taken the mode beside from its nodes. */
+  static Optional<String> mistakeOfClient(Config config) {
+    return config.getString(PATH + ".mode").equals("beside") && hasOnlyRemoteNodes(config)
+        ? Optional.of(PATH + ".mode is beside, but must be " + RULE_OF_CLIENTS + "beside")
+        : Optional.empty();
+  }
+
+  private static boolean hasOnlyRemoteNodes(Config config) {
+    return config.getString("raft-actors.node.node-id").isEmpty()
+        && !config.getStringList("raft-actors.remote.nodes").isEmpty();
   }
 
   /** Gives the bytes that a command has left for the changes or the snapshot of an entity. */

@@ -49,7 +49,9 @@ public final class Modes {
     if (settings.isClient()) {
       return remote(RaftRemote.get(system), settings, setup);
     }
-    return TestPlugins.insteadOfARefusedNode(system.settings().config())
+    return JournalSettings.mistakeOfClient(system.settings().config())
+        .<JournalCluster>map(NoNode::new)
+        .or(() -> TestPlugins.insteadOfARefusedNode(system.settings().config()))
         .orElseGet(() -> local(system, settings, setup));
   }
 

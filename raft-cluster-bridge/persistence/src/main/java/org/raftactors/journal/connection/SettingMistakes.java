@@ -73,6 +73,8 @@ final class SettingMistakes {
   }
 
   private void checkModeOfNodes() {
+    JournalSettings.mistakeOfClient(config)
+        .ifPresent(text -> warnings.add("This process cannot use the replicated journal: " + text));
     String mode = JournalSettings.PATH + ".mode";
     if (is(mode, "alone") && is(mode + "-of-nodes", "beside")) {
       warnings.add(

@@ -2,20 +2,10 @@ package org.raftactors.journal.connection;
 
 import com.typesafe.config.Config;
 import java.io.File;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.raftactors.ProposalResult;
-import org.raftactors.ReadLevel;
-import org.raftactors.ReadResult;
-import org.raftactors.journal.JournalException;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
 
 /**
  * Recognizes a test that loads application.conf and replaces only some plugins. Such a test must
@@ -63,7 +53,9 @@ final class TestPlugins {
 
   /** Gives a journal that fails each call, if this is a test whose node would find no data. */
   static Optional<JournalCluster> insteadOfARefusedNode(Config config) {
-    return advice(config).filter(any -> lacksData(config)).map(NoNode::new);
+    return advice(config)
+        .filter(any -> lacksData(config))
+        .map(text -> new NoNode("the replicated journal has no node in this test. " + text));
   }
 
   private static boolean lacksData(Config config) {
@@ -72,27 +64,5 @@ final class TestPlugins {
     return (files == null || files.length == 0)
         && !config.getBoolean("raft-actors.node.bootstrap")
         && !config.getBoolean("raft-actors.node.join");
-  }
-
-  private record NoNode(String advice) implements JournalCluster {
-    @Override
-    public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
-      return failure();
-    }
-
-    @Override
-    public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
-      return failure();
-    }
-
-    @Override
-    public List<Owner> owners() {
-      return List.of();
-    }
-
-    private <T> CompletionStage<T> failure() {
-      String text = "the replicated journal has no node in this test. " + advice;
-      return CompletableFuture.failedStage(new JournalException(text, null));
-    }
   }
 }

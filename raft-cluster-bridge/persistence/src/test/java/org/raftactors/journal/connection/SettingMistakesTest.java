@@ -7,10 +7,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.journal.testing.Entity;
+import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.settings.SettingNames;
 
 /** The settings of the journal and the lease as people type them. */
@@ -81,10 +85,25 @@ class SettingMistakesTest {
 
   @Test
   void clientWithTheModeOfItsNodes_isSentToTheRightSetting() {
-    Config config = load("include \"shop-client\"\n" + JOURNAL + "mode = beside");
+    Config config = load("include \"shop-client\"\n" + JOURNAL + "mode = alone");
 
     assertThatThrownBy(() -> JournalSettings.read(config))
-        .hasMessageContainingAll("must be client", "mode-of-nodes = beside");
+        .hasMessageContainingAll("must be client", "mode-of-nodes = alone");
+  }
+
+  @Test
+  void clientWithTheModeOfItsNodes_startsWithoutAJournal() {
+    String text =
+        "include \"shop-client\"\npekko.actor.provider = local\n" + JOURNAL + "mode = beside";
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "client", load(text));
+    try {
+      assertThat(warnings(text)).singleElement().asString().contains("mode-of-nodes = beside");
+      assertThatThrownBy(() -> Entity.recover(system, "cart"))
+          .hasMessageContaining("mode-of-nodes = beside");
+    } finally {
+      system.terminate();
+      JournalNodes.await(system.getWhenTerminated());
+    }
   }
 
   private static List<String> warnings(String text) {
