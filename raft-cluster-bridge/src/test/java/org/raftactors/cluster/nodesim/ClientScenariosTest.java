@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -79,6 +80,35 @@ class ClientScenariosTest {
         assertThat(judge.slowRequests(callers, KEY, kinds)).as("series %d", series).isEmpty();
         cluster.pass(5);
       }
+    }
+  }
+
+  /** The follower's node answers its clients and reports a good disk, so only requests can tell. */
+  @Test
+  void remoteClients_areServedPromptly_whileAFollowerIsCutFromTheOtherNodes() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      List<Caller> callers =
+          IntStream.rangeClosed(1, 5).<Caller>mapToObj(number -> remote(cluster, number)).toList();
+      assertThat(cluster.answer(cluster.clients.writeInSession(cluster.node(1).process(), KEY)))
+          .isTrue();
+      Machine follower = firstFollower(cluster);
+      cluster.pass(2);
+      for (Machine other : cluster.site.machines()) {
+        if (other != follower) {
+          cluster
+              .site
+              .network()
+              .add(Network.Fault.cut(Set.of(other.name()), Set.of(follower.name())));
+        }
+      }
+      var kinds = cluster.clients.kinds();
+      kinds.put("writes in a session", cluster.clients::writeInSession);
+      Promptness judge = new Promptness(cluster.site, cluster.clients);
+      kinds.forEach(
+          (name, kind) -> {
+            assertThat(judge.slowRequests(callers, KEY, Map.of(name, kind))).isEmpty();
+            cluster.pass(10);
+          });
     }
   }
 

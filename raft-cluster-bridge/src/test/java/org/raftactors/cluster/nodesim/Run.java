@@ -23,6 +23,7 @@ import org.raftactors.cluster.nodesim.judges.Explanations;
 import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.judges.Promptness;
 import org.raftactors.cluster.nodesim.judges.VoterChanges;
 import org.raftactors.cluster.nodesim.losses.AddressFault;
 import org.raftactors.cluster.nodesim.losses.Aftermath;
@@ -137,6 +138,7 @@ final class Run {
       progress.demandTimers(clusters.clients()::keysWithTimers);
       progress.demandAlsoAfterARestart(round);
       new Plans(site).demandTheirEnd();
+      new Promptness(site, clusters.clients()).demand(round);
       new Explanations(site, progress, round).demandTheTruth();
       if (losses.rebuildIfStruck()) {
         judgeProgressAnew();
