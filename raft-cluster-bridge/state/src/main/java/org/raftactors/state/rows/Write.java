@@ -15,11 +15,17 @@ final class Write implements AutoCloseable {
    */
   static final int MOST_SINGLE_DELETIONS = 256;
 
+  /** The number of rows that a range tombstone is taken to hide. */
+  private static final int ROWS_OF_A_TOMBSTONE = 4 * MOST_SINGLE_DELETIONS;
+
   private final Database database;
   private final Database.Batch batch;
   private final List<Extent> freed = new ArrayList<>(0);
   private final EmptyRanges empty;
   private final List<byte[]> written = new ArrayList<>();
+
+  /** No scan would note these ranges: RocksDB does not count the rows under a range tombstone. */
+  private final List<EmptyRanges.Range> hidden = new ArrayList<>(0);
 
   Write(Database database, EmptyRanges empty) {
     this.empty = empty;
@@ -38,7 +44,9 @@ final class Write implements AutoCloseable {
 
   /** Deletes the rows that the database has in a range, which nobody else may write meanwhile. */
   void deleteRange(byte[] start, byte[] end) {
-    deleteRows(start, end);
+    if (deleteRows(start, end) > MOST_SINGLE_DELETIONS) {
+      hidden.add(new EmptyRanges.Range(start, end, ROWS_OF_A_TOMBSTONE));
+    }
   }
 
   /** Deletes the results that a replica has kept for retries. */
@@ -47,8 +55,8 @@ final class Write implements AutoCloseable {
     deleteRows(prefix, Layout.afterResults(prefix));
   }
 
-  /** Returns false if the range has no rows. */
-  private boolean deleteRows(byte[] start, byte[] end) {
+  /** Returns the number of rows, which are counted only until they need a range tombstone. */
+  private int deleteRows(byte[] start, byte[] end) {
     List<byte[]> found = new ArrayList<>();
     try (Reader.Cursor rows = new SkippingReader(database, empty).cursor(start, end, false)) {
       while (found.size() <= MOST_SINGLE_DELETIONS && rows.next()) {
@@ -61,13 +69,13 @@ final class Write implements AutoCloseable {
     } else {
       found.forEach(batch::delete);
     }
-    return !found.isEmpty();
+    return found.size();
   }
 
   /** Deletes extents for good, and has their disk space given back after the write. */
   void drop(List<Extent> extents) {
     for (Extent extent : extents) {
-      if (deleteRows(extent.start(), extent.end())) {
+      if (deleteRows(extent.start(), extent.end()) > 0) {
         freed.add(extent);
       }
       empty.forget(extent);
@@ -76,6 +84,7 @@ final class Write implements AutoCloseable {
 
   void commit() {
     batch.write();
+    hidden.forEach(range -> empty.add(range.start(), range.end(), range.deletions()));
     empty.written(written);
     for (Extent extent : freed) {
       database.reclaim(extent.start(), extent.end());

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,5 +62,26 @@ class DeletedRowsTest {
       assertThat(database.deletions).isPositive();
       assertThat(database.cursors / ROUNDS).isLessThan(10);
     }
+  }
+
+  /** RocksDB passes over the rows under a range tombstone one by one, and does not count them. */
+  @Test
+  void largeDeletedRange_isNotReadAgain_whileNewRowsAreFound() {
+    TestNode node = new TestNode();
+    TestReplica replica = node.start(1);
+    for (int row = 0; row <= Write.MOST_SINGLE_DELETIONS; row++) {
+      replica.put("queue", "n" + row, "old").put("refilled", "n" + row, "old");
+    }
+    replica.end();
+    replica.apply(state -> state.of("queue").deleteRange(RowRange.all()));
+    replica.apply(state -> state.of("refilled").deleteRange(RowRange.all()));
+    replica.put("refilled", "n1", "same batch").end().put("refilled", "n2", "later").end();
+    int cursors = node.database.cursors;
+
+    replica.apply(state -> assertThat(state.of("queue").scan(RowRange.all(), 1)).isEmpty());
+    replica.apply(state -> state.of("queue").deleteRange(RowRange.all())).end();
+
+    assertThat(node.database.cursors).isEqualTo(cursors);
+    assertThat(replica.content().values()).containsExactly("same batch", "later");
   }
 }
