@@ -76,6 +76,32 @@ class RocksAccidentsTest {
         .hasMessageContaining("no room to compact its files");
   }
 
+  /** A call on a freed native object would end the process. */
+  @Test
+  void revokedCursorsAndViews_fail_whileTheNextOpeningWorks() {
+    put(1, 10);
+    database.flush();
+    byte[] start = {};
+    byte[] end = {-1};
+    try (Database.View view = database.view();
+        Reader.Cursor begun = view.cursor(start, end, false);
+        Reader.Cursor unused = database.cursor(start, end, true)) {
+      assertThat(begun.next()).isTrue();
+
+      database.revoke();
+      database = storage.open();
+
+      assertThat(unused.deletionsPassed()).isNotNegative();
+      assertThatThrownBy(unused::next).isInstanceOf(StorageFailure.class);
+      assertThatThrownBy(begun::key).isInstanceOf(StorageFailure.class);
+      assertThatThrownBy(begun::value).isInstanceOf(StorageFailure.class);
+      assertThatThrownBy(() -> view.get(start)).isInstanceOf(StorageFailure.class);
+    }
+    try (Reader.Cursor rows = database.cursor(start, end, false)) {
+      assertThat(rows.next()).isTrue();
+    }
+  }
+
   @Test
   void movedDataDirectory_isNotMadeAgain() throws IOException {
     put(1, 10);
