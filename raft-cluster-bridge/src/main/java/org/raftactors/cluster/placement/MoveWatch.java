@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
@@ -45,6 +46,8 @@ public final class MoveWatch {
     long nextDueIndex;
     long nextDueAt;
     List<NodeId> targets = List.of();
+    @Nullable NodeId sender;
+    boolean needsSnapshot;
     long receivedBytes;
     int restarts;
     boolean restoring;
@@ -56,6 +59,11 @@ public final class MoveWatch {
       this.dueIndex = leader.commitIndex();
       this.nextDueIndex = dueIndex;
       this.nextDueAt = now + LAG;
+    }
+
+    boolean sharesANodeWith(Stage other) {
+      return (sender != null && sender.equals(other.sender))
+          || targets.stream().anyMatch(other.targets::contains);
     }
   }
 
@@ -83,6 +91,9 @@ public final class MoveWatch {
               .toList();
       stages.put(partition.id(), stage);
     }
+    MappedReplica leading = partition.replica(leader.replica());
+    stage.sender = leading == null ? null : leading.node();
+    stage.needsSnapshot = leader.peers().stream().anyMatch(peer -> peer.state().equals("SNAPSHOT"));
     // Without a leader, or while another node directed the move, nobody was to blame.
     stage.idleNanos += Math.min(now - stage.seenAt, LAG);
     stage.seenAt = now;
@@ -123,7 +134,8 @@ public final class MoveWatch {
       if (bytes > stage.receivedBytes) {
         stage.receivedBytes = bytes;
         stage.idleNanos = 0;
-        excuseMovesTo(stage.targets);
+        stage.smallestGaps.clear(); // The log grows during the transfer.
+        excuseMovesBeside(stage);
       } else if (bytes < stage.receivedBytes && stage.restarts < MOST_RESTARTS) {
         stage.receivedBytes = bytes;
         stage.restarts++;
@@ -131,14 +143,15 @@ public final class MoveWatch {
     }
   }
 
-  /** A node receives only a few snapshots at a time, so its other new voters may have to wait. */
-  private void excuseMovesTo(List<NodeId> targets) {
+  /** A node sends and receives only a few snapshots at a time, so other moves may have to wait. */
+  private void excuseMovesBeside(Stage busy) {
     stages.forEach(
         (id, other) -> {
           // A waiting move of the system partition must still give way to a node that joins.
           if (!id.equals(ClusterMap.SYSTEM)
               && other.receivedBytes == 0
-              && other.targets.stream().anyMatch(targets::contains)) {
+              && other.needsSnapshot
+              && other.sharesANodeWith(busy)) {
             other.idleNanos = 0;
           }
         });

@@ -25,6 +25,9 @@ public final class JointLog {
   /** The followers that the leader reports as lagging. */
   final Set<ReplicaId> lagging = new HashSet<>();
 
+  String laggingState = "PROBE";
+  long laggingIndex = -1;
+
   private final PartitionId partition;
   private final List<Stated> committed = new ArrayList<>();
   private final Set<ReplicaId> caughtUp = new HashSet<>();
@@ -73,7 +76,9 @@ public final class JointLog {
         members.voters(),
         members.learners(),
         true,
-        lagging.stream().map(each -> new PartitionStatus.Peer(each, "", -1, 0)).toList(),
+        lagging.stream()
+            .map(each -> new PartitionStatus.Peer(each, laggingState, laggingIndex, 0))
+            .toList(),
         known.index(),
         Optional.of(members.outgoing()).filter(outgoing -> !outgoing.isEmpty()),
         false,

@@ -317,13 +317,14 @@ class WaysBackTest {
     assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
   }
 
-  private void beginSlowMoveToN4(long id) {
+  private void beginSlowMove(long id, int target) {
+    log(id).laggingState = "SNAPSHOT";
     log(id).lagging.add(new ReplicaId(4));
     fleet.apply(
         new SystemCommand.Assign(
             fleet.map.version(),
             p(id),
-            Optional.of(new SystemCommand.NewReplica(node(4), ReplicaRole.VOTER)),
+            Optional.of(new SystemCommand.NewReplica(node(target), ReplicaRole.VOTER)),
             Optional.of(new ReplicaId(3))));
     advance(id);
     fleet.moves.leaderSeen(fleet.partition(id), log(id).status(0), nanos);
@@ -341,7 +342,7 @@ class WaysBackTest {
   @Test
   void move_survivesOnlyAFewRestartsOfItsTransfer() {
     fleet.join("");
-    beginSlowMoveToN4(1);
+    beginSlowMove(1, 4);
     receive(1, 100);
     receive(1, 100);
     assertThat(fleet.partition(1).move()).isPresent();
@@ -353,10 +354,35 @@ class WaysBackTest {
   }
 
   @Test
-  void move_waitsForItsTurn_whileItsTargetReceivesAnotherSnapshot() {
+  void move_isNotExcusedByAnotherTransfer_unlessItWaitsForASnapshot() {
     fleet.join("");
-    beginSlowMoveToN4(1);
-    beginSlowMoveToN4(2);
+    beginSlowMove(1, 4);
+    beginSlowMove(2, 4);
+    log(1).laggingState = "PROBE";
+    receive(2, 100);
+    assertThat(voters(1)).containsExactly(node(1), node(2), node(3));
+  }
+
+  @Test
+  void move_catchesUp_fromTheGapThatHasGrownDuringItsTransfer() {
+    fleet.join("");
+    beginSlowMove(1, 4);
+    log(1).laggingIndex -= 1_000;
+    receive(1, 10);
+    for (int i = 0; i < 100; i++) {
+      log(1).laggingIndex++;
+      pass(1);
+    }
+    assertThat(fleet.partition(1).move()).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void move_waitsForItsTurn_whileItsNodesTransferAnotherSnapshot(int otherTarget) {
+    fleet.join("");
+    fleet.join("");
+    beginSlowMove(1, 4);
+    beginSlowMove(2, otherTarget);
     receive(2, 100);
     assertThat(fleet.partition(1).move()).isPresent();
 
