@@ -120,7 +120,9 @@ public final class RaftFlow<C, R> {
   /**
    * {@return a flow with contexts that gives each command a request id} A command that an earlier
    * stream has applied is not applied again, and gets its first result if that is still kept. That
-   * holds for {@code raft-actors.node.client.exactly-once.id-time-to-live}.
+   * holds for {@code raft-actors.node.client.exactly-once.id-time-to-live}. That time also passes
+   * while an applied command cannot be emitted because an earlier command waits for room. With
+   * {@code withMaxInFlight(1)}, no command is applied before an earlier command.
    *
    * @param idOf gives the same id whenever an element is read from its source again
    * @param <X> contexts, such as the offsets of a message queue
