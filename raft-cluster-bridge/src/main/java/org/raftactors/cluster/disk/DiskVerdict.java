@@ -21,7 +21,7 @@ public enum DiskVerdict {
   LOW_AND_SLOW("is short of disk space, and has a very slow disk"),
   /** The replicas store no commands. */
   FULL("has a full disk"),
-  /** A write has been in flight for {@link #HANGING_WRITE} or longer. */
+  /** A write has been in flight for an election timeout, and at least {@link #HANGING_WRITE}. */
   HANGING("has a disk that hangs"),
   /** The store is not open, or its latest write has failed, although the disk has room. */
   FAILED("has a failing disk");
@@ -29,7 +29,7 @@ public enum DiskVerdict {
   /** The mean time of syncs that makes a disk sluggish: ten times what a spinning disk needs. */
   public static final Duration SLUGGISH_SYNC = Duration.ofMillis(100);
 
-  /** The age from which a write in flight counts as hanging. */
+  /** The least age from which a write in flight counts as hanging. */
   public static final Duration HANGING_WRITE = Duration.ofSeconds(1);
 
   private final String text;

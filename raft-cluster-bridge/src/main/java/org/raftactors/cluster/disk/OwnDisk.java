@@ -31,6 +31,7 @@ public final class OwnDisk {
   private static final long LONGEST_IDLE = Duration.ofMinutes(1).toNanos();
 
   private final long slowSyncNanos;
+  private final long hangingNanos;
   private RocksDbCounters last;
   private RocksDbCounters sampled;
   private long sampledAt;
@@ -44,6 +45,7 @@ public final class OwnDisk {
   public OwnDisk(long electionTimeoutNanos, RocksDbCounters first, long now) {
     this.slowSyncNanos =
         Math.max(electionTimeoutNanos / SYNCS_PER_ELECTION, DiskVerdict.SLUGGISH_SYNC.toNanos());
+    this.hangingNanos = Math.max(electionTimeoutNanos, DiskVerdict.HANGING_WRITE.toNanos());
     this.last = first;
     this.sampled = first;
     this.sampledAt = now;
@@ -92,7 +94,7 @@ public final class OwnDisk {
   private DiskVerdict verdict(Reading reading, long now) {
     // The writer can also hang between two writes, while it asks the disk for its free space.
     long inFlight = Math.max(last.currentWriteNanos(), now - queueMovedAt);
-    if (reading.open() && inFlight >= DiskVerdict.HANGING_WRITE.toNanos()) {
+    if (reading.open() && inFlight >= hangingNanos) {
       return DiskVerdict.HANGING;
     } else if (reading.pressure().compareTo(StorePressure.LOW) > 0) {
       return DiskVerdict.FULL;
@@ -101,7 +103,10 @@ public final class OwnDisk {
     }
     // Thousands of fast syncs would hide the first slow syncs in the store's mean.
     long mean = last.writeTimes().recentMeanNanos();
-    boolean isSlow = Math.max(mean, sampleMeanNanos) >= slowSyncNanos;
+    long usual = Math.max(mean, sampleMeanNanos);
+    // No partition should come to depend on a disk that may have begun to hang.
+    boolean mayHang = inFlight >= Math.max(DiskVerdict.HANGING_WRITE.toNanos(), 2 * usual);
+    boolean isSlow = usual >= slowSyncNanos || mayHang;
     if (reading.pressure() == StorePressure.LOW) {
       return isSlow ? DiskVerdict.LOW_AND_SLOW : DiskVerdict.LOW;
     } else if (isSlow) {

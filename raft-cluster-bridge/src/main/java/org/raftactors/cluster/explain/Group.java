@@ -278,7 +278,9 @@ final class Group {
           survey.diskTrouble(node).or(() -> Optional.of("the replica on " + node + " restarts"));
       case RESTORING ->
           status.term() == 0 && !status.deferred()
-              ? Optional.of("the replica on " + node + " reads its log")
+              ? survey
+                  .brokenDisk(node)
+                  .or(() -> Optional.of("the replica on " + node + " reads its log"))
               : Optional.empty();
       case RUNNING -> Optional.empty();
     };

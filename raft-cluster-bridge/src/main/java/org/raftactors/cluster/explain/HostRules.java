@@ -159,7 +159,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "has a slow disk at %s: %s"
                   .formatted(
                       disk.directory(),
-                      disk.stuck()
+                      disk.awaitsLongSync()
                           ? "a sync has not returned for "
                               + Words.time(disk.currentSyncMicros() / 1_000)
                           : "recent syncs took %s on average, and up to %s"

@@ -215,6 +215,10 @@ public record NodeFacts(
       return hasSluggishSyncs() || verdict().isSlow() || stuck();
     }
 
+    boolean awaitsLongSync() {
+      return stuck() || currentSyncMicros >= DiskVerdict.HANGING_WRITE.toNanos() / 1_000;
+    }
+
     boolean stuck() {
       return verdict() == DiskVerdict.HANGING;
     }

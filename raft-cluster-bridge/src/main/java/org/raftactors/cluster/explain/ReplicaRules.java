@@ -153,7 +153,11 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
               group.leads(member) ? Severity.WARNING : Severity.INFO,
               Code.REPLICA_STARTING,
               "does not serve yet: " + status.detail())
-          .remedy("Wait. If the node's log shows no progress, take a thread dump.");
+          .remedy(
+              survey
+                  .brokenDisk(member.node())
+                  .map(why -> "Repair the disk first: " + why + ".")
+                  .orElse("Wait. If the node's log shows no progress, take a thread dump."));
     } else {
       facts
           .earlier()

@@ -76,4 +76,12 @@ public record Survey(
     }
     return disk.slow() ? Optional.of(node + " has a slow disk") : Optional.empty();
   }
+
+  /** Says in a clause that the disk of a node hangs or fails, so that no replica can start. */
+  Optional<String> brokenDisk(NodeId node) {
+    return facts(node)
+        .disk()
+        .filter(disk -> disk.verdict().isBroken())
+        .map(disk -> node + " " + disk.verdict().text());
+  }
 }

@@ -82,6 +82,7 @@ final class NextChange {
       all.add(isLong(presence.announcements().unchangedFor(id)));
       all.add(presence.conditions().of(id));
       all.add(isLong(presence.conditions().troubleTime(id)));
+      all.add(presence.hasJustReturned(id, repairAfter));
       all.add(presence.damaged(id));
       presence.damaged(id).stream()
           .filter(each -> isLong(presence.outage(each, id)))

@@ -17,6 +17,7 @@ import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -49,6 +50,12 @@ public final class Presence {
   /** Time for which an objection is told: the node may have ended because of it. */
   private static final Duration OBJECTIONS = Duration.ofMinutes(10);
 
+  /** The last interval in which a node was silent or its disk broken, and for how long by then. */
+  private record Absence(long at, Duration length) {}
+
+  /** The longest time for which a majority that has returned waits for its other voters. */
+  private static final Duration RETURN_GRACE = Duration.ofSeconds(30);
+
   private final NodeId self;
   private final Duration interval;
   private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
@@ -58,7 +65,9 @@ public final class Presence {
   private final IgnoredNodes ignored = new IgnoredNodes(intervals::get);
   private final Announcements announcements = new Announcements(this::elapsed);
   private final Conditions conditions = new Conditions(this::elapsed);
+  private final Map<NodeId, Absence> absences = new ConcurrentHashMap<>();
   private volatile Set<NodeId> suspected = Set.of();
+  private volatile Optional<ClusterMap> followed = Optional.empty();
 
   Presence(NodeId self, Duration interval) {
     this.self = self;
@@ -86,7 +95,13 @@ public final class Presence {
 
   /** An interval is over. Called by one thread. */
   public void tick() {
-    intervals.incrementAndGet();
+    long now = intervals.incrementAndGet();
+    for (NodeId node : heard.keySet()) {
+      Duration length = absence(node);
+      if (!length.isZero()) {
+        absences.put(node, new Absence(now, length));
+      }
+    }
   }
 
   /** These nodes belong to the cluster. Those that are new count as just heard. */
@@ -118,6 +133,7 @@ public final class Presence {
    * must not count against its successor on the same node.
    */
   synchronized void mapChanged(ClusterMap old, ClusterMap map) {
+    followed = Optional.of(map);
     announcements.follow(map);
     heard.replaceAll(
         (node, last) -> {
@@ -203,11 +219,38 @@ public final class Presence {
     if (announcements.lacks(node, partition)) {
       damage = announcements.unchangedFor(node);
     }
+    return Collections.max(List.of(damage, absence(node)));
+  }
+
+  private Duration absence(NodeId node) {
     // The gap between two hellos is no outage, even if it is longer than repair-after.
     Duration silence = isPresent(node) ? Duration.ZERO : silence(node);
     Duration broken =
         conditions.disk(node).isBroken() ? conditions.troubleTime(node) : Duration.ZERO;
-    return Collections.max(List.of(damage, broken, silence));
+    return Collections.max(List.of(broken, silence));
+  }
+
+  /** Tells whether a node that counted as lost has just begun to work again. */
+  public boolean hasJustReturned(NodeId node, Duration repairAfter) {
+    Absence last = absences.get(node);
+    Duration grace = Collections.min(List.of(repairAfter, RETURN_GRACE));
+    return last != null
+        && last.length().compareTo(repairAfter) >= 0
+        && interval.multipliedBy(intervals.get() - last.at()).compareTo(grace) < 0
+        && absence(node).isZero();
+  }
+
+  /** Nodes that have failed together return at about the same time, and then need no copies. */
+  private boolean hasJustRegainedMajority(PartitionId id, Duration repairAfter) {
+    List<NodeId> voters =
+        followed.map(map -> map.partition(id)).stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .filter(replica -> replica.role() == ReplicaRole.VOTER)
+            .map(MappedReplica::node)
+            .toList();
+    long working = voters.stream().filter(node -> absence(node).isZero()).count();
+    long returned = voters.stream().filter(node -> hasJustReturned(node, repairAfter)).count();
+    return 2 * working > voters.size() && 2 * (working - returned) <= voters.size();
   }
 
   /** The partitions whose replicas on a node are damaged. */
@@ -266,7 +309,9 @@ public final class Presence {
       public boolean isLost(PartitionId partition, MappedReplica replica) {
         Duration outage = outage(partition, replica.node());
         return outage.compareTo(repairAfter) >= 0
-            && (!partition.equals(ClusterMap.SYSTEM) || outage.dividedBy(interval) >= SYSTEM_GRACE);
+            && (!partition.equals(ClusterMap.SYSTEM) || outage.dividedBy(interval) >= SYSTEM_GRACE)
+            && (absence(replica.node()).isZero()
+                || !hasJustRegainedMajority(partition, repairAfter));
       }
     };
   }

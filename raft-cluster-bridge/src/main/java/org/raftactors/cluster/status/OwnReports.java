@@ -71,7 +71,7 @@ final class OwnReports {
   }
 
   /**
-   * Completes when the writes in flight have ended, or count as hanging. Each move begins with an
+   * Completes when the writes in flight have ended, or may be hanging. Each move begins with an
    * entry that all nodes store, so the next report also tells the truth about a disk that was idle
    * before.
    */

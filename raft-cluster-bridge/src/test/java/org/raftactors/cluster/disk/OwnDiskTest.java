@@ -21,7 +21,7 @@ class OwnDiskTest {
   private long mean;
   private StorePressure pressure = StorePressure.NONE;
   private boolean open = true;
-  private final OwnDisk disk = new OwnDisk(1_000 * MILLI, counters(), 0);
+  private OwnDisk disk = new OwnDisk(1_000 * MILLI, counters(), 0);
 
   private RocksDbCounters counters() {
     WriteTimes times = new WriteTimes(List.of(), 0, mean, mean);
@@ -45,6 +45,17 @@ class OwnDiskTest {
     assertThat(after(900)).isEqualTo(DiskVerdict.GOOD);
     inFlight = 1_000 * MILLI;
     assertThat(after(100)).isEqualTo(DiskVerdict.HANGING);
+  }
+
+  @Test
+  void longWrite_hangsOnlyAfterTheElectionTimeout() {
+    disk = new OwnDisk(10_000 * MILLI, counters(), 0);
+    inFlight = 1_500 * MILLI;
+    assertThat(after(1_500)).isEqualTo(DiskVerdict.SLOW);
+    mean = 1_500 * MILLI;
+    assertThat(after(0)).isEqualTo(DiskVerdict.SLUGGISH);
+    inFlight = 10_000 * MILLI;
+    assertThat(after(8_500)).isEqualTo(DiskVerdict.HANGING);
   }
 
   @Test

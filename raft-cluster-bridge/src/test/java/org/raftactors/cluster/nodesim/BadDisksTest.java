@@ -248,6 +248,54 @@ class BadDisksTest {
     assertThat(answer.toString()).contains("BUSY");
   }
 
+  private void hangAllFounders() {
+    start(1, SOON);
+    cluster.writing(true);
+    Stream.of(1, 2, 3).forEach(each -> cluster.node(each).device().hang());
+    cluster.pass(30);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void commonOutage_costsTheLastNodeItsReplicas_unlessItReturnsSoon(boolean returns) {
+    hangAllFounders();
+    cluster.node(1).device().resume();
+    cluster.node(2).device().resume();
+    cluster.pass(6);
+    if (returns) {
+      cluster.node(3).device().resume();
+    }
+    cluster.pass(15);
+
+    awaitVoters("n1", "n2", returns ? "n3" : "n4");
+  }
+
+  @Test
+  void commonOutage_isExplainedByTheDisks() {
+    hangAllFounders();
+
+    assertThat(cluster.findings("no-majority"))
+        .isNotEmpty()
+        .allMatch(finding -> finding.text().contains("n2 has a disk that hangs"));
+    assertThat(cluster.findings("replica-starting"))
+        .isNotEmpty()
+        .allMatch(finding -> finding.remedy().startsWith("Repair the disk"));
+  }
+
+  @Test
+  void removalBesideAHangingDisk_isSafe_withALongElectionTimeout() {
+    start(
+        0,
+        Map.of(
+            "raft-actors.partition.election-timeout-min", "10s",
+            "raft-actors.partition.election-timeout-max", "15s"));
+    cluster.node(2).device().hang();
+
+    cluster.ask(cluster.node(1), node -> node.cluster().replicate(2));
+
+    awaitVoters("n1", "n3");
+  }
+
   private void slowDown(int node) {
     cluster.node(node).device().syncTime(Duration.ofMillis(300), Duration.ofMillis(400));
     cluster.writing(true);
