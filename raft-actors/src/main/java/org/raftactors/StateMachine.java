@@ -97,7 +97,9 @@ public interface StateMachine<C, Q, R> {
 
   /**
    * Called after the last command of a batch, before its proposers are answered: the place to flush
-   * once for many commands.
+   * once for many commands. The results of plain commands are encoded after this call, so it may
+   * complete them. A result in an atomic batch, or with a session, a request id or a ticket, is
+   * encoded before this call.
    *
    * @param index the log index of the batch's last entry
    */

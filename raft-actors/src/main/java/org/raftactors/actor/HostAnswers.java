@@ -42,7 +42,12 @@ import org.slf4j.LoggerFactory;
  */
 final class HostAnswers<Q, R> {
 
-  private record Prepared(Object waiter, long index, ProposalResult<?> outcome) {}
+  /** Has the outcome, or else the result that is encoded after the end of the batch. */
+  private record Prepared(
+      Object waiter,
+      LogEntry entry,
+      @Nullable ProposalResult<?> outcome,
+      @Nullable Object result) {}
 
   private static final Logger logger = LoggerFactory.getLogger(HostAnswers.class);
 
@@ -54,11 +59,16 @@ final class HostAnswers<Q, R> {
   private final UnansweredRequests.Progress progress;
   private final ProposalAnswers proposals;
   private final ReadAnswers reads;
+  private final boolean completesResults;
   private List<Prepared> prepared = new ArrayList<>();
   private Fence fence = Fence.INITIAL;
 
+  /** The mean size of the results in the last batch whose results were encoded after its end. */
+  private int usualBytes;
+
   HostAnswers(
       ReplicaBlueprint<?, Q, R> blueprint,
+      MachineTraits traits,
       ActorSystem<?> system,
       UnansweredRequests.Progress progress) {
     this.partition = blueprint.spec().partition();
@@ -66,6 +76,7 @@ final class HostAnswers<Q, R> {
     this.queries = blueprint.codecs().query();
     this.results = new ResultWriter<>(blueprint.codecs().result(), system, label);
     this.progress = progress;
+    this.completesResults = traits.completesResults();
     LargeMessages large = LargeMessages.get(system);
     this.reads = new ReadAnswers(large);
     this.proposals = new ProposalAnswers(large);
@@ -77,13 +88,30 @@ final class HostAnswers<Q, R> {
   }
 
   /**
-   * Prepares the answer to a proposer, which waits here until the batch has ended.
+   * Prepares the answer to a proposer, which waits here until the batch has ended. The result of a
+   * plain command is encoded only then if {@code endBatch} may still change it.
    *
-   * @return the size of the encoded result. It is 0 for a local proposer that takes the object
+   * @return the size of the encoded result, or an estimate if the encoding has to wait
    */
   int prepare(Object waiter, @Nullable Object result, LogEntry entry) {
+    if (completesResults && !(waiter instanceof HostedRequest)) {
+      prepared.add(new Prepared(waiter, entry, null, result));
+      return Math.max(usualBytes, evidentSize(result));
+    }
     ProposalResult<?> outcome = outcome(waiter, result, entry);
-    prepared.add(new Prepared(waiter, entry.index(), outcome));
+    prepared.add(new Prepared(waiter, entry, outcome, null));
+    return encodedSize(outcome);
+  }
+
+  private static int evidentSize(@Nullable Object result) {
+    if (result instanceof String text) {
+      return text.length();
+    }
+    return result instanceof byte[] bytes ? bytes.length : 0;
+  }
+
+  /** Returns 0 for a local proposer that takes the object. */
+  private static int encodedSize(ProposalResult<?> outcome) {
     return outcome instanceof ProposalResult.Committed<?> committed
             && committed.result() instanceof byte[] encoded
         ? encoded.length
@@ -96,11 +124,22 @@ final class HostAnswers<Q, R> {
    */
   void tellProposers() {
     try {
+      long bytes = 0;
+      int encoded = 0;
       for (Prepared answer : prepared) {
-        if (!progress.mayAnswer(answer.index())) {
+        ProposalResult<?> outcome = answer.outcome();
+        if (outcome == null) {
+          outcome = outcome(answer.waiter(), answer.result(), answer.entry());
+          bytes += encodedSize(outcome);
+          encoded++;
+        }
+        if (!progress.mayAnswer(answer.entry().index())) {
           return; // the replica has ended while a call hung
         }
-        proposals.tell(answer.waiter(), answer.outcome());
+        proposals.tell(answer.waiter(), outcome);
+      }
+      if (encoded > 0) {
+        usualBytes = (int) (bytes / encoded);
       }
     } finally {
       prepared = new ArrayList<>(); // a sleeping replica keeps no buffer

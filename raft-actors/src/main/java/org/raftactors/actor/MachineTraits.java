@@ -11,10 +11,15 @@ import org.raftactors.StateMachine;
  * @param divisible see {@link StateMachine#isDivisible()}
  * @param ownStorage see {@link StateMachine#hasOwnStorage()}
  * @param rebuildable see {@link StateMachine#isRebuildable()}
+ * @param completesResults true if {@code endBatch} may change the results of its commands
  */
 @InternalApi
 public record MachineTraits(
-    boolean takesBatches, boolean divisible, boolean ownStorage, boolean rebuildable) {
+    boolean takesBatches,
+    boolean divisible,
+    boolean ownStorage,
+    boolean rebuildable,
+    boolean completesResults) {
 
   static MachineTraits of(StateMachine<?, ?, ?> machine) {
     return new MachineTraits(
@@ -24,7 +29,10 @@ public record MachineTraits(
             && (overrides(machine, "merge", StateMachine.class)
                 || overrides(machine, "merge", StateMachine.class, KeyRange.class)),
         machine.hasOwnStorage(),
-        machine.hasOwnStorage() && machine.isRebuildable());
+        machine.hasOwnStorage() && machine.isRebuildable(),
+        !(machine instanceof FinalResults)
+            && (overrides(machine, "endBatch", long.class)
+                || overrides(machine, "endBatch", long.class, byte[].class)));
   }
 
   /** Tells whether a state machine has any use for its key range. */

@@ -122,7 +122,7 @@ final class StateMachineHost<C, Q, R> {
     this.label = blueprint.label();
     this.tenancy = start.tenancy();
     this.progress = progress;
-    this.answers = new HostAnswers<>(blueprint, actor.getSystem(), progress);
+    this.answers = new HostAnswers<>(blueprint, start.traits(), actor.getSystem(), progress);
     this.source = new SnapshotSource(blueprint.spec(), start.origin());
     boolean mayRefuseKeys =
         start.traits().rebuildable()

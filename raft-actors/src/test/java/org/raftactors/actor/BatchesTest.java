@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ApplyContext;
 import org.raftactors.BatchResults;
+import org.raftactors.Codec;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
@@ -124,6 +127,54 @@ class BatchesTest {
     nothingMore();
   }
 
+  private TestPartition start(Receipts machine) {
+    TestPartition partition = new TestPartition(kit, 1, TestPartition.PATIENT, () -> machine);
+    partition.resultCodec(machine);
+    partition.start(ONE);
+    partition.awaitLeader();
+    return partition;
+  }
+
+  @Test
+  void resultThatEndBatchCompletes_isSentComplete() {
+    TestPartition partition = start(new StampedReceipts());
+
+    partition.ref(ONE).tell(batch("a", "b"));
+
+    assertThat(outcomes(2)).extracting(BatchesTest::text).containsExactly("a of 2", "b of 2");
+    partition.stopAll();
+  }
+
+  @Test
+  void resultsThatWaitForEndBatch_countLikeTheResultsBeforeThem() {
+    Receipts machine = new StampedReceipts();
+    machine.padding = 2 << 20;
+    TestPartition partition = start(machine);
+    partition.ref(ONE).tell(batch("a"));
+    outcomes(1);
+
+    partition.ref(ONE).tell(batch("b", "c", "d"));
+
+    assertThat(outcomes(3))
+        .extracting(outcome -> text(outcome).strip())
+        .containsExactly("b of 2", "c of 2", "d of 1");
+    partition.stopAll();
+  }
+
+  @Test
+  void resultsThatEndBatchCannotChange_areEncodedBeforeTheNextCommand() {
+    class Adapter extends StampedReceipts implements FinalResults {}
+    for (Receipts machine : List.of(new Receipts(), new Adapter())) {
+      TestPartition partition = start(machine);
+
+      partition.ref(ONE).tell(batch("a", "b"));
+
+      assertThat(outcomes(2)).extracting(BatchesTest::text).containsExactly("a", "b");
+      assertThat(machine.mostWaiting).isOne();
+      partition.stopAll();
+    }
+  }
+
   @Test
   void unencodableResult_isLostAlone() {
     TestPartition partition =
@@ -221,6 +272,53 @@ class BatchesTest {
     @Override
     public void restore(SnapshotReader in) {
       throw new UnsupportedOperationException();
+    }
+  }
+
+  /** A result names a mutable receipt, whose text the codec writes. */
+  private static class Receipts implements StateMachine<String, String, String>, Codec<String> {
+    final Map<String, String> waiting = new HashMap<>();
+    int padding;
+    int mostWaiting;
+
+    @Override
+    public String apply(ApplyContext context, String name) {
+      waiting.put(name, name);
+      mostWaiting = Math.max(mostWaiting, waiting.size());
+      return name;
+    }
+
+    @Override
+    public byte[] encode(String name) {
+      return PlainCodecs.TEXT.encode(waiting.remove(name) + " ".repeat(padding));
+    }
+
+    @Override
+    public String decode(byte[] bytes, int offset, int length) {
+      return PlainCodecs.TEXT.decode(bytes, offset, length);
+    }
+
+    @Override
+    public String query(String query) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void restore(SnapshotReader in) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  /** Completes each receipt with the size of its batch. */
+  private static class StampedReceipts extends Receipts {
+    @Override
+    public void endBatch(long index) {
+      waiting.replaceAll((name, text) -> text + " of " + waiting.size());
     }
   }
 }

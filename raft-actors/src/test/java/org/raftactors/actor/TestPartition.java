@@ -117,6 +117,7 @@ final class TestPartition {
   private final Map<ReplicaId, StateMachine<String, String, String>> current =
       new ConcurrentHashMap<>();
   private final Map<ReplicaId, Codec<String>> commandCodecs = new ConcurrentHashMap<>();
+  private volatile Codec<String> resultCodec = PlainCodecs.TEXT;
   private final Set<ReplicaId> full = ConcurrentHashMap.newKeySet();
   private final Set<ReplicaId> brimful = ConcurrentHashMap.newKeySet();
 
@@ -216,6 +217,11 @@ final class TestPartition {
     return damageWatches.containsKey(id);
   }
 
+  /** From its next start, each replica writes results with another codec. */
+  void resultCodec(Codec<String> codec) {
+    resultCodec = codec;
+  }
+
   /** From its next start, a replica reads commands with another codec. */
   void commandCodec(ReplicaId id, Codec<String> codec) {
     commandCodecs.put(id, codec);
@@ -298,7 +304,7 @@ final class TestPartition {
         settings,
         spec,
         new Codecs<>(
-            commandCodecs.getOrDefault(id, PlainCodecs.TEXT), PlainCodecs.TEXT, PlainCodecs.TEXT),
+            commandCodecs.getOrDefault(id, PlainCodecs.TEXT), PlainCodecs.TEXT, resultCodec),
         new StateMachineFactory<>() {
           @Override
           public StateMachine<String, String, String> create(PartitionId partition) {

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.BatchContext;
+import org.raftactors.actor.FinalResults;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.StuckReplicas;
 
@@ -32,7 +33,11 @@ class ArchitectureTest {
 
   /** The internal types that exist for storage adapters. */
   private static final Set<String> HOOKS =
-      Set.of(BatchContext.class.getName(), EndedIds.class.getName(), StuckReplicas.class.getName());
+      Set.of(
+          BatchContext.class.getName(),
+          FinalResults.class.getName(),
+          EndedIds.class.getName(),
+          StuckReplicas.class.getName());
 
   @ArchTest
   static final ArchRule theModuleUsesOnlyPublicTypes =

@@ -14,6 +14,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.BatchContext;
+import org.raftactors.actor.FinalResults;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 
@@ -21,7 +22,7 @@ import org.raftactors.state.storage.Reader;
  * Runs a {@link DiskMachine} for one replica. Between batches it holds only its record on the heap,
  * and no object of the database.
  */
-final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R> {
+final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults {
 
   private final DiskMachine<C, Q, R> machine;
   private final Leases leases;
