@@ -1,8 +1,9 @@
 package org.raftactors.state.rows;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ResultStore;
@@ -13,7 +14,13 @@ final class ResultRows implements ResultStore {
 
   private final Access access;
   private final byte[] prefix;
-  private List<Consumer<Write>> changes = new ArrayList<>(0);
+  private final Map<Long, byte[]> added = new TreeMap<>();
+
+  /**
+   * Deletions wait here while the disk is short of room, since one entry can expire all results. If
+   * a restart loses them, the replica deletes these results again with its first batch.
+   */
+  private final Set<Long> deleted = new TreeSet<>();
 
   ResultRows(Access access, String replica) {
     this.access = access;
@@ -31,32 +38,46 @@ final class ResultRows implements ResultStore {
               found.add(Layout.indexOfResult(results.key()));
             }
           }
-          return found.build().toArray();
+          return found.build().filter(index -> !deleted.contains(index)).toArray();
         });
   }
 
   @Override
   public byte @Nullable [] get(long index) {
     return access.<byte @Nullable []>get(
-        () -> access.catalog().database().get(Layout.result(prefix, index)));
+        () ->
+            deleted.contains(index)
+                ? null
+                : access.catalog().database().get(Layout.result(prefix, index)));
   }
 
   @Override
   public void put(long index, byte[] result) {
-    changes.add(write -> write.put(Layout.result(prefix, index), result));
+    deleted.remove(index);
+    added.put(index, result);
   }
 
   @Override
   public void delete(long index) {
-    changes.add(write -> write.delete(Layout.result(prefix, index)));
+    added.remove(index);
+    deleted.add(index);
   }
 
   boolean hasChanges() {
-    return !changes.isEmpty();
+    return !added.isEmpty() || mayDelete();
   }
 
   void moveChangesTo(Write write) {
-    changes.forEach(change -> change.accept(write));
-    changes = new ArrayList<>(0); // A sleeping replica keeps no buffer.
+    if (mayDelete()) {
+      deleted.forEach(index -> write.delete(Layout.result(prefix, index)));
+      deleted.clear();
+    }
+    added.forEach((index, result) -> write.put(Layout.result(prefix, index), result));
+    added.clear();
+  }
+
+  private boolean mayDelete() {
+    return !deleted.isEmpty()
+        && access.catalog().database().hasRoomToDelete(deleted.size(), prefix.length + Long.BYTES);
   }
 }

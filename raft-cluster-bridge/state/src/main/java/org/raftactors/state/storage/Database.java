@@ -16,6 +16,12 @@ public interface Database extends Reader, AutoCloseable {
   /** Begins a batch, whose changes take effect in their order. */
   Batch batch();
 
+  /**
+   * Tells whether the disk has room for deletions that could also wait. A deletion takes room until
+   * it is compacted.
+   */
+  boolean hasRoomToDelete(int keys, int keyLength);
+
   /** Freezes the entries as they are now, for reading on another thread. */
   View view();
 

@@ -66,6 +66,11 @@ public final class MemoryDatabase implements Database {
   }
 
   @Override
+  public boolean hasRoomToDelete(int keys, int keyLength) {
+    return !disk.lacksRoom();
+  }
+
+  @Override
   public View view() {
     synchronized (disk) {
       return new MemoryView(current);

@@ -120,6 +120,11 @@ final class RocksDatabase implements Database {
   }
 
   @Override
+  public boolean hasRoomToDelete(int keys, int keyLength) {
+    return room.allowsOptional(keys * ((long) keyLength + OVERHEAD));
+  }
+
+  @Override
   public View view() {
     RocksView view = new RocksView();
     opening.register(view);

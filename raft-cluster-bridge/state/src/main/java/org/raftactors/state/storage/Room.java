@@ -19,6 +19,7 @@ final class Room {
   private final LongSupplier free;
   private final LongSupplier unflushed;
   private final AtomicLong sinceMeasured = new AtomicLong(STEP);
+  private final AtomicLong optionalSinceRoom = new AtomicLong(STEP);
 
   Room(RocksSettings settings, LongSupplier free, LongSupplier unflushed) {
     this.settings = settings;
@@ -50,6 +51,19 @@ final class Room {
   }
 
   /**
+   * Tells whether changes that could also wait should be written now. They must leave half a write
+   * buffer to the changes that cannot wait. Once room is short, each call measures it.
+   */
+  boolean allowsOptional(long bytes) {
+    if (optionalSinceRoom.addAndGet(bytes) < step()) {
+      return true;
+    }
+    boolean fits = spare() >= bytes + settings.writeBufferSize() / 2;
+    optionalSinceRoom.set(fits ? 0 : STEP);
+    return fits;
+  }
+
+  /**
    * Admits rows of a snapshot that is being restored. A large snapshot leaves room for a write
    * buffer, so that the other replicas go on if it does not fit.
    *
@@ -77,11 +91,15 @@ final class Room {
   }
 
   private boolean isDue(long bytes) {
-    if (sinceMeasured.addAndGet(bytes) < Math.min(STEP, settings.writeBufferSize() / 8)) {
+    if (sinceMeasured.addAndGet(bytes) < step()) {
       return false;
     }
     sinceMeasured.set(0);
     return true;
+  }
+
+  private long step() {
+    return Math.min(STEP, settings.writeBufferSize() / 8);
   }
 
   private long spare() {

@@ -104,6 +104,11 @@ final class CountedDatabase implements Database {
   }
 
   @Override
+  public boolean hasRoomToDelete(int keys, int keyLength) {
+    return database.hasRoomToDelete(keys, keyLength);
+  }
+
+  @Override
   public View view() {
     return database.view();
   }

@@ -2,14 +2,26 @@ package org.raftactors.state.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
+import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.RocksSettings;
+import org.raftactors.state.storage.RocksStorage;
+import org.raftactors.state.storage.SimulatedRoom;
 
 class ResultRowsTest {
 
@@ -66,6 +78,44 @@ class ResultRowsTest {
     node.crash(1);
 
     assertThat(addresses()).containsExactly("00" + "637c317c31" + "ff" + "0000000000000001");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {50, 30_000})
+  void expiryOnAFullDisk_waitsForRoom(int expiringPerBatch, @TempDir Path folder)
+      throws IOException {
+    Files.createFile(folder.resolve("IDENTITY"));
+    AtomicLong free = new AtomicLong(1L << 40);
+    var settings = new RocksSettings(folder.resolve("state"), 32 << 20, 1 << 20, 64 << 20, 0);
+    try (RocksStorage storage = SimulatedRoom.storage(settings, free::get);
+        Database database = storage.open()) {
+      node.catalog = Catalog.open(database, () -> 0, new SplittableRandom(1));
+      TestReplica replica = start(1);
+      ResultStore results = stores.get(0);
+      for (int index = 1; index <= 30_001; index++) {
+        results.put(index, new byte[] {1});
+      }
+      replica.apply(state -> {}).end();
+      database.flush();
+
+      free.set(63 << 20);
+      for (int index = 1; index <= 30_000; index++) {
+        results.delete(index);
+        if (index % expiringPerBatch == 0) {
+          replica.apply(state -> {}).end();
+        }
+      }
+      assertThat(results.indexes()).containsExactly(30_001);
+      assertThat(results.get(20_000)).isNull();
+      results.put(20_000, new byte[] {2});
+      replica.apply(state -> {}).end();
+
+      free.set(1L << 40);
+      replica.apply(state -> {}).end().close();
+      start(1);
+      assertThat(stores.get(0).indexes()).containsExactly(20_000, 30_001);
+      assertThat(stores.get(0).get(20_000)).containsExactly(2);
+    }
   }
 
   private List<String> addresses() {
