@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Remembers, for a whole node, ranges in which scans have found many deleted rows and no living
  * row. Locks, queues and retention would otherwise pass over all their deleted rows each time,
  * until RocksDB compacts them. Forgetting a range costs only time, but a range must be cut by every
- * row that is written into it. Nothing is durable.
+ * row that is written into it. Nothing is durable. An {@link Overlay} has its own instance for the
+ * rows that its batch has deleted.
  */
 final class EmptyRanges {
 

@@ -35,6 +35,7 @@ final class Overlay {
   private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
 
   private final List<Runnable> undo = new ArrayList<>();
+  private @Nullable EmptyRanges emptied;
   private int command;
   private long hash;
   private long bytes;
@@ -62,15 +63,19 @@ final class Overlay {
   }
 
   /**
-   * Notes that a scan has passed over a deleted row. That counts like memory, so that the batch
-   * ends before its scans take quadratic time.
+   * Gives the ranges in which scans have found only rows that this batch has deleted. Without them,
+   * emptying a queue would take quadratic time.
    */
-  void passedDeletion() {
-    bytes += OVERHEAD;
+  EmptyRanges emptied() {
+    if (emptied == null) {
+      emptied = new EmptyRanges();
+    }
+    return emptied;
   }
 
   void undoEntry() {
     while (!undo.isEmpty()) {
+      emptied = null;
       undo.remove(undo.size() - 1).run();
     }
   }
@@ -78,6 +83,9 @@ final class Overlay {
   void put(byte[] address, byte[] value) {
     bytes += (long) OVERHEAD + address.length + value.length;
     change(address, new Change(value, command, WriteHash.ofPut(address, value)));
+    if (emptied != null) {
+      emptied.written(List.of(address));
+    }
   }
 
   void delete(byte[] address) {
@@ -167,6 +175,7 @@ final class Overlay {
     rows.clear();
     ranges.clear();
     undo.clear();
+    emptied = null;
     bytes = 0;
   }
 

@@ -36,11 +36,13 @@ final class OverlayReader implements Reader {
 
   private final class Merged implements Cursor {
 
-    private final byte[] start;
-    private final byte[] end;
     private final boolean descending;
 
-    /** The last row that was visited, or passed over as deleted. Null before the first row. */
+    // Skipping an emptied range moves the bound at which the scan begins.
+    private byte[] start;
+    private byte[] end;
+
+    /** The last row that was visited, or passed over as deleted. Null at the bound of the scan. */
     private byte @Nullable [] current;
 
     /** The value of the current row if it comes from the overlay. */
@@ -61,6 +63,8 @@ final class OverlayReader implements Reader {
 
     @Override
     public boolean next() {
+      byte[] firstDeleted = null;
+      int deletions = 0;
       while (true) {
         byte[] row = nextStored();
         Map.Entry<byte[], Overlay.Change> changed = nextChanged();
@@ -80,8 +84,39 @@ final class OverlayReader implements Reader {
         if (changedValue != null) {
           return true;
         }
-        overlay.passedDeletion();
+        firstDeleted = firstDeleted == null ? current : firstDeleted;
+        if (++deletions % EmptyRanges.LEAST_DELETIONS == 0) {
+          byte[] lowest = descending ? current : firstDeleted;
+          byte[] highest = descending ? firstDeleted : current;
+          overlay.emptied().add(lowest, Layout.after(highest), EmptyRanges.LEAST_DELETIONS);
+        }
+        skipEmptiedAround(current);
       }
+    }
+
+    private void skipEmptiedAround(byte[] deleted) {
+      EmptyRanges.Range range = overlay.emptied().first(deleted, Layout.after(deleted), false);
+      if (range == null
+          || Arrays.equals(
+              descending ? range.start() : range.end(),
+              descending ? deleted : Layout.after(deleted))) {
+        return;
+      }
+      if (descending) {
+        end = range.start();
+      } else {
+        start = range.end();
+      }
+      current = null;
+      // A cursor that has found a row beyond the range, or no row, stays where it is.
+      if (stored != null && (ahead == null || !includes(ahead))) {
+        close();
+        open(start, end);
+      }
+    }
+
+    private boolean includes(byte[] address) {
+      return !Layout.isBefore(address, start) && Layout.isBefore(address, end);
     }
 
     private Map.@Nullable Entry<byte[], Overlay.Change> nextChanged() {
@@ -89,11 +124,7 @@ final class OverlayReader implements Reader {
           current == null
               ? overlay.next(descending ? end : start, !descending, descending)
               : overlay.next(current, false, descending);
-      return changed != null
-              && !Layout.isBefore(changed.getKey(), start)
-              && Layout.isBefore(changed.getKey(), end)
-          ? changed
-          : null;
+      return changed != null && includes(changed.getKey()) ? changed : null;
     }
 
     /** Finds the database's next row outside the deleted ranges, whose rows it does not read. */

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.PlainCodecs.TEXT;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.KeyNotOwnedException;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.Rows;
 import org.raftactors.state.rows.TestNode.Step;
 
 class SpilledEntryTest {
@@ -72,5 +75,51 @@ class SpilledEntryTest {
     replica.end();
     node.crash(Integer.MAX_VALUE);
     assertThat(node.start(1).content()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void atomicBatchOfSmallPops_keepsItsRecordAndPassesOverFewDeletedRows(boolean descending) {
+    fillQueue(1000);
+    replica.room = 1 << 20;
+    node.database.steps = 0;
+
+    Object last = replica.entry(Collections.nCopies(1000, pop(descending)));
+
+    assertThat(last).isEqualTo(descending ? "1000" : "1999");
+    assertThat(node.records()).isOne();
+    assertThat(node.database.steps).isLessThan(40 * 1000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rowAmongPoppedRows_isFound_afterAPutOrARefusal(boolean descending) {
+    fillQueue(300);
+    replica.room = Long.MAX_VALUE;
+    replica.owned = "q"::equals;
+    replica.entry(Collections.nCopies(200, pop(descending)));
+    assertThat(replica.put("q", "1150", "v").call(pop(descending))).isEqualTo("1150");
+
+    commands.addAll(0, Collections.nCopies(100, pop(descending)));
+    assertThatThrownBy(() -> replica.entry(commands)).isInstanceOf(KeyNotOwnedException.class);
+
+    assertThat(replica.call(pop(descending))).isEqualTo(descending ? "1099" : "1200");
+  }
+
+  private void fillQueue(int rows) {
+    for (int row = 0; row < rows; row++) {
+      replica.put("q", String.valueOf(1000 + row), "v");
+    }
+    replica.end();
+  }
+
+  private static Step pop(boolean descending) {
+    return state -> {
+      Rows queue = state.of("q");
+      String name =
+          queue.scan(descending ? RowRange.all().descending() : RowRange.all(), 1).get(0).name();
+      queue.delete(name);
+      return name;
+    };
   }
 }
