@@ -28,9 +28,16 @@ final class EmptyRanges {
    *
    * @param end exclusive
    * @param deletions estimates the deleted rows that a cursor would pass over
+   * @param lowest true if no row has been written between this piece and the start of the noted
+   *     range
+   * @param highest the same for the end of the noted range
    */
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-  record Range(byte[] start, byte[] end, long deletions) {}
+  record Range(byte[] start, byte[] end, long deletions, boolean lowest, boolean highest) {
+    Range(byte[] start, byte[] end, long deletions) {
+      this(start, end, deletions, true, true);
+    }
+  }
 
   /** The ranges by their starts. They do not overlap. */
   private final NavigableMap<byte[], Range> ranges = new TreeMap<>(Arrays::compareUnsigned);
@@ -71,7 +78,7 @@ final class EmptyRanges {
               Layout.isBefore(joined.end, old.end) ? old.end : joined.end,
               joined.deletions + old.deletions);
     }
-    keep(joined.start, joined.end, joined.deletions);
+    keep(joined.start, joined.end, joined.deletions, true, true);
   }
 
   /** Follows a write of rows. */
@@ -89,22 +96,31 @@ final class EmptyRanges {
     ranges.subMap(extent.start(), extent.end()).clear();
   }
 
-  /** Halving the estimate makes a range vanish when it fills with rows. */
+  /**
+   * Halving the estimate makes the inner pieces of a range vanish when it fills with rows. The two
+   * outer pieces stay, because rows that are written in order leave all deleted rows in one of
+   * them.
+   */
   private void cut(byte[] row) {
     Map.Entry<byte[], Range> around = ranges.floorEntry(row);
     if (around != null && Layout.isBefore(row, around.getValue().end)) {
       Range range = around.getValue();
       ranges.remove(range.start);
-      keep(range.start, row, range.deletions / 2);
-      keep(Layout.after(row), range.end, range.deletions - range.deletions / 2);
+      keep(range.start, row, range.deletions / 2, range.lowest, false);
+      keep(
+          Layout.after(row),
+          range.end,
+          range.deletions - range.deletions / 2,
+          false,
+          range.highest);
     }
   }
 
   /** Keeps the part of a range that short addresses can describe, if the range is worth it. */
-  private void keep(byte[] start, byte[] end, long deletions) {
+  private void keep(byte[] start, byte[] end, long deletions, boolean lowest, boolean highest) {
     byte[] from = start.length > LONGEST_ADDRESS ? roundUp(start) : start;
     byte[] to = end.length > LONGEST_ADDRESS ? Arrays.copyOf(end, LONGEST_ADDRESS) : end;
-    if (deletions < LEAST_DELETIONS / 2 || !Layout.isBefore(from, to)) {
+    if ((deletions < LEAST_DELETIONS / 2 && !lowest && !highest) || !Layout.isBefore(from, to)) {
       return;
     }
     if (ranges.size() >= MOST_RANGES) {
@@ -114,7 +130,8 @@ final class EmptyRanges {
           .toList()
           .forEach(cheap -> ranges.remove(cheap.start));
     }
-    ranges.put(from, new Range(from, to, deletions));
+    ranges.put(
+        from, new Range(from, to, Math.max(deletions, LEAST_DELETIONS / 2), lowest, highest));
     used = true;
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,5 +84,41 @@ class DeletedRowsTest {
 
     assertThat(node.database.cursors).isEqualTo(cursors);
     assertThat(replica.content().values()).containsExactly("same batch", "later");
+  }
+
+  @Test
+  void deletedRows_areSkipped_whileRowsAreAppendedBeforeThem(@TempDir Path folder) {
+    assertThat(passedByLaterScans(folder, "q", 40, row -> "0" + (1000 + row))).isZero();
+  }
+
+  @Test
+  void deletedRows_areSkipped_whileRowsArePrependedAfterThem(@TempDir Path folder) {
+    assertThat(passedByLaterScans(folder, "q", 40, row -> "2" + (9000 - row))).isZero();
+  }
+
+  /** Deletes rows whose names begin with 1, and then writes rows and scans in turn. */
+  private static long passedByLaterScans(
+      Path folder, String key, int puts, IntFunction<String> names) {
+    try (RocksStorage storage = RocksStorage.temporary(folder);
+        CountedDatabase database = new CountedDatabase(storage.open())) {
+      TestNode node = new TestNode();
+      node.catalog = Catalog.open(database, () -> 0, new SplittableRandom(1));
+      TestReplica replica = node.start(1);
+      for (int row = 0; row < 500; row++) {
+        String name = "1" + row;
+        replica.put(key, name, "v").end().apply(state -> state.of(key).delete(name)).end();
+      }
+      TestNode.Step count = state -> state.of(key).scan(RowRange.all(), 1000).size();
+      replica.machine.query(count);
+      long first = database.deletions;
+      assertThat(first).isPositive();
+      for (int row = 1; row <= 3 * puts; row++) {
+        replica.put(key, names.apply(row), "v").end();
+        if (row % puts == 0) {
+          assertThat(replica.machine.query(count)).isEqualTo(row);
+        }
+      }
+      return database.deletions - first;
+    }
   }
 }
