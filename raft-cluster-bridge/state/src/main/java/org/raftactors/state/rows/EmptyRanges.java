@@ -1,5 +1,6 @@
 package org.raftactors.state.rows;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -20,8 +21,11 @@ final class EmptyRanges {
   /** Passing over fewer deleted rows costs about as much as skipping them with a new cursor. */
   static final int LEAST_DELETIONS = 32;
 
+  /** Longer addresses are rounded inward, so that no range takes much of the memory. */
+  static final int LONGEST_ADDRESS = 256 << 10;
+
   private static final int MOST_RANGES = 8192;
-  private static final int LONGEST_ADDRESS = 256;
+  private static final int MOST_BYTES = 5 << 20;
 
   /**
    * A range without rows.
@@ -37,10 +41,17 @@ final class EmptyRanges {
     Range(byte[] start, byte[] end, long deletions) {
       this(start, end, deletions, true, true);
     }
+
+    /** The share of the memory that the range counts for. */
+    int bytes() {
+      return Math.max(MOST_BYTES / MOST_RANGES, start.length + end.length);
+    }
   }
 
   /** The ranges by their starts. They do not overlap. */
   private final NavigableMap<byte[], Range> ranges = new TreeMap<>(Arrays::compareUnsigned);
+
+  private long bytes;
 
   /** Lets the scans and batches of a node without such ranges pass without the lock. */
   private volatile boolean used;
@@ -71,7 +82,7 @@ final class EmptyRanges {
   synchronized void add(byte[] start, byte[] end, long deletions) {
     Range joined = new Range(start, end, deletions);
     for (Range old = first(start, end, false); old != null; old = first(start, end, false)) {
-      ranges.remove(old.start);
+      remove(old);
       joined =
           new Range(
               Layout.isBefore(old.start, joined.start) ? old.start : joined.start,
@@ -93,7 +104,7 @@ final class EmptyRanges {
 
   /** Forgets the ranges of an extent that nobody will read again. */
   synchronized void forget(Extent extent) {
-    ranges.subMap(extent.start(), extent.end()).clear();
+    List.copyOf(ranges.subMap(extent.start(), extent.end()).values()).forEach(this::remove);
   }
 
   /**
@@ -105,7 +116,7 @@ final class EmptyRanges {
     Map.Entry<byte[], Range> around = ranges.floorEntry(row);
     if (around != null && Layout.isBefore(row, around.getValue().end)) {
       Range range = around.getValue();
-      ranges.remove(range.start);
+      remove(range);
       keep(range.start, row, range.deletions / 2, range.lowest, false);
       keep(
           Layout.after(row),
@@ -123,16 +134,26 @@ final class EmptyRanges {
     if ((deletions < LEAST_DELETIONS / 2 && !lowest && !highest) || !Layout.isBefore(from, to)) {
       return;
     }
-    if (ranges.size() >= MOST_RANGES) {
-      ranges.values().stream()
-          .sorted(Comparator.comparingLong(Range::deletions))
-          .limit(MOST_RANGES / 2)
-          .toList()
-          .forEach(cheap -> ranges.remove(cheap.start));
+    if (bytes >= MOST_BYTES) {
+      forgetCheapHalf();
     }
-    ranges.put(
-        from, new Range(from, to, Math.max(deletions, LEAST_DELETIONS / 2), lowest, highest));
+    Range range = new Range(from, to, Math.max(deletions, LEAST_DELETIONS / 2), lowest, highest);
+    ranges.put(from, range);
+    bytes += range.bytes();
     used = true;
+  }
+
+  private void forgetCheapHalf() {
+    List<Range> all = new ArrayList<>(ranges.values());
+    all.sort(Comparator.comparingDouble(range -> (double) range.deletions / range.bytes()));
+    for (int i = 0; bytes > MOST_BYTES / 2; i++) {
+      remove(all.get(i));
+    }
+  }
+
+  private void remove(Range range) {
+    ranges.remove(range.start);
+    bytes -= range.bytes();
   }
 
   private static byte[] roundUp(byte[] address) {

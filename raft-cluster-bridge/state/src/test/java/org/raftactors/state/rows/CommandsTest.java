@@ -78,7 +78,7 @@ class CommandsTest {
   @Test
   void scan_findsEachNewRow_inARangeThatWasEmpty() {
     node.database.pretendedDeletions = 1 << 20;
-    String prefix = "n".repeat(300);
+    String prefix = "n".repeat(EmptyRanges.LONGEST_ADDRESS);
     List<String> names = List.of(prefix + 5, prefix + 6, prefix + 4, "o", "n", "", "o\0");
     for (int i = 0; i < names.size(); i++) {
       assertThat(replica.put("q", names.get(i), "v").end().content()).hasSize(i + 1);

@@ -96,6 +96,28 @@ class DeletedRowsTest {
     assertThat(passedByLaterScans(folder, "q", 40, row -> "2" + (9000 - row))).isZero();
   }
 
+  @Test
+  void deletedRows_areSkipped_withinALongKey(@TempDir Path folder) {
+    assertThat(passedByLaterScans(folder, "q".repeat(2000), 1, row -> "0" + row)).isZero();
+  }
+
+  @Test
+  void rangesWithLongAddresses_areBoundedAndDisplaceNoShortRange() {
+    EmptyRanges empty = new EmptyRanges();
+    empty.add(new byte[] {1}, new byte[] {2}, 100);
+    for (int space = 0; space < 500; space++) {
+      byte[] start = Layout.prefix(space, 0, new byte[64 << 10]);
+      empty.add(start, Layout.afterKey(start), 100);
+    }
+
+    int kept = 0;
+    for (int space = 0; space < 500; space++) {
+      kept += empty.first(Layout.start(space, 0), Layout.end(space, 0), false) == null ? 0 : 1;
+    }
+    assertThat(kept).isBetween(20, 40);
+    assertThat(empty.first(new byte[] {1}, new byte[] {2}, false)).isNotNull();
+  }
+
   /** Deletes rows whose names begin with 1, and then writes rows and scans in turn. */
   private static long passedByLaterScans(
       Path folder, String key, int puts, IntFunction<String> names) {
