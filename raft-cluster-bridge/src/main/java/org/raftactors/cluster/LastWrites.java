@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
@@ -90,13 +91,19 @@ final class LastWrites {
       LOG.warn("The node stops, although the member {} has not finished its shutdown", other);
       return CompletableFuture.completedStage(Done.getInstance());
     }
-    return system
+    // The stage of Pekko's Java method would run its callbacks in the common pool.
+    CompletableFuture<Boolean> hasMarker = new CompletableFuture<>();
+    system
         .classicSystem()
         .actorSelection(other + "/system/" + MARKER)
-        .resolveOne(SILENCE)
-        .thenComposeAsync(
-            found -> Patterns.after(PAUSE, system, () -> await(other, end)),
-            system.executionContext())
-        .exceptionally(notFound -> Done.getInstance());
+        .resolveOne(Timeout.create(SILENCE))
+        .onComplete(found -> hasMarker.complete(found.isSuccess()), system.executionContext());
+    return hasMarker
+        .thenCompose(
+            found ->
+                found
+                    ? Patterns.after(PAUSE, system, () -> await(other, end))
+                    : CompletableFuture.completedStage(Done.getInstance()))
+        .exceptionally(terminated -> Done.getInstance());
   }
 }
