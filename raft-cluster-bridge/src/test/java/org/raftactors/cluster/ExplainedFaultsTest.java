@@ -338,6 +338,12 @@ class ExplainedFaultsTest {
     String begun = "move-waits: .* to n4 waits: n4 has a full disk";
     finds("n1", "disk-full: n4", begun + "|placement-waits: .* no disk of \\[n4] has room");
 
+    // The first refusal ends n3, so each node that may refuse it must still report its facts.
+    cluster.down("n3");
+    cluster.wipe("n3");
+    up("n3");
+    finds("n1", "node-rejected: n3 .*store");
+
     // Without this actor, a node looks like one of the first release.
     cluster
         .get("n2")
@@ -357,10 +363,5 @@ class ExplainedFaultsTest {
                     .get(1)
                     .status()
                     .isPresent());
-
-    cluster.down("n3");
-    cluster.wipe("n3");
-    up("n3");
-    finds("n1", "node-rejected: n3 .*store");
   }
 }
