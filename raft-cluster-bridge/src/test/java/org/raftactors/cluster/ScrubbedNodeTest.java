@@ -60,7 +60,8 @@ class ScrubbedNodeTest {
     }
     cluster.awaitReady();
     partition = cluster.get("n1").node().partitionFor("key");
-    for (int i = 0; i < 40; i++) {
+    // A start reads the log at each kept snapshot, so all of them must lie far after the damage.
+    for (int i = 0; i < 100; i++) {
       cluster.put("n1", "key", "text" + i + " ".repeat(800));
     }
     await()
