@@ -236,7 +236,7 @@ abstract class MembershipContract {
   }
 
   @Test
-  void leavingMember_staysUntilItIsDowned_whileAnotherIsUnreachable() {
+  void leavingMember_stays_whileAnotherIsUnreachable() {
     List<Peer> all = form(Map.of(), 3);
     Peer a = all.get(0);
     Peer leaving = all.get(1);
@@ -247,9 +247,10 @@ abstract class MembershipContract {
 
     await("it is unreachable", () -> a.unreachable().contains(leaving.id));
     assertThat(a.sees(leaving, MemberStatus.exiting())).isFalse();
-    a.membership.down(dead.address());
-    await("the dead member is downed", () -> a.sees(dead, MemberStatus.down()));
     assertThat(a.members()).contains(leaving.id);
+    a.membership.down(dead.address());
+    // Pekko now removes the leaving member too, if that member's confirmation of its exit has
+    // arrived. The model treats the confirmation as lost.
     a.membership.down(leaving.address());
     awaitCluster(a);
   }
