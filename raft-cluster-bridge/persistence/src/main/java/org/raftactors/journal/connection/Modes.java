@@ -2,6 +2,7 @@ package org.raftactors.journal.connection;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NamedApplication;
@@ -62,15 +63,17 @@ public final class Modes {
       return beside(system, named(system, settings));
     }
     var application = application(system);
-    // The node logs a failure of its start, and ends the actor system.
+    Supplier<JournalCluster> journal =
+        () ->
+            new ClientOfCluster(
+                node.client(application), () -> node.cluster().partitions().list(), false, setup);
+    Sweepers.of(system).start(journal, (name, work) -> node.leaders().run(name, work));
+    // The node logs a failure of its start, and ends the actor system. So actors are spawned
+    // before.
     var unused =
         node.start(application, List.of(LeaseMachine.APPLICATION))
             .thenRun(() -> SecondJournals.watch(system, node));
-    var journal =
-        new ClientOfCluster(
-            node.client(application), () -> node.cluster().partitions().list(), false, setup);
-    Sweepers.of(system).start(() -> journal, node.leaders()::run);
-    return journal;
+    return journal.get();
   }
 
   private static RaftApplication<Command, Query, Answer> application(ActorSystem<?> system) {

@@ -24,14 +24,15 @@ public final class Starter extends AbstractExtensionId<Starter> implements Exten
   public Starter createExtension(ExtendedActorSystem system) {
     Config config = system.settings().config();
     SettingMistakes.in(config).forEach(LOG::warn);
+    if (system.settings().HasCluster()) {
+      SingletonProxies.start(system);
+    }
+    // The node starts last, because no actor can be spawned after its refusal.
     if (config.getBoolean(START) && !isTest(config)) {
       JournalSettings settings = JournalSettings.read(config);
       if (settings.isClient() || !settings.isNamed()) {
         var unused = Connection.of(system);
       }
-    }
-    if (system.settings().HasCluster()) {
-      SingletonProxies.start(system);
     }
     return this;
   }
