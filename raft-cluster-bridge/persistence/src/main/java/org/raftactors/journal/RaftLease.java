@@ -82,8 +82,9 @@ public final class RaftLease extends Lease {
 
   /**
    * Acquires the lease as {@link #acquire()} does, and reports its loss. The lease is lost if no
-   * renewal is confirmed until two heartbeat intervals before its expiry. The lost lease of a shard
-   * coordinator is acquired again instead, because the report would stop a shard region for good.
+   * renewal is confirmed until two heartbeat intervals before its expiry. If the shards have
+   * leases, the lost lease of a shard coordinator is acquired again instead, because the report
+   * would stop a shard region for good.
    *
    * @param leaseLostCallback called once with the reason of a loss; it replaces the callback of an
    *     earlier call, and a release does not call it

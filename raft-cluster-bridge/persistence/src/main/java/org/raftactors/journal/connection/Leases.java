@@ -114,10 +114,9 @@ public final class Leases implements Extension, LeasePort {
       return Optional.empty();
     }
     String guardian = Pattern.quote(config.getString(SHARDING + "guardian-name"));
-    boolean shardsHaveLeases = !config.getString(SHARDING + "use-lease").isEmpty();
     return managerOf(lease)
         .filter(path -> path.matches("/system/" + guardian + "/[^/]+Coordinator"))
-        .map(path -> new CoordinatorLease(holder, this, shardsHaveLeases));
+        .map(path -> new CoordinatorLease(holder, this, config));
   }
 
   /**
