@@ -11,7 +11,7 @@ import org.raftactors.core.log.LogPosition;
  * @param label of the backup
  * @param parts one for each partition, ascending
  * @param layout their ranges and names; empty if the partitions are those that the cluster was
- *     created with
+ *     created with, and the cluster's format level is below 5
  */
 public record BackupContents(BackupLabel label, List<Part> parts, Optional<BackupLayout> layout) {
 

@@ -33,12 +33,17 @@ import java.util.zip.CRC32C;
  * <p>Version 3 is for a cluster with named applications. It is version 2, except that the layout
  * marks their partitions, and the trailer is of kind 124. So no earlier release gives their states
  * to the main application, even if the first of them was created after the header was written.
+ *
+ * <p>Version 4 is for a cluster at format level 5, whose states earlier releases could misread. It
+ * always has a layout, and otherwise the frames of version 2 or 3. Each further level takes the
+ * next version. A backup during which the level rises to 5 or higher is given up.
  */
 final class BackupFormat {
 
   static final int VERSION = 1;
   static final int RESHAPED_VERSION = 2;
   static final int APPLICATIONS_VERSION = 3;
+  static final int NEWEST_VERSION = 4;
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;
   static final int CHECK_BYTES = 4;
@@ -60,6 +65,16 @@ final class BackupFormat {
   static final byte[] MAGIC = "RaftBkup".getBytes(StandardCharsets.US_ASCII);
 
   private BackupFormat() {}
+
+  /** Returns the version for a format level, or 0 if backups do not record that level. */
+  static int versionOf(int level) {
+    return level - 1 > APPLICATIONS_VERSION ? level - 1 : 0;
+  }
+
+  /** Returns the format level that a version stands for, or 0 if it stands for none. */
+  static int levelOf(int version) {
+    return version > APPLICATIONS_VERSION ? version + 1 : 0;
+  }
 
   static ByteBuffer allocate(int bytes) {
     return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);

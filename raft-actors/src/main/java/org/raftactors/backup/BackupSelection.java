@@ -27,6 +27,14 @@ public interface BackupSelection {
   boolean isReshaped();
 
   /**
+   * {@return the cluster's format level} From level 5 on, the backup records the level. It must
+   * then have a layout, and {@link #next} must fail if the level has risen since the beginning.
+   */
+  default int level() {
+    return 0;
+  }
+
+  /**
    * Has the next snapshot taken.
    *
    * @return empty once the backup is whole; or a failure that names partition and reason

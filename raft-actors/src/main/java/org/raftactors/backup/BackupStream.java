@@ -78,7 +78,10 @@ public final class BackupStream extends InputStream {
             : source.isReshaped() ? BackupFormat.RESHAPED_VERSION : BackupFormat.VERSION;
     this.frame =
         BackupFormat.header(
-            version, source.clusterId(), createdAtMillis, source.initialPartitions());
+            Math.max(version, BackupFormat.versionOf(source.level())),
+            source.clusterId(),
+            createdAtMillis,
+            source.initialPartitions());
     this.headerCheck = frame.getInt(frame.limit() - BackupFormat.CHECK_BYTES);
     account(frame);
   }

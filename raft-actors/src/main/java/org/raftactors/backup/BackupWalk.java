@@ -34,6 +34,7 @@ final class BackupWalk implements Closeable {
   private final FileChannel channel;
   private final long size;
   private final MessageDigest hash = Hashes.sha256();
+  private int version;
   private String clusterId = "";
   private long createdAtMillis;
   private int partitions;
@@ -91,11 +92,11 @@ final class BackupWalk implements Closeable {
     if (!Arrays.equals(magic, BackupFormat.MAGIC)) {
       throw unusable("it does not begin as a backup does");
     }
-    int version = preamble.getInt();
-    if (version < BackupFormat.VERSION || version > BackupFormat.APPLICATIONS_VERSION) {
+    version = preamble.getInt();
+    if (version < BackupFormat.VERSION || version > BackupFormat.NEWEST_VERSION) {
       throw unusable(
           "it has format version %d, this release reads version %d to %d"
-              .formatted(version, BackupFormat.VERSION, BackupFormat.APPLICATIONS_VERSION));
+              .formatted(version, BackupFormat.VERSION, BackupFormat.NEWEST_VERSION));
     }
     int length = preamble.getInt();
     if (length < 0 || length > BackupFormat.MAX_HEADER_BYTES) {
@@ -151,6 +152,10 @@ final class BackupWalk implements Closeable {
 
   Optional<BackupLayout> layout() {
     return Optional.ofNullable(layout).map(LayoutFrame::layout);
+  }
+
+  int level() {
+    return BackupFormat.levelOf(version);
   }
 
   List<PartitionId> ofApplications() {

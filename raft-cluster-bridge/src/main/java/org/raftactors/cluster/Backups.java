@@ -80,7 +80,12 @@ final class Backups {
             state.presence()::isPresent,
             this::lender);
     return new NodeBackup(
-            system, partitionSettings.get().snapshots(), cluster, confirmedMap(within), own, within)
+            system,
+            partitionSettings.get().snapshots(),
+            cluster,
+            () -> confirmedMap(within),
+            own,
+            within)
         .stream();
   }
 

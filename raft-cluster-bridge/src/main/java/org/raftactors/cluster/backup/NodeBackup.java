@@ -45,6 +45,9 @@ public final class NodeBackup implements BackupSelection {
   /** Attempts that splits and merges may make useless, beyond one for each partition. */
   private static final int MOST_IN_VAIN = 100;
 
+  /** From this format level on, the header of a backup keeps earlier releases out. */
+  private static final int FIRST_RECORDED_LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
+
   /**
    * The cluster around the node.
    *
@@ -94,6 +97,8 @@ public final class NodeBackup implements BackupSelection {
   private final Cluster cluster;
   private final SnapshotLender.Snapshots own;
   private final Duration within;
+  private final Supplier<CompletionStage<ClusterMap>> confirmed;
+  private final int level;
   private final CompletionStage<Coverage> covered;
   private final Executor blocking;
   private boolean reshaped;
@@ -106,7 +111,7 @@ public final class NodeBackup implements BackupSelection {
    *
    * @param settings of the snapshots on this node
    * @param cluster that is backed up
-   * @param confirmed a map with all changes that were decided before this call
+   * @param confirmed gives a map with all changes that were decided before it was asked
    * @param own snapshots of the replicas on this node
    * @param within longest time for writing the snapshot of a partition
    */
@@ -114,7 +119,7 @@ public final class NodeBackup implements BackupSelection {
       ActorSystem<?> system,
       SnapshotSettings settings,
       Cluster cluster,
-      CompletionStage<ClusterMap> confirmed,
+      Supplier<CompletionStage<ClusterMap>> confirmed,
       SnapshotLender.Snapshots own,
       Duration within) {
     this.system = system;
@@ -123,15 +128,19 @@ public final class NodeBackup implements BackupSelection {
     this.cluster = cluster;
     this.own = own;
     this.within = within;
-    this.covered = confirmed.thenApply(Coverage::new);
+    this.confirmed = confirmed;
+    this.level = cluster.map().get().level();
+    this.covered = confirmed.get().thenApply(Coverage::new);
     this.blocking = SnapshotLimits.get(system).blocking();
     this.ofApplications =
         cluster.map().get().partitions().all().stream()
             .filter(each -> each.part().isPresent())
             .map(MappedPartition::id)
             .toList();
+    // Only a backup with a layout gives the restored cluster a first map, which holds the level.
     this.reshaped =
-        !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
+        level >= FIRST_RECORDED_LEVEL
+            || !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
   }
 
   private static boolean isInitial(MappedPartition partition) {
@@ -161,6 +170,11 @@ public final class NodeBackup implements BackupSelection {
   }
 
   @Override
+  public int level() {
+    return level;
+  }
+
+  @Override
   public boolean isReshaped() {
     return reshaped;
   }
@@ -183,10 +197,13 @@ public final class NodeBackup implements BackupSelection {
   }
 
   private CompletionStage<Optional<Taken>> attempt(Coverage coverage) {
-    MappedPartition partition = coverage.next(cluster.map().get()).orElse(null);
-    if (partition == null) {
+    ClusterMap map = cluster.map().get();
+    MappedPartition partition = coverage.next(map).orElse(null);
+    if (hasRisen(map)) {
+      return overtaken(map);
+    } else if (partition == null) {
       ofApplications = coverage.ofApplications();
-      return CompletableFuture.completedStage(Optional.empty());
+      return end();
     } else if (attempts++ > 2 * coverage.size() + MOST_IN_VAIN) {
       return failed(partition, "partitions are split and merged faster than they are copied");
     }
@@ -202,6 +219,25 @@ public final class NodeBackup implements BackupSelection {
             },
             blocking)
         .thenCompose(stage -> stage);
+  }
+
+  /** A snapshot can hold data of a level that this node's map does not show yet. */
+  private CompletionStage<Optional<Taken>> end() {
+    CompletionStage<Optional<Taken>> whole = CompletableFuture.completedStage(Optional.empty());
+    return level >= ClusterMap.NEWEST_LEVEL
+        ? whole
+        : confirmed.get().thenCompose(map -> hasRisen(map) ? overtaken(map) : whole);
+  }
+
+  private boolean hasRisen(ClusterMap map) {
+    return map.level() > level && map.level() >= FIRST_RECORDED_LEVEL;
+  }
+
+  private CompletionStage<Optional<Taken>> overtaken(ClusterMap map) {
+    String text =
+        "the cluster's format level has risen from %d to %d, which the header of this backup does"
+            + " not show. Take the backup again";
+    return CompletableFuture.failedStage(new IOException(text.formatted(level, map.level())));
   }
 
   private CompletionStage<Optional<Taken>> check(

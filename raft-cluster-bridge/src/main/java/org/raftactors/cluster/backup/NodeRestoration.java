@@ -236,9 +236,10 @@ public final class NodeRestoration implements Restoration {
   private Map<Long, RestoredAt> write(NodeRecord cluster) throws IOException {
     Optional<BackupLayout> layout = BackupSnapshots.layout(area.file());
     List<PartitionId> marked = BackupSnapshots.ofApplications(area.file());
+    int level = BackupSnapshots.level(area.file());
     ClusterMap map =
         layout
-            .map(each -> RestoredMap.of(cluster, each, marked))
+            .map(each -> RestoredMap.of(cluster, each, marked, level))
             .orElseGet(() -> ClusterMap.initial(cluster, settings.roster()));
     Map<Long, RestoredAt> positions = new TreeMap<>();
     List<SnapshotInfo> all = new ArrayList<>();

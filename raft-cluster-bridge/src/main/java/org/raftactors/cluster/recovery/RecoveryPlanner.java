@@ -67,7 +67,8 @@ final class RecoveryPlanner {
     LogChoice system = choice(ClusterMap.SYSTEM);
     Survivor holder = system.holder().orElse(newest);
     List<Whereabouts.Application> applications = applicationsIn(holder.cluster());
-    ClusterMap old = RecoveredMap.withLater(RecoveryFiles.decode(holder.map()), applications);
+    ClusterMap old =
+        RecoveredMap.withLater(atHighestLevel(RecoveryFiles.decode(holder.map())), applications);
     List<PlannedPartition> partitions = new ArrayList<>();
     boolean hadMap = survivors.stream().anyMatch(Survivor::hadMap);
     if (hadMap) {
@@ -108,6 +109,15 @@ final class RecoveryPlanner {
         warnings(isNeeded, before),
         partitions,
         RecoveryFiles.encode(RecoveredMap.of(old, after, founders, ranges.lastPartition())));
+  }
+
+  /** Another survivor's notes can show a level that the best log of the system partition lacks. */
+  private ClusterMap atHighestLevel(ClusterMap map) throws RecoveryRefusedException {
+    int level = map.level();
+    for (Survivor each : survivors) {
+      level = Math.max(level, RecoveryFiles.decode(each.map()).level());
+    }
+    return level > map.level() ? map.withLevel(level) : map;
   }
 
   private LogChoice choice(PartitionId partition) {

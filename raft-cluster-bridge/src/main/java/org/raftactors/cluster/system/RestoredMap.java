@@ -21,12 +21,17 @@ public final class RestoredMap {
    * Gives each initial node a replica of each partition. Ids and generations stay.
    *
    * @param marked the partitions of named applications
+   * @param recordedLevel the format level that the backup records, or 0
    */
-  public static ClusterMap of(NodeRecord record, BackupLayout layout, List<PartitionId> marked) {
+  public static ClusterMap of(
+      NodeRecord record, BackupLayout layout, List<PartitionId> marked, int recordedLevel) {
     ClusterMap plain = RecoveredMap.assumed(record);
     MappedPartition like = plain.partitions().at(0);
     // No release without this level reads such a backup.
-    int level = marked.isEmpty() ? ClusterMap.RESHAPE_LEVEL : ClusterMap.THIRD_RELEASE_LEVEL;
+    int level =
+        Math.max(
+            recordedLevel,
+            marked.isEmpty() ? ClusterMap.RESHAPE_LEVEL : ClusterMap.THIRD_RELEASE_LEVEL);
     Set<PartitionId> parts = new HashSet<>(marked);
     return new ClusterMap(
         1,

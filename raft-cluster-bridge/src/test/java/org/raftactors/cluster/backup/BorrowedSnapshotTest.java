@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -36,7 +37,10 @@ import org.raftactors.SnapshotSettings;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
@@ -276,5 +280,29 @@ class BorrowedSnapshotTest {
     lender.tell(new LendingMessage.Return(0));
     lender.tell(new LendingMessage.Borrow(99, PARTITION, LONG, probe.getRef()));
     assertThat(probe.receiveMessage().sizeBytes()).isPositive();
+  }
+
+  @Test
+  void backup_fails_whenTheLevelHasRisenUnknownToThisNode() throws IOException {
+    NodeRecord record = new NodeRecord("c", 1, Map.of("n1", "s1"), "");
+    ClusterMap stale = ClusterMap.initial(record, Roster.parse("nodes", List.of("n1@h1:1")));
+    var confirmed = new AtomicReference<>(stale);
+    byte[] snapshot = snapshot("c", 5);
+    NodeBackup backup =
+        new NodeBackup(
+            kit.system(),
+            settings.snapshots(),
+            new NodeBackup.Cluster(
+                new NodeId("n1"), "c", () -> stale, node -> true, node -> lender(snapshot)),
+            () -> CompletableFuture.completedStage(confirmed.get()),
+            (partition, within) -> {
+              confirmed.set(stale.withLevel(5));
+              return CompletableFuture.completedStage(new Bytes(snapshot));
+            },
+            LONG);
+
+    assertThat(backup.next().toCompletableFuture().join()).isPresent();
+    assertThatThrownBy(backup.next().toCompletableFuture()::join)
+        .hasMessageContaining("level has risen");
   }
 }

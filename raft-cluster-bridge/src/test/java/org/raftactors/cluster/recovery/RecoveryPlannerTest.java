@@ -227,6 +227,14 @@ class RecoveryPlannerTest {
   }
 
   @Test
+  void level_isTheHighestThatASurvivorKnows() throws IOException {
+    Survivor unaware = survivor("n1", log("c", 0, 1, 9, 1, List.of(THREE)), log(1, 5, 1));
+    Survivor aware = survivor("n2", List.of("c"), List.of(), MAP.withLevel(5), log(2, 5, 1));
+
+    assertThat(RecoveryFiles.decode(plan(unaware, aware).map()).level()).isEqualTo(5);
+  }
+
+  @Test
   void logFromBeforeARecovery_isTheLastResort() throws IOException {
     List<String> lineage = List.of("c", "d");
     Survivor old = survivor("n1", log(1, 90, 9));

@@ -159,10 +159,10 @@ class NamedApplicationRulesTest {
             List.of(
                 new BackupLayout.Member(new PartitionId(1), 1, 0, -1, ""),
                 new BackupLayout.Member(FIRST, 1, 0, 0, "raft-actors.app/locks/1/1")));
-    ClusterMap plain = RestoredMap.of(record, layout, List.of());
+    ClusterMap plain = RestoredMap.of(record, layout, List.of(), 0);
     assertThat(plain.partitions().applications()).isEmpty();
     assertThat(plain.level()).isEqualTo(3);
-    ClusterMap marked = RestoredMap.of(record, layout, List.of(FIRST));
+    ClusterMap marked = RestoredMap.of(record, layout, List.of(FIRST), 0);
     assertThat(marked.partitions().applications()).containsOnlyKeys("locks");
     assertThat(marked.level()).isEqualTo(4);
   }

@@ -1,0 +1,57 @@
+package org.raftactors.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.TestCluster.done;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ReadLevel;
+import org.raftactors.backup.BackupFile;
+
+/** Release 0.3.0 refuses a backup whose header has a version above 3. */
+class BackupLevelTest {
+
+  private static final int VERSION_AT = 8;
+
+  @TempDir Path directory;
+
+  @Test
+  void backup_keepsEarlierReleasesOut_whenTheLevelIsFive() throws IOException {
+    try (TestCluster old = new TestCluster(directory, "old")) {
+      var node = old.up("old").node();
+      old.awaitReady();
+      old.put("old", "key", "text");
+      assertThat(done(old.get("old").client().requestLevel(4, LONG))).isTrue();
+      assertThat(versionOf(node.backup(LONG), "before")).isEqualTo(1);
+
+      InputStream begun = node.backup(LONG);
+      assertThat(done(old.get("old").client().requestLevel(5, LONG))).isTrue();
+      assertThatThrownBy(() -> versionOf(begun, "during"))
+          .hasMessageContainingAll("level has risen from 4 to 5", "Take the backup again");
+
+      assertThat(versionOf(node.backup(LONG), "after")).isEqualTo(4);
+    }
+    try (TestCluster restored = new TestCluster(directory, "new")) {
+      Restore.restore(directory.resolve("after"), directory.resolve("new"));
+      var node = restored.up("new").node();
+      restored.awaitReady();
+
+      assertThat(restored.read("new", "key", ReadLevel.LINEARIZABLE)).isEqualTo("text");
+      assertThat(node.cluster().level()).isEqualTo(5);
+      assertThat(versionOf(node.backup(LONG), "restored")).isEqualTo(4);
+    }
+  }
+
+  private int versionOf(InputStream backup, String name) throws IOException {
+    try (backup) {
+      BackupFile.write(backup, directory.resolve(name));
+    }
+    return Files.readAllBytes(directory.resolve(name))[VERSION_AT];
+  }
+}
