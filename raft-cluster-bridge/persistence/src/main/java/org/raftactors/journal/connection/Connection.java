@@ -1,10 +1,11 @@
 package org.raftactors.journal.connection;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -41,8 +42,9 @@ public final class Connection implements Extension {
   private final Turns entities;
   private final Turns snapshots;
   private final Turns recoveries;
+  private final Turns firstReads;
   private final RecoveryPermits permits;
-  private final Handover<Done> withoutSnapshot = new Handover<>(16 << 20);
+  private final Handover<Boolean> withoutSnapshot = new Handover<>(16 << 20);
   private final Handover<String> failedWriters = new Handover<>(16 << 20);
   private final AtomicBoolean hasWarnedOfPartitions = new AtomicBoolean();
 
@@ -56,11 +58,14 @@ public final class Connection implements Extension {
     this.setup = JournalSetup.of(system);
     this.entities = new Turns(1, system.executionContext());
     this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION, system.executionContext());
+    // One further recovery stands by, so that no turn to read stays unused.
+    this.firstReads = new Turns(RECOVERIES_OF_A_PARTITION + 1, system.executionContext());
     this.snapshots = new Turns(1, system.executionContext());
     this.permits = RecoveryPermits.of(system);
     HarmfulSettings.of(system.settings().config(), settings).forEach(LOG::warn);
     Monitor.get(system)
-        .watchJournal(() -> counters.sample(recoveries.waiting() + permits.waiting()));
+        .watchJournal(
+            () -> counters.sample(firstReads.waiting() + recoveries.waiting() + permits.waiting()));
   }
 
   /** Gives the id of the extension, with which a test can set up another connection. */
@@ -114,14 +119,24 @@ public final class Connection implements Extension {
   }
 
   /**
-   * Begins a recovery, which holds no permit while it waits for a busy partition. Call this before
-   * taking any turn, because the holders of the permits may wait for that turn.
+   * Runs the first read of a recovery, whose permit is lent until the answer is there. The read
+   * must be a single request, since only a few answers for each partition may wait for a permit.
+   * Call this before taking any turn, because the holders of the permits may wait for that turn.
    */
   public <T> CompletionStage<T> beginning(String id, Supplier<? extends CompletionStage<T>> call) {
-    // One further recovery stands by, so that no turn to read stays unused.
-    return isOfSharding(id)
-        ? call.get()
-        : permits.firstRead(partitionOf(id), RECOVERIES_OF_A_PARTITION + 1, call);
+    if (isOfSharding(id)) {
+      return call.get();
+    }
+    Object partition = partitionOf(id);
+    permits.lend();
+    return firstReads.take(
+        partition,
+        () -> {
+          CompletionStage<T> read = completedStage(id).thenCompose(same -> call.get());
+          return read.handle((answer, failure) -> id)
+              .thenCompose(ended -> permits.takeBack())
+              .thenCompose(back -> read);
+        });
   }
 
   /**
@@ -149,8 +164,11 @@ public final class Connection implements Extension {
     return snapshots.take(id, call);
   }
 
-  /** Gives the entities whose recovery has looked for the newest snapshot, and has got none. */
-  public Handover<Done> withoutSnapshot() {
+  /**
+   * Gives the entities whose recovery has looked for the newest snapshot, and has got none. The
+   * value is false if the search has failed.
+   */
+  public Handover<Boolean> withoutSnapshot() {
     return withoutSnapshot;
   }
 

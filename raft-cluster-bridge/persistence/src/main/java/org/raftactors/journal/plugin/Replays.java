@@ -33,8 +33,8 @@ final class Replays {
 
   /** Gives the highest number, and keeps the events for a replay that begins at {@code from}. */
   CompletionStage<Long> highest(String id, long from) {
-    // A recovery that has not asked the replicated snapshot store begins with this read.
-    boolean isFirstRead = from <= 1 && connection.withoutSnapshot().get(id).isEmpty();
+    // A recovery that has no answer of the replicated snapshot store begins with this read.
+    boolean isFirstRead = from <= 1 && !connection.withoutSnapshot().get(id).orElse(false);
     return isFirstRead
         ? connection.beginning(id, () -> readFirstPage(id, from))
         : readFirstPage(id, from);

@@ -24,6 +24,10 @@ final class ScalaStateStore
         DurableStateStoreQuery<Object>,
         DurableStateStoreBySliceQuery<Object> {
 
+  private static final String PEKKOS_ENTITIES = "org.apache.pekko.persistence.typed.state.";
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
   private final ExtendedActorSystem system;
   private final StateCalls calls;
 
@@ -34,7 +38,10 @@ final class ScalaStateStore
 
   @Override
   public Future<GetObjectResult<Object>> getObject(String id) {
-    return Outcomes.of(() -> calls.get(id), result -> result.toScala());
+    // Only a recovering entity has a permit to lend, and only the caller tells it from other code.
+    boolean isEntity = STACK.getCallerClass().getName().startsWith(PEKKOS_ENTITIES);
+    return Outcomes.of(
+        () -> isEntity ? calls.get(id) : calls.getWithoutPermit(id), result -> result.toScala());
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -93,46 +94,63 @@ public final class SnapshotCalls {
             });
   }
 
-  /** Loads the newest snapshot that matches. */
+  /** Loads the newest snapshot that matches, for a recovering entity. */
   public CompletionStage<Optional<SelectedSnapshot>> load(
       String id, SnapshotSelectionCriteria criteria) {
     return connection
-        .beginning(
-            id,
-            () ->
-                connection.inTurnOfSnapshots(
-                    id, () -> connection.recovering(id, () -> load(id, criteria, LOAD_ATTEMPTS))))
+        .beginning(id, () -> findInTurn(id, criteria))
+        .thenCompose(found -> finishInTurn(id, criteria, found))
         .whenComplete(
             (found, failure) -> {
               // With snapshot-is-optional, Pekko goes on after a failure as if there were none.
               boolean hasNone = failure != null || found.isEmpty();
               if (hasNone && criteria.equals(SnapshotSelectionCriteria.latest())) {
-                connection.withoutSnapshot().put(id, Done.done(), 0);
+                connection.withoutSnapshot().put(id, failure == null, 0);
               }
             });
   }
 
-  private CompletionStage<Optional<SelectedSnapshot>> load(
-      String id, SnapshotSelectionCriteria criteria, int attempts) {
-    if (attempts == 0) {
-      String text = "each snapshot of '%s' was deleted while it was loaded; two instances may run";
-      throw new JournalException(text.formatted(id), null);
+  /** Loads the newest snapshot for a caller that is no entity, and so has no permit to lend. */
+  public CompletionStage<Optional<SelectedSnapshot>> loadWithoutPermit(String id) {
+    SnapshotSelectionCriteria criteria = SnapshotSelectionCriteria.latest();
+    return findInTurn(id, criteria).thenCompose(found -> finishInTurn(id, criteria, found));
+  }
+
+  private CompletionStage<Answer.Snapshots> findInTurn(
+      String id, SnapshotSelectionCriteria criteria) {
+    return connection.inTurnOfSnapshots(
+        id, () -> connection.recovering(id, () -> findNewest(id, criteria)));
+  }
+
+  private CompletionStage<Optional<SelectedSnapshot>> finishInTurn(
+      String id, SnapshotSelectionCriteria criteria, Answer.Snapshots found) {
+    Supplier<CompletionStage<Optional<SelectedSnapshot>>> rest =
+        () -> finish(id, criteria, found, LOAD_ATTEMPTS);
+    return found.snapshots().stream().allMatch(snapshot -> snapshot.parts() == 1)
+        ? rest.get()
+        : connection.inTurnOfSnapshots(id, () -> connection.replaying(id, rest));
+  }
+
+  private CompletionStage<Optional<SelectedSnapshot>> finish(
+      String id, SnapshotSelectionCriteria criteria, Answer.Snapshots found, int attempts) {
+    if (found.snapshots().isEmpty()) {
+      return completedStage(Optional.empty());
     }
-    return findNewest(id, criteria)
-        .thenCompose(
-            found -> {
-              if (found.snapshots().isEmpty()) {
-                return completedStage(Optional.empty());
+    Snapshot snapshot = found.snapshots().get(0);
+    return loadFrom(1, id, snapshot, found.firstPart())
+        .thenComposeAsync(
+            bytes -> {
+              if (bytes.isPresent()) {
+                return completedStage(Optional.of(selected(id, snapshot, bytes.get())));
+              } else if (attempts == 1) {
+                String text =
+                    "each snapshot of '%s' was deleted while it was loaded; two instances may run";
+                throw new JournalException(text.formatted(id), null);
               }
-              Snapshot snapshot = found.snapshots().get(0);
-              return loadFrom(1, id, snapshot, found.firstPart())
-                  .thenComposeAsync(
-                      bytes ->
-                          bytes.isEmpty()
-                              ? load(id, criteria, attempts - 1)
-                              : completedStage(Optional.of(selected(id, snapshot, bytes.get()))),
-                      connection.system().executionContext());
-            });
+              return findNewest(id, criteria)
+                  .thenCompose(next -> finish(id, criteria, next, attempts - 1));
+            },
+            connection.system().executionContext());
   }
 
   private CompletionStage<Optional<ByteString>> loadFrom(

@@ -5,23 +5,28 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.RejectCause;
+import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Slices;
 import org.raftactors.journal.reading.ModelPartitions;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.TypedEntities;
+import scala.jdk.javaapi.FutureConverters;
 
 /** Pekko's limit on concurrent recoveries holds for entities, but not for the node's actors. */
 class RecoveryLimitTest {
@@ -51,9 +56,9 @@ class RecoveryLimitTest {
   @Test
   void actorsOfTheNodeAndOfSharding_recover_whileEntitiesWaitForAPermit() {
     try (var journal = new ScriptedJournal(LIMIT + 1)) {
-      var read = journal.cluster.hold(Query.class);
-      ActorRef holder = start(journal, "holder");
-      read.request();
+      journal.entity("holder", "event").stop();
+      start(journal, "holder");
+      until(() -> begun.get() == 1);
       var waiting = new Entity(journal.system, "waiting").state();
       until(() -> journal.sample().waitingRecoveries() == 1);
 
@@ -62,7 +67,7 @@ class RecoveryLimitTest {
       until(() -> recovered.get() == 2);
       assertThat(waiting).isNotDone();
 
-      holder.tell(PoisonPill.getInstance(), ActorRef.noSender());
+      handlersGoOn.complete(Done.done());
       assertThat(await(waiting)).isEmpty();
     }
   }
@@ -105,8 +110,50 @@ class RecoveryLimitTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unansweredReads_holdNoPermit(boolean followAFailedLoad) {
+    String optional = ", " + RaftPersistence.SNAPSHOT_STORE + ".snapshot-is-optional = on";
+    try (var journal = new ScriptedJournal(LIMIT + 1 + optional)) {
+      var first = journal.cluster.hold(Query.class);
+      var silent = followAFailedLoad ? journal.cluster.hold(Query.class) : first;
+      var recovery = new Entity(journal.system, ModelPartitions.idIn("a", 0, 0)).state();
+      first.request();
+      if (followAFailedLoad) {
+        first.reject(RejectCause.NODE_STOPPED);
+        silent.request();
+      }
+
+      assertThat(journal.recover(ModelPartitions.idIn("other", 1000, 0))).isEmpty();
+
+      silent.deliver();
+      assertThat(await(recovery)).isEmpty();
+    }
+  }
+
   @Test
-  void limit_holds_whileReadsWithoutAPermitWait() {
+  void lateAnswer_waitsForAPermit() {
+    try (var journal = new ScriptedJournal(LIMIT + 1)) {
+      journal.entity("holder", "event").stop();
+      var read = journal.cluster.hold(Query.class);
+      var late = TypedEntities.durable(journal.system, "late");
+      read.request();
+      try {
+        start(journal, "holder");
+        until(() -> begun.get() == 1);
+
+        read.deliver();
+        until(() -> journal.sample().waitingRecoveries() == 1);
+      } finally {
+        handlersGoOn.complete(Done.done());
+      }
+      assertThat(TypedEntities.add(journal.system, late, "")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void limit_holds_whileReadsWithoutAPermitWait(boolean fromScala) {
     try (var journal = new ScriptedJournal(LIMIT + 5)) {
       var ids =
           IntStream.range(0, 9999)
@@ -116,13 +163,13 @@ class RecoveryLimitTest {
               .toList();
       ids.forEach(id -> journal.entity(id, "event").stop());
       var reads = IntStream.range(0, 8).mapToObj(i -> journal.cluster.hold(Query.class)).toList();
-      var states =
-          new RaftStateStoreProvider((ExtendedActorSystem) journal.system.classicSystem())
-              .javadslDurableStateStore();
+      var states = new RaftStateStoreProvider((ExtendedActorSystem) journal.system.classicSystem());
+      Function<String, CompletionStage<?>> get =
+          fromScala
+              ? id -> FutureConverters.asJava(states.scaladslDurableStateStore().getObject(id))
+              : states.javadslDurableStateStore()::getObject;
       var direct =
-          IntStream.range(0, 40)
-              .mapToObj(i -> states.getObject(ModelPartitions.idIn("a", i, 0)))
-              .toList();
+          IntStream.range(0, 40).mapToObj(i -> ModelPartitions.idIn("a", i, 0)).map(get).toList();
       reads.forEach(ScriptedCluster.Held::request);
       try {
         ids.forEach(id -> start(journal, id));
@@ -137,9 +184,9 @@ class RecoveryLimitTest {
     }
   }
 
-  private ActorRef start(ScriptedJournal journal, String name) {
+  private void start(ScriptedJournal journal, String name) {
     Props props = Props.create(Slow.class, Slow::new).withDispatcher("pekko.io.pinned-dispatcher");
-    return ((ExtendedActorSystem) journal.system.classicSystem()).systemActorOf(props, name);
+    ((ExtendedActorSystem) journal.system.classicSystem()).systemActorOf(props, name);
   }
 
   private static void until(Callable<Boolean> condition) {
@@ -149,7 +196,9 @@ class RecoveryLimitTest {
   private final class Slow extends AbstractPersistentActor {
     @Override
     public String persistenceId() {
-      return getSelf().path().name();
+      // The exempt actors stand for actors whose reads do not queue with those of entities.
+      String name = getSelf().path().name();
+      return name.matches("raft-.*|Remember.*") ? "/sharding/" + name : name;
     }
 
     @Override
