@@ -116,9 +116,17 @@ public final class JournalImport {
   }
 
   /**
-   * Accepts entities that have deleted their first events without a snapshot of them. Without this
-   * option, the import copies such an entity but reports a problem, because every entity with
-   * retention looks like that if the import reads the wrong snapshot store.
+   * Accepts entities that lack events without a snapshot of them. Without this option, the import
+   * reports a problem in these cases:
+   *
+   * <ul>
+   *   <li>The first events are deleted, and later events exist. Every entity with retention looks
+   *       like that if the import reads the wrong snapshot store.
+   *   <li>All events are deleted, and the source lacks the snapshot that an earlier run has copied.
+   *       With this option, the import deletes that snapshot.
+   *   <li>The last events are missing below the journal's highest number. With this option, the
+   *       import skips their numbers, which can never be filled afterwards.
+   * </ul>
    *
    * @param ids tells whether the entity with a persistence id deletes events in that way
    * @return this object
@@ -139,6 +147,20 @@ public final class JournalImport {
    */
   public JournalImport skipEventsBeforeSnapshot(Predicate<String> ids) {
     move.skipEventsBeforeSnapshot(ids);
+    return this;
+  }
+
+  /**
+   * Leaves out the events that Pekko's replay filter hides from a recovery with its default
+   * settings. Such events exist if two instances of an entity have written at once. The entity then
+   * recovers the same state from both journals, but queries no longer emit those events, although
+   * their writer was told that they are stored. Select the same ids in every later run.
+   *
+   * @param ids tells whether the hidden events of a persistence id are left out
+   * @return this object
+   */
+  public JournalImport skipFilteredEvents(Predicate<String> ids) {
+    move.skipFilteredEvents(ids);
     return this;
   }
 

@@ -24,8 +24,8 @@ public record JournalSettings(
   /** The setting that limits the size of a command. */
   public static final String MAX_ENTRY_BYTES = "raft-actors.partition.max-entry-bytes";
 
-  // An answer with such an event must stay below the 16 MiB that can travel between nodes.
-  private static final long LARGEST_COMMAND_BYTES = 8 << 20;
+  /** The limit of any command, whose answers must stay below the 16 MiB that nodes can exchange. */
+  public static final long LARGEST_COMMAND_BYTES = 8 << 20;
 
   private static final String RULE_OF_CLIENTS =
       "client in a process that has raft-actors.remote.nodes and no node id. To say in which mode"
@@ -76,7 +76,12 @@ public record JournalSettings(
 
   /** Gives the bytes that a command has left for the changes or the snapshot of an entity. */
   public long roomInACommandOf(String id) {
-    return Math.min(maxCommandBytes, LARGEST_COMMAND_BYTES) - 128 - 3L * id.length();
+    return Math.min(maxCommandBytes, LARGEST_COMMAND_BYTES) - commandBytesFor(id, 0);
+  }
+
+  /** Gives the size of a command that has room for so many bytes of an entity. */
+  public static long commandBytesFor(String id, long bytes) {
+    return bytes + 128 + 3L * id.length();
   }
 
   private static String choice(Config config, String name, List<String> choices) {

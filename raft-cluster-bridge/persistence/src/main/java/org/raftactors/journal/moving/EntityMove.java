@@ -1,12 +1,15 @@
 package org.raftactors.journal.moving;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.MoveReport.Problem;
 import org.raftactors.journal.moving.Checksums.Item;
+import org.raftactors.journal.moving.Recovered.Written;
 import org.raftactors.journal.moving.Side.Event;
 import org.raftactors.journal.moving.Side.Head;
 import org.raftactors.journal.moving.Tally.Kind;
@@ -18,6 +21,11 @@ import org.slf4j.LoggerFactory;
  * nothing between runs: each step begins at what the target has, so a crash costs nothing.
  */
 final class EntityMove {
+
+  /** The remedy for events that cannot be copied. */
+  static final String SKIP_THEM =
+      "Let the entity save a snapshot in the source, and import it with the option"
+          + " skipEventsBeforeSnapshot";
 
   private static final Logger LOG = LoggerFactory.getLogger(Move.class);
 
@@ -32,6 +40,7 @@ final class EntityMove {
   private final long highest;
   // The source has no event before this number, or none that is wanted.
   private final long start;
+  private final Set<Written> skipped = new HashSet<>();
   private @Nullable String missing;
 
   // An entity saves a snapshot after its events, and deletes events after that snapshot. So in this
@@ -60,7 +69,12 @@ final class EntityMove {
    */
   static Optional<Problem> run(Route route, Tally tally, String id, boolean mayBeAState) {
     EntityMove move = new EntityMove(route, tally, id);
+    move.skipFilteredEvents();
     move.requireOneHistory();
+    if (move.wouldLoseEarlierCopy()) {
+      return Optional.of(
+          move.hasSourceChanged() ? move.changed() : move.uncovered("Nothing was changed. "));
+    }
     Recovered recovered = move.recoverFromSource();
     long copiedTo = move.copyEvents();
     SelectedSnapshot stored = move.copySnapshot();
@@ -96,6 +110,18 @@ final class EntityMove {
     return snapshot == null ? -1 : snapshot.metadata().sequenceNr();
   }
 
+  // A recovery begins after the snapshot, so its filter knows nothing of the earlier writers.
+  private void skipFilteredEvents() {
+    if (route.skipsFilteredEvents().test(id)) {
+      skipped.addAll(source.recover(id, start, numberOf(snapshot)).hidden());
+      skipped.addAll(source.recover(id, numberAfter(snapshot), highest).hidden());
+    }
+  }
+
+  private boolean isWanted(Event ofSource) {
+    return !skipped.contains(Written.of(ofSource));
+  }
+
   private void requireOneHistory() {
     long last = before.highest();
     if (last > highest) {
@@ -104,7 +130,7 @@ final class EntityMove {
               .formatted(target, last, source, highest));
     }
     if (last >= start) {
-      List<Event> ours = source.events(id, last, last, 1);
+      List<Event> ours = new Pages(source, id, last, last, this::isWanted).nextPage();
       List<Event> theirs = target.events(id, last, last, 1);
       if (!ours.isEmpty() && !theirs.isEmpty()) {
         if (!item(ours.get(0)).isSameAs(item(theirs.get(0)))) {
@@ -123,18 +149,35 @@ final class EntityMove {
     }
   }
 
+  /** The wrong snapshot store must not cost the target what stands for the deleted events. */
+  private boolean wouldLoseEarlierCopy() {
+    return lacksFirstEvents()
+        && ((!isClosed() && before.first() > 0 && before.first() < start)
+            || numberOf(target.newestSnapshot(id).orElse(null)) > numberOf(snapshot));
+  }
+
+  private boolean lacksFirstEvents() {
+    return start > numberAfter(snapshot) && !route.acceptsDeletedEvents().test(id);
+  }
+
+  /** To delete all events and snapshots is the usual way to close an entity. */
+  private boolean isClosed() {
+    return found.first() == 0 && snapshot == null;
+  }
+
   private Recovered recoverFromSource() {
     Recovered recovered = recover(source, highest);
     if (recovered.first() > 0 && recovered.first() < start) {
-      String text =
-          "%s gives event %d to a recovery, but not to a shorter replay. Nothing was changed";
-      throw new JournalException(text.formatted(source, recovered.first()), null);
-    } else if (recovered.firstStale() > 0) {
-      throw new Conflict(
-          ("%s has event %d from a writer that another writer had replaced, so Pekko's replay"
-                  + " filter hides that event from the entity. Nothing was changed. Let the entity"
-                  + " save a snapshot there, or delete the events of that writer")
-              .formatted(source, recovered.firstStale()));
+      throw onlyInARecovery(recovered.first());
+    }
+    for (Written hidden : recovered.hidden()) {
+      if (!skipped.contains(hidden)) {
+        throw new Conflict(
+            ("%s has event %d from a writer that another writer had replaced, so Pekko's replay"
+                 + " filter hides that event from the entity. Nothing was changed. To import what"
+                 + " the entity recovers, use the option skipFilteredEvents")
+                .formatted(source, hidden.number()));
+      }
     }
     return recovered;
   }
@@ -144,12 +187,12 @@ final class EntityMove {
   }
 
   private long firstCompared() {
-    return route.comparesAll() ? 1 : Math.max(1, before.highest());
+    return route.comparesAll() || !skipped.isEmpty() ? 1 : Math.max(1, before.highest());
   }
 
   private long copyEvents() {
     long copiedTo = before.highest();
-    Pages pages = new Pages(source, id, Math.max(start, copiedTo + 1), highest);
+    Pages pages = new Pages(source, id, Math.max(start, copiedTo + 1), highest, this::isWanted);
     for (List<Event> page = pages.nextPage(); !page.isEmpty(); page = pages.nextPage()) {
       target.append(id, copiedTo, page.stream().map(route.tagger()).toList());
       copiedTo = page.get(page.size() - 1).number();
@@ -189,21 +232,33 @@ final class EntityMove {
       target.deleteEvents(id, deletedTo);
     }
     if (copiedTo < highest) {
-      // Skipped numbers can never be filled, so the source must explain why it has no such events.
-      if (numberOf(snapshot) < highest && hasSourceEvents(copiedTo)) {
-        throw new JournalException(
-            "%s names %d as the highest number, but its replay ends at event %d"
-                .formatted(source, highest, copiedTo),
-            null);
+      if (numberOf(snapshot) < highest
+          && skipped.stream().noneMatch(each -> each.number() == highest)) {
+        requireNoEventsAfter(copiedTo);
       }
       target.skipTo(id, copiedTo, highest);
     }
   }
 
-  private boolean hasSourceEvents(long copiedTo) {
+  // Skipped numbers can never be filled, so the source or the user must explain them.
+  private void requireNoEventsAfter(long copiedTo) {
     long first = source.head(id, start).first();
-    return (first > 0 && first <= highest)
-        || source.recover(id, Math.max(numberAfter(snapshot), copiedTo + 1), highest).first() > 0;
+    long late = source.recover(id, Math.max(numberAfter(snapshot), copiedTo + 1), highest).first();
+    if (late > 0) {
+      throw onlyInARecovery(late);
+    } else if (first > 0 && first <= highest && !route.acceptsDeletedEvents().test(id)) {
+      throw new JournalException(
+          ("%s names %d as the highest number, but its replay ends at event %d. If the journal"
+               + " lags, run the move again. If those events are gone for good, use the option"
+               + " acceptDeletedEvents")
+              .formatted(source, highest, copiedTo),
+          null);
+    }
+  }
+
+  private JournalException onlyInARecovery(long number) {
+    String text = "%s gives event %d to a recovery, but not to a shorter replay. %s";
+    return new JournalException(text.formatted(source, number, SKIP_THEM), null);
   }
 
   private Optional<Problem> compare(@Nullable SelectedSnapshot stored, Recovered fromSource) {
@@ -214,15 +269,14 @@ final class EntityMove {
       throw new Conflict(differs("the newest snapshot"));
     }
     if (hasSourceChanged()) {
-      String text = "it has changed in %s during the run. Run the move again";
-      return Optional.of(new Problem(id, Problem.Kind.CHANGED, text.formatted(source)));
+      return Optional.of(changed());
     }
     if (missing != null) {
       throw new Conflict(missing);
     }
     if (recoveredNumber(after, stored) != highest) {
       throw new Conflict(
-          "%s is at event %d, but %s is at event %d"
+          "%s is at event %d, but %s is at event %d. Let the entity save a snapshot in %3$s, and run the move again"
               .formatted(target, recoveredNumber(after, stored), source, highest));
     }
     Recovered fromTarget = recover(target, after);
@@ -241,19 +295,27 @@ final class EntityMove {
       return mayBeAState && source.state(id).revision() > 0
           ? Optional.empty()
           : UnknownId.problem(id, source, "event and no snapshot");
-    } else if (start <= numberAfter(snapshot) || route.acceptsDeletedEvents().test(id)) {
+    } else if (!lacksFirstEvents()) {
       return Optional.empty();
-    } else if (found.first() == 0 && snapshot == null) {
-      tally.foundEmpty(); // This is the usual way to close an entity.
+    } else if (isClosed()) {
+      tally.foundEmpty();
       return Optional.empty();
     }
+    return Optional.of(uncovered(""));
+  }
+
+  private Problem uncovered(String outcome) {
     String text =
-        "%s lacks the events from %d to %d, and no snapshot covers them. Check that the application"
-            + " uses the named snapshot store. If the entity deletes events without a snapshot, use"
-            + " the option acceptDeletedEvents";
-    return Optional.of(
-        new Problem(
-            id, Problem.Kind.FAILED, text.formatted(source, numberAfter(snapshot), start - 1)));
+        "%s lacks the events from %d to %d, and no snapshot covers them. %sCheck that the"
+            + " application uses the named snapshot store. If the entity deletes events without a"
+            + " snapshot, or has been closed, use the option acceptDeletedEvents";
+    return new Problem(
+        id, Problem.Kind.FAILED, text.formatted(source, numberAfter(snapshot), start - 1, outcome));
+  }
+
+  private Problem changed() {
+    String text = "it has changed in %s during the run. Run the move again";
+    return new Problem(id, Problem.Kind.CHANGED, text.formatted(source));
   }
 
   private boolean hasSourceChanged() {
@@ -265,8 +327,8 @@ final class EntityMove {
   // It reads on after a difference, so that the report counts all events of both sides.
   private void compareEvents(long highestOfTarget) {
     long from = firstCompared();
-    Pages ourPages = new Pages(source, id, Math.max(start, from), highest);
-    Pages theirPages = new Pages(target, id, from, highestOfTarget);
+    Pages ourPages = new Pages(source, id, Math.max(start, from), highest, this::isWanted);
+    Pages theirPages = new Pages(target, id, from, highestOfTarget, event -> true);
     Event ours = ourPages.nextEvent();
     Event theirs = theirPages.nextEvent();
     long differing = 0;

@@ -48,6 +48,7 @@ public final class Move {
   private boolean deletesMissingStates;
   private Predicate<String> acceptsDeletedEvents = id -> false;
   private Predicate<String> skipsEventsBeforeSnapshot = id -> false;
+  private Predicate<String> skipsFilteredEvents = id -> false;
 
   /** Takes the actor system of the replicated journal, and the other plugins. */
   public Move(ClassicActorSystemProvider system, Plugins plugins) {
@@ -103,6 +104,11 @@ public final class Move {
     skipsEventsBeforeSnapshot = Objects.requireNonNull(ids);
   }
 
+  /** Selects the ids whose events are left out if Pekko's replay filter hides them. */
+  public void skipFilteredEvents(Predicate<String> ids) {
+    skipsFilteredEvents = Objects.requireNonNull(ids);
+  }
+
   /** Runs an import. A tagger is null if the user has not set it. */
   public MoveReport runImport(
       @Nullable Function<EventEnvelope, Set<String>> tagger,
@@ -130,7 +136,8 @@ public final class Move {
             comparesAll,
             deletesMissingStates,
             acceptsDeletedEvents,
-            skipsEventsBeforeSnapshot);
+            skipsEventsBeforeSnapshot,
+            skipsFilteredEvents);
     Tally tally = run("import", route, ids);
     if (tally.emptyEntities() > 0) {
       LOG.warn(
@@ -162,6 +169,7 @@ public final class Move {
             comparesAll,
             true, // The other side refuses to replace a state by a lower revision.
             id -> true, // The source has its own snapshot store, which cannot be the wrong store.
+            id -> false,
             id -> false);
     Tally tally = run("export", route, plugins.ids().orElse(Source.empty()));
     return logged("export", tally.report(Optional.empty()));

@@ -3,6 +3,7 @@ package org.raftactors.journal.moving;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.moving.Side.Event;
 
@@ -14,11 +15,13 @@ final class Pages {
   private final Side side;
   private final String id;
   private final long to;
+  private final Predicate<Event> isWanted;
   private final Queue<Event> unread = new ArrayDeque<>();
   private long from;
 
   /** Takes inclusive bounds. */
-  Pages(Side side, String id, long from, long to) {
+  Pages(Side side, String id, long from, long to, Predicate<Event> isWanted) {
+    this.isWanted = isWanted;
     this.side = side;
     this.id = id;
     this.from = from;
@@ -27,25 +30,29 @@ final class Pages {
 
   /** Gives the next page, which is empty at the end. */
   List<Event> nextPage() {
+    List<Event> page = List.of();
     // A short page is not the end, since pekko-persistence-jdbc may end a replay at a gap.
-    List<Event> page = from > to ? List.of() : side.events(id, from, to, EVENTS);
+    while (page.isEmpty() && from <= to) {
+      List<Event> read = side.events(id, from, to, EVENTS);
+      requireRising(read.stream().filter(isWanted).toList());
+      long last = read.stream().mapToLong(Event::number).max().orElse(to);
+      // The last number is read again, since the limit may have cut off a second event with it.
+      from = read.size() >= EVENTS && last > from ? last : last + 1;
+      page = read.stream().filter(event -> event.number() < from).filter(isWanted).toList();
+    }
+    return page;
+  }
+
+  private void requireRising(List<Event> page) {
     long previous = from - 1;
     for (Event event : page) {
       if (event.number() <= previous) {
         throw new Conflict(
-            ("%s has event %d after event %d, so two writers have left two histories. Delete the"
-                    + " events of one writer there")
-                .formatted(side, event.number(), previous));
+            "%s has event %d after event %d, but the numbers of a history must rise. %s"
+                .formatted(side, event.number(), previous, EntityMove.SKIP_THEM));
       }
       previous = event.number();
     }
-    if (page.size() >= EVENTS) {
-      // The last number is read again, since the limit may have cut off a second event with it.
-      from = previous;
-      return page.subList(0, page.size() - 1);
-    }
-    from = page.isEmpty() ? to + 1 : previous + 1;
-    return page;
   }
 
   /** Gives the next event, or null at the end. */

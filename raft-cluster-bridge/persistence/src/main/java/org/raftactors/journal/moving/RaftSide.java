@@ -75,8 +75,7 @@ final class RaftSide implements Side {
 
   @Override
   public Optional<SelectedSnapshot> newestSnapshot(String id) {
-    return Waiting.untilItEnds(
-        "loading the snapshot", snapshots.load(id, SnapshotSelectionCriteria.latest()));
+    return Waiting.untilItEnds("loading the snapshot", snapshots.loadWithoutPermit(id));
   }
 
   @Override
@@ -120,7 +119,12 @@ final class RaftSide implements Side {
     for (Event event : events) {
       ByteString body = connection.bodies().ofEvent(event.stored());
       long time = Math.max(Change.LOG_TIME, event.stored().timestamp());
-      Change change = change(id, "event " + event.number(), time, event.tags(), body);
+      Change change =
+          checked(
+              id,
+              "event " + event.number(),
+              new Change(time, event.tags(), body),
+              EntityMove.SKIP_THEM);
       if (change.size() > room || event.number() != last + 1) {
         appends.add(new Command.Append(id, newWriteId(), last, event.number(), new ArrayList<>()));
         room = connection.settings().roomInACommandOf(id);
@@ -132,14 +136,18 @@ final class RaftSide implements Side {
     appends.forEach(append -> requireDone(write(append)));
   }
 
-  private Change change(String id, String what, long time, List<String> tags, ByteString body) {
-    tags.forEach(tag -> Texts.checked("tag", tag));
-    Change change = new Change(time, tags, body);
+  private Change checked(String id, String what, Change change, String otherwise) {
+    change.tags().forEach(tag -> Texts.checked("tag", tag));
     long room = connection.settings().roomInACommandOf(id);
     if (change.size() > room) {
+      long needed = JournalSettings.commandBytesFor(id, change.size());
+      String remedy =
+          needed <= JournalSettings.LARGEST_COMMAND_BYTES
+              ? "Raise %s to at least %d on all nodes and in this process"
+                  .formatted(JournalSettings.MAX_ENTRY_BYTES, needed)
+              : "No setting allows more than 8 MiB. " + otherwise;
       throw new JournalException(
-          "%s has %d bytes, but may have only %d. Raise %s on all nodes and in this process"
-              .formatted(what, change.size(), room, JournalSettings.MAX_ENTRY_BYTES),
+          "%s has %d bytes, but may have only %d. %s".formatted(what, change.size(), room, remedy),
           null);
     }
     return change;
@@ -196,7 +204,12 @@ final class RaftSide implements Side {
             .map(value -> connection.bodies().ofValue(value, Option.empty()))
             .orElse(ByteString.emptyByteString());
     List<String> tags = wanted.tag().isEmpty() ? List.of() : List.of(wanted.tag());
-    Change change = change(id, "the durable state", Change.LOG_TIME, tags, body);
+    Change change =
+        checked(
+            id,
+            "the durable state",
+            new Change(Change.LOG_TIME, tags, body),
+            "Make the state smaller in the source, or give it a serializer that compresses");
     long revision = Math.max(wanted.revision(), stored.revision() + 1);
     boolean deletes = wanted.value().isEmpty();
     requireDone(

@@ -2,49 +2,90 @@ package org.raftactors.journal.moving;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.raftactors.journal.moving.Side.Event;
 
 /**
- * Notes which events a recovery gets, in constant space. The comparison of the pages covers their
- * contents, but only a replay without a limit shows that the pages are what an entity sees.
+ * Notes which events a recovery gets. The comparison of the pages covers their contents, but only a
+ * replay without a limit shows that the pages are what an entity sees.
+ *
+ * <p>With its default settings, Pekko's replay filter hides two kinds of events: those of a writer
+ * that another writer has replaced, and recent events whose numbers a new writer uses again. Such
+ * events do not count here. Only they take space that grows with the replay.
  */
 final class Recovered {
 
-  /** Pekko's replay filter remembers ten earlier writers by default. */
+  /** Identifies an event in a journal without a fence. */
+  record Written(long number, String writer) {
+    static Written of(Event event) {
+      return new Written(
+          event.number(), Objects.requireNonNullElse(event.stored().writerUuid(), ""));
+    }
+  }
+
+  /** The filter remembers ten earlier writers. */
   private static final int WRITERS = 11;
 
+  /** The filter holds back 100 events, including the newest event. */
+  private static final int RECENT_EVENTS = 99;
+
   private final Deque<String> writers = new ArrayDeque<>();
+  private final Deque<Written> recent = new ArrayDeque<>();
+  private final Set<Written> hidden = new LinkedHashSet<>();
   private long count;
   private long first;
   private long last;
   private long hashOfNumbers;
-  private long firstStale;
 
   /** Notes the next event. Its writer is empty if the journal has a fence, or does not tell. */
   void add(long number, String writer) {
-    first = count++ == 0 ? number : first;
+    first = first == 0 ? number : first;
+    Written event = new Written(number, writer);
+    if (recent.size() > RECENT_EVENTS) {
+      recent.remove();
+    }
+    if (!writer.isEmpty() && !writer.equals(writers.peekLast())) {
+      if (writers.contains(writer)) {
+        hidden.add(event);
+        return;
+      }
+      replaceWriter(event);
+    }
+    recent.add(event);
     last = number;
-    hashOfNumbers = (hashOfNumbers + number) * 0x9e37_79b9_7f4a_7c15L;
-    if (writer.isEmpty() || writer.equals(writers.peekLast())) {
-      return;
-    }
-    if (!writers.contains(writer)) {
-      writers.add(writer);
-    } else if (firstStale == 0) {
-      firstStale = number;
-    }
+    count++;
+    hashOfNumbers += hashOf(number);
+  }
+
+  private void replaceWriter(Written next) {
+    writers.add(next.writer());
     if (writers.size() > WRITERS) {
       writers.remove();
     }
+    for (Written earlier : recent) {
+      if (earlier.number() >= next.number()) {
+        hidden.add(earlier);
+        count--;
+        hashOfNumbers -= hashOf(earlier.number());
+      }
+    }
+    recent.removeIf(hidden::contains);
   }
 
-  /** Gives the number of the first event, or zero. */
+  private static long hashOf(long number) {
+    return Long.rotateLeft(number * 0x9e37_79b9_7f4a_7c15L, 31) * 0x9e37_79b9_7f4a_7c15L;
+  }
+
+  /** Gives the number of the first event that the journal has replayed, or zero. */
   long first() {
     return first;
   }
 
-  /** Gives the number of the first event whose writer a later writer had replaced, or zero. */
-  long firstStale() {
-    return firstStale;
+  /** Gives the events that the replay filter hides. */
+  Set<Written> hidden() {
+    return hidden;
   }
 
   boolean isSameAs(Recovered other) {

@@ -18,6 +18,8 @@ import org.raftactors.journal.moving.Side.State;
  * @param deletesMissingStates true if a state is deleted although the source has no trace of it
  * @param acceptsDeletedEvents selects the ids whose first events may be deleted without a snapshot
  * @param skipsEventsBeforeSnapshot selects the ids whose events are read only after their snapshot
+ * @param skipsFilteredEvents selects the ids whose events are left out if the replay filter hides
+ *     them
  */
 record Route(
     Side source,
@@ -28,4 +30,5 @@ record Route(
     boolean comparesAll,
     boolean deletesMissingStates,
     Predicate<String> acceptsDeletedEvents,
-    Predicate<String> skipsEventsBeforeSnapshot) {}
+    Predicate<String> skipsEventsBeforeSnapshot,
+    Predicate<String> skipsFilteredEvents) {}

@@ -59,6 +59,8 @@ class MoveRulesTest {
   private final RaftSide raft = new RaftSide(connection);
   private boolean comparesAll = true;
   private boolean deletesMissingStates = true;
+  private boolean acceptsDeletedEvents = true;
+  private boolean skipsEventsBeforeSnapshot;
 
   @AfterAll
   static void stop() {
@@ -241,10 +243,16 @@ class MoveRulesTest {
 
   @Test
   void import_skipsNoNumbers_unlessTheSourceExplainsThem() {
+    acceptsDeletedEvents = false;
     persist(ID, 2);
     old.of(ID).highest = 4;
     assertOnly(move(old, raft, ID), Problem.Kind.FAILED, "its replay ends at event 2");
     assertThat(raft.head(ID).highest()).isEqualTo(2);
+
+    acceptsDeletedEvents = true;
+    assertThat(move(old, raft, ID).problems()).isEmpty();
+    assertThat(contents(raft, ID)).isEqualTo(contents(old, ID));
+    acceptsDeletedEvents = false;
 
     // The entity goes on after its snapshot, and would be fenced at a lower number.
     old.snapshot(ID, 7, "ahead of the journal");
@@ -257,6 +265,27 @@ class MoveRulesTest {
     old.persist(ID, "x".repeat(5000));
 
     assertOnly(move(old, raft, ID), Problem.Kind.FAILED, "raft-actors.partition.max-entry-bytes");
+  }
+
+  @Test
+  void advice_works_forEventsThatCannotBeStored() {
+    persist(ID, 300);
+    old.persist(ID, "x".repeat(8 << 20));
+    MoveReport large = move(old, raft, ID);
+    assertOnly(large, Problem.Kind.FAILED, "skipEventsBeforeSnapshot");
+    assertThat(large.toString()).doesNotContain("Raise");
+
+    old.snapshot(ID, 301, "as advised");
+    skipsEventsBeforeSnapshot = true;
+    assertThat(move(old, raft, ID).problems()).isEmpty();
+
+    persist(ID, 1);
+    old.put(ID, 302, "stored twice by one writer");
+    assertOnly(move(old, raft, ID), Problem.Kind.CONFLICT, "skipEventsBeforeSnapshot");
+
+    old.snapshot(ID, 302, "as advised");
+    assertThat(move(old, raft, ID).problems()).isEmpty();
+    assertThat(raft.head(ID)).isEqualTo(new Head(0, 302));
   }
 
   @Test
@@ -319,7 +348,8 @@ class MoveRulesTest {
             checksums,
             comparesAll,
             deletesMissingStates,
-            id -> true,
+            id -> acceptsDeletedEvents,
+            id -> skipsEventsBeforeSnapshot,
             id -> false);
     Set<String> all = new LinkedHashSet<>(List.of(ids));
     return new Workers("import", route, all, all).run(1, progress -> {}).report(Optional.empty());

@@ -9,8 +9,10 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -42,6 +44,7 @@ class MovedEntitiesTest {
 
   @TempDir static Path snapshots;
   private static ActorSystem<Void> old;
+  private static ActorSystem<Void> unfenced;
   private static ActorSystem<Void> replicated;
   private static ActorSystem<Void> otherCluster;
 
@@ -55,13 +58,22 @@ class MovedEntitiesTest {
             %2$s { dir = "%3$s", snapshot-is-optional = on }
             """
                 .formatted(QuirkyJournal.class.getName(), SNAPSHOTS, snapshots));
+    unfenced =
+        system(
+            """
+            filtered.class = "%s"
+            unfiltered { class = "%1$s", replay-filter.mode = off }
+            pekko.persistence { journal.plugin = filtered, snapshot-store.plugin = %s }
+            %2$s.dir = "%3$s"
+            """
+                .formatted(DoublingJournal.class.getName(), SNAPSHOTS, snapshots));
     replicated = system("include required(classpath(\"raft-persistence.conf\"))");
     otherCluster = system("include required(classpath(\"raft-persistence.conf\"))");
   }
 
   @AfterAll
   static void stop() {
-    for (var system : List.of(old, replicated, otherCluster)) {
+    for (var system : List.of(old, unfenced, replicated, otherCluster)) {
       system.terminate();
       await(system.getWhenTerminated());
     }
@@ -128,6 +140,40 @@ class MovedEntitiesTest {
   }
 
   @Test
+  void import_keepsACopiedSnapshot_whenTheSourceHasNothingInItsPlace() {
+    var without = OtherPlugins.of(JOURNAL, "pekko.persistence.no-snapshot-store").inSystem(old);
+    for (int later = 0; later < 2; later++) {
+      String id = "only a snapshot" + later;
+      Entity entity = new Entity(old, id);
+      persist(entity, 3);
+      await(entity.snapshot("the only state"));
+      await(entity.deleteTo(3));
+      persist(entity, later);
+      assertMoves(importOf(id), id);
+
+      assertProblem(importOf(without, id), "from 1 to 3, and no snapshot covers them");
+      assertThat(Entity.recover(replicated, id)).isEqualTo(Entity.recover(old, id));
+
+      assertThat(importOf(without, id).acceptDeletedEvents(id::equals).run().matches()).isTrue();
+      assertThat(Entity.recover(replicated, id)).hasSize(later);
+    }
+  }
+
+  @Test
+  void import_keepsCopiedEvents_unlessTheEntityIsClosedOrASnapshotCoversThem() {
+    Entity entity = new Entity(old, "closed later");
+    persist(entity, 3);
+    assertMoves(importOf("closed later"), "closed later");
+
+    await(entity.deleteTo(2));
+    assertProblem(importOf("closed later"), "Nothing was changed");
+    assertThat(Entity.recover(replicated, "closed later")).hasSize(3);
+
+    await(entity.deleteTo(3));
+    assertMoves(importOf("closed later"), "closed later");
+  }
+
+  @Test
   void comparison_findsEventsThatTheOldJournalHidesFromARecovery() {
     Entity entity = new Entity(old, "gap");
     persist(entity, 202);
@@ -148,6 +194,29 @@ class MovedEntitiesTest {
     persist(newer, 1);
 
     assertProblem(importOf("two writers"), "event 3 from a writer that another writer had");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void import_copiesWhatTheReplayFilterPasses_whenAskedTo(int seed) {
+    String id = "doubled" + seed;
+    var random = new SplittableRandom(seed);
+    List<Entity> writers = new ArrayList<>(List.of(new Entity(unfenced, id)));
+    persist(writers.get(0), Pages.EVENTS - 6);
+    writers.add(new Entity(unfenced, id));
+    await(writers.get(1).state());
+    for (int step = 0; step < 12; step++) {
+      await(writers.get(step < 2 ? step : random.nextInt(2)).persist("step " + step));
+    }
+    var plugins = OtherPlugins.of("unfiltered", SNAPSHOTS).inSystem(unfenced);
+    assertProblem(importOf(plugins, id), "skipFilteredEvents");
+
+    for (int run = 0; run < 2; run++) {
+      var move = importOf(plugins, id).skipFilteredEvents(id::equals).compareOnlyNewEvents();
+      assertThat(move.run().problems()).isEmpty();
+      assertThat(Entity.recover(replicated, id)).isEqualTo(Entity.recover(unfenced, id));
+      persist(new Entity(unfenced, id), 1);
+    }
   }
 
   @Test
