@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -13,12 +14,14 @@ import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadBack;
+import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -113,6 +116,10 @@ final class HostedRequests<C, R> {
     return engine.exactlyOnce().deadline();
   }
 
+  Duration idTimeToLive() {
+    return engine.exactlyOnce().idTimeToLive();
+  }
+
   ProcessEnvironment process() {
     return engine.process();
   }
@@ -128,7 +135,8 @@ final class HostedRequests<C, R> {
   }
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id, Duration within) {
-    return once(key, body(key, command), id, within).thenApply(end -> outcome(end, this::result));
+    return once(key, body(key, command), id, false, within)
+        .thenApply(end -> outcome(end, this::result));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
@@ -139,7 +147,7 @@ final class HostedRequests<C, R> {
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       String key, List<? extends C> commands, RequestId id, Duration within) {
-    return once(key, batch(key, commands), id, within)
+    return once(key, batch(key, commands), id, false, within)
         .thenApply(end -> outcome(end, this::results));
   }
 
@@ -154,8 +162,29 @@ final class HostedRequests<C, R> {
   CompletionStage<ProposalResult<R>> proposeInFlow(
       String key, C command, @Nullable RequestId id, Duration within) {
     Body body = body(key, command);
-    return (id == null ? plain(inOrder, key, body, within) : once(key, body, id, within))
+    return (id == null
+            ? plain(inOrder, key, body, within)
+            : once(key, body, id, mayRenew(), within))
         .thenApply(this::outcomeInFlow);
+  }
+
+  /** Lets the time to live of an id begin anew. That applies nothing, and needs no room. */
+  CompletionStage<ProposalResult<Done>> renew(String key, RequestId id, Duration within) {
+    if (!mayRenew()) {
+      return CompletableFuture.completedFuture(
+          ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, within));
+    }
+    return once(key, Body.NONE, id, true, within)
+        .thenApply(end -> outcome(end, answer -> Done.getInstance()));
+  }
+
+  /** Tells whether the cluster's format level allows renewals, and else asks for that level. */
+  private boolean mayRenew() {
+    if (host.map().level() >= ClusterMap.FOURTH_RELEASE_LEVEL) {
+      return true;
+    }
+    host.askForLevel(ClusterMap.FOURTH_RELEASE_LEVEL);
+    return false;
   }
 
   @SuppressWarnings("NullAway") // RaftFlow documents the result null.
@@ -275,7 +304,8 @@ final class HostedRequests<C, R> {
     return send(session, key, body, within, at -> new HostedEntry.Plain(at, body));
   }
 
-  private CompletionStage<HostedEnd> once(String key, Body body, RequestId id, Duration within) {
+  private CompletionStage<HostedEnd> once(
+      String key, Body body, RequestId id, boolean renews, Duration within) {
     long keep = keepMillis(within);
     long fingerprint = id.fingerprint(body.list());
     return send(
@@ -283,7 +313,8 @@ final class HostedRequests<C, R> {
         key,
         body,
         within,
-        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body));
+        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body),
+        renews);
   }
 
   private CompletionStage<HostedEnd> send(
@@ -292,13 +323,23 @@ final class HostedRequests<C, R> {
       Body body,
       Duration within,
       LongFunction<HostedEntry> entry) {
+    return send(sender, key, body, within, entry, false);
+  }
+
+  private CompletionStage<HostedEnd> send(
+      HostedSender sender,
+      String key,
+      Body body,
+      Duration within,
+      LongFunction<HostedEntry> entry,
+      boolean renews) {
     Objects.requireNonNull(key, "key");
     long sum = 0;
     for (Command command : body.commands()) {
       sum += command.length() + command.type().length() + (body.list() ? Integer.BYTES : 0);
     }
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
-    HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key)) : scope;
+    HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key), renews) : scope;
     return engine.submit(
         sender, owned, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
   }

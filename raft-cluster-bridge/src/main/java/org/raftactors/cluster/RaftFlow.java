@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
@@ -16,7 +16,6 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.FlowWithContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
-import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.process.Stages;
 
@@ -53,6 +52,9 @@ public final class RaftFlow<C, R> {
 
   private static final int DEFAULT_IN_FLIGHT = 256;
 
+  /** Held ids do not expire, so a flow that filled a table with them would wait for itself. */
+  private static final int MOST_HELD_IDS = 4_096;
+
   private final RaftClient<C, ?, R> client;
   private final int maxInFlight;
   private final Duration within;
@@ -81,7 +83,8 @@ public final class RaftFlow<C, R> {
   /**
    * {@return the same with another bound}
    *
-   * @param commands the most commands that a stream has taken and not yet emitted; at least 1
+   * @param commands the most commands that a stream has taken and not yet emitted; at least 1. A
+   *     flow with ids takes 4,096 at most
    */
   public RaftFlow<C, R> withMaxInFlight(int commands) {
     if (commands < 1) {
@@ -119,10 +122,14 @@ public final class RaftFlow<C, R> {
 
   /**
    * {@return a flow with contexts that gives each command a request id} A command that an earlier
-   * stream has applied is not applied again, and gets its first result if that is still kept. That
-   * holds for {@code raft-actors.node.client.exactly-once.id-time-to-live}. That time also passes
-   * while an applied command cannot be emitted because an earlier command waits for room. With
-   * {@code withMaxInFlight(1)}, no command is applied before an earlier command.
+   * stream has applied is not applied again, and gets its first result if that is still kept.
+   *
+   * <p>The flow renews the ids of the commands that it holds, however long it waits for room or for
+   * demand. Unless this client is cut off from the partition, an id therefore lasts for at least
+   * half of {@code raft-actors.node.client.exactly-once.id-time-to-live} after its command is
+   * emitted or the stream ends. Renewals need format level 5, to which the flow raises the cluster
+   * once all nodes read it. Below that level, and in a {@link RaftGroup}, the time to live counts
+   * from the moment at which the command was first applied.
    *
    * @param idOf gives the same id whenever an element is read from its source again
    * @param <X> contexts, such as the offsets of a message queue
@@ -140,22 +147,34 @@ public final class RaftFlow<C, R> {
 
   private <X> Flow<Pair<C, X>, Pair<Committed<R>, X>, NotUsed> run(
       Materializer materializer, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
+    BiConsumer<Duration, Runnable> scheduler =
+        (pause, task) ->
+            materializer
+                .system()
+                .scheduler()
+                .scheduleOnce(pause, task, materializer.executionContext());
     OrderedProposals<R> proposals =
         new OrderedProposals<>(
-            within,
-            idOf != null,
-            client.hosted().process()::nanoTime,
-            (pause, retry) ->
-                materializer
-                    .system()
-                    .scheduler()
-                    .scheduleOnce(pause, retry, materializer.executionContext()));
+            within, idOf != null, client.hosted().process()::nanoTime, scheduler);
+    HeldIds ids = new HeldIds(client.hosted().idTimeToLive(), scheduler);
     return Flow.<Pair<C, X>>create()
-        .mapAsync(maxInFlight, pair -> propose(proposals, pair, idOf))
-        .map(Supplier::get)
+        .mapAsync(
+            idOf == null ? maxInFlight : Math.min(maxInFlight, MOST_HELD_IDS),
+            pair -> propose(proposals, ids, pair, idOf))
+        .map(
+            outcome -> {
+              ids.releaseOldest();
+              return outcome.get();
+            })
         .watchTermination(
             (none, ended) -> {
-              var unused = Stages.plain(ended).whenComplete((done, failure) -> proposals.stop());
+              var unused =
+                  Stages.plain(ended)
+                      .whenComplete(
+                          (done, failure) -> {
+                            proposals.stop();
+                            ids.stop();
+                          });
               return none;
             })
         // A stream that resumed after a failure would skip a command of its key.
@@ -165,6 +184,7 @@ public final class RaftFlow<C, R> {
   /** The stage never fails, since mapAsync would then drop the outcomes of earlier commands. */
   private <X> CompletionStage<Supplier<Pair<Committed<R>, X>>> propose(
       OrderedProposals<R> proposals,
+      HeldIds ids,
       Pair<C, X> pair,
       @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
     C command = pair.first();
@@ -173,7 +193,15 @@ public final class RaftFlow<C, R> {
             any -> {
               try {
                 String key = client.keys().ofCommand(command);
-                return proposals.propose(key, attempt(key, pair, idOf));
+                RequestId id =
+                    idOf == null
+                        ? null
+                        : Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
+                if (id != null) {
+                  ids.hold(left -> client.hosted().renew(key, id, left));
+                }
+                return proposals.propose(
+                    key, left -> client.hosted().proposeInFlow(key, command, id, left));
               } catch (RuntimeException | Error e) {
                 proposals.takeNoMore(); // the command may belong to any key
                 throw e;
@@ -189,15 +217,5 @@ public final class RaftFlow<C, R> {
                   }
                   return Pair.create(committed, pair.second());
                 });
-  }
-
-  private <X> Function<Duration, CompletionStage<ProposalResult<R>>> attempt(
-      String key, Pair<C, X> pair, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
-    C command = pair.first();
-    RequestId id =
-        idOf == null
-            ? null
-            : Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
-    return left -> client.hosted().proposeInFlow(key, command, id, left);
   }
 }

@@ -109,7 +109,7 @@ final class EntryFormat {
             "a hosted entry has version "
                 + version
                 + ", but this release reads up to version "
-                + Envelope.VERSION);
+                + Envelope.NEWEST_VERSION);
       }
       byte operation = in.get();
       byte flags = in.get();

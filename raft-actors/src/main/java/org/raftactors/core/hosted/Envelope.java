@@ -19,12 +19,16 @@ import org.raftactors.core.log.Payload;
  * <p>A <b>quiet</b> entry continues with a duration (long). Its leader has measured that much time
  * without any entry, so the gap before it counts in full up to that duration.
  *
+ * <p>Version 3 needs format level 5. Its <b>renewing</b> entry is laid out like an owned entry, and
+ * holds a request with an id whose time to live begins anew if the id is known.
+ *
  * @param entry the request; for a quiet entry, a request that does nothing
  * @param owner {@link #NO_OWNER} unless the entry is owned
  * @param quietMillis 0 unless the entry is quiet
+ * @param renews true if the entry is renewing
  */
 @InternalApi
-public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
+public record Envelope(HostedEntry entry, Id owner, long quietMillis, boolean renews) {
   /** The owner of entries of version 1, and of what they store. It matches every owner. */
   public static final Id NO_OWNER = new Id(0, 0);
 
@@ -32,10 +36,17 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
   public static final int OWNER_BYTES = 2 + 2 * Long.BYTES;
 
   static final byte VERSION = 2;
+  static final byte NEWEST_VERSION = 3;
 
   private static final byte OWNED = 0;
   private static final byte QUIET = 1;
+  private static final byte RENEWING = 2;
   private static final HostedEntry NOTHING = new Plain(0, Body.NONE);
+
+  /** Makes the content of an entry that renews nothing. */
+  public Envelope(HostedEntry entry, Id owner, long quietMillis) {
+    this(entry, owner, quietMillis, false);
+  }
 
   /**
    * Encodes a request, in version 1 if it has no owner.
@@ -45,11 +56,20 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
    * @return the bytes for the log
    */
   public static byte[] encode(HostedEntry entry, Id owner) {
+    return encode(entry, owner, false);
+  }
+
+  /** The same for a request with an id that may renew that id, which needs an owner. */
+  public static byte[] encode(HostedEntry entry, Id owner, boolean renews) {
     if (owner.equals(NO_OWNER)) {
       return entry.encode();
     }
     byte[] bytes = EntryFormat.write(entry, OWNER_BYTES);
-    ByteBuffer.wrap(bytes).put(VERSION).put(OWNED).putLong(owner.high()).putLong(owner.low());
+    ByteBuffer.wrap(bytes)
+        .put(renews ? NEWEST_VERSION : VERSION)
+        .put(renews ? RENEWING : OWNED)
+        .putLong(owner.high())
+        .putLong(owner.low());
     return bytes;
   }
 
@@ -79,7 +99,7 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
   }
 
   /**
-   * Reads an entry of either version. Its commands share the payload's array.
+   * Reads an entry of any version. Its commands share the payload's array.
    *
    * @param payload the encoded entry
    * @return its content
@@ -99,24 +119,26 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis) {
   }
 
   static Envelope read(ByteBuffer in) {
-    if (!in.hasRemaining() || in.get(in.position()) != VERSION) {
+    byte version = in.hasRemaining() ? in.get(in.position()) : EntryFormat.VERSION;
+    if (version < VERSION || version > NEWEST_VERSION) {
       return new Envelope(EntryFormat.read(in), NO_OWNER, 0);
     }
     Buffers.available(in, 2 + Long.BYTES);
     in.get();
     byte kind = in.get();
     long first = in.getLong();
-    if (kind == QUIET && first > 0 && !in.hasRemaining()) {
+    if (version == VERSION && kind == QUIET && first > 0 && !in.hasRemaining()) {
       return new Envelope(NOTHING, NO_OWNER, first);
-    } else if (kind == OWNED && in.remaining() > Long.BYTES) {
+    } else if (kind == (version == VERSION ? OWNED : RENEWING) && in.remaining() > Long.BYTES) {
       Id owner = new Id(first, in.getLong());
       HostedEntry entry = EntryFormat.read(in);
-      if (!owner.equals(NO_OWNER) && canBeOwned(entry)) {
-        return new Envelope(entry, owner, 0);
+      boolean renews = kind == RENEWING;
+      if (!owner.equals(NO_OWNER) && (renews ? entry instanceof Once : canBeOwned(entry))) {
+        return new Envelope(entry, owner, 0, renews);
       }
     }
     throw new IllegalArgumentException(
-        "a hosted entry of version 2 and kind " + kind + " is malformed");
+        "a hosted entry of version " + version + " and kind " + kind + " is malformed");
   }
 
   /**

@@ -2,6 +2,7 @@ package org.raftactors.core.hosted;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Outcome.Kind;
@@ -14,13 +15,17 @@ final class Receipts {
     final Key key;
     final Id owner;
     final long fingerprint;
-    final long expiresAt;
+    long expiresAt;
+
+    /** Its place in the queue. A renewal leaves it there, since a removal takes linear time. */
+    long queuedFor;
 
     Receipt(Key key, Id owner, long fingerprint, long expiresAt, Outcome outcome) {
       super(outcome);
       this.key = key;
       this.fingerprint = fingerprint;
       this.expiresAt = expiresAt;
+      this.queuedFor = expiresAt;
       this.owner = owner;
     }
 
@@ -38,7 +43,7 @@ final class Receipts {
   private final KeptResults results;
   private final OwnedRows<Receipt> byKey = new OwnedRows<>();
   private final PriorityQueue<Receipt> byExpiry =
-      new PriorityQueue<>(1, Comparator.comparingLong(receipt -> receipt.expiresAt));
+      new PriorityQueue<>(1, Comparator.comparingLong(receipt -> receipt.queuedFor));
 
   Receipts(KeptResults results) {
     this.results = results;
@@ -52,9 +57,9 @@ final class Receipts {
     return byKey.hadOwner();
   }
 
-  /** Returns the time until the next outcome expires, {@link Long#MAX_VALUE} without one. */
+  /** Returns the time until the next outcome may expire, {@link Long#MAX_VALUE} without one. */
   long leftMillis(long clock) {
-    return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.element().expiresAt - clock;
+    return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.element().queuedFor - clock;
   }
 
   /** Returns the answer to a repeated request, or null if the key is unknown. */
@@ -64,6 +69,12 @@ final class Receipts {
       return null;
     }
     return receipt.fingerprint == fingerprint ? receipt.outcome() : Outcome.of(Kind.MISMATCH);
+  }
+
+  /** Keeps a known outcome until a time at least. */
+  void renew(Key key, Id owner, long expiresAt) {
+    Receipt receipt = Objects.requireNonNull(byKey.find(key, owner));
+    receipt.expiresAt = Math.max(receipt.expiresAt, expiresAt);
   }
 
   void keep(Key key, Id owner, long fingerprint, long expiresAt, Outcome outcome) {
@@ -90,10 +101,15 @@ final class Receipts {
   }
 
   void expire(long clock) {
-    while (!byExpiry.isEmpty() && byExpiry.element().expiresAt <= clock) {
+    while (!byExpiry.isEmpty() && byExpiry.element().queuedFor <= clock) {
       Receipt receipt = byExpiry.remove();
-      byKey.remove(receipt);
-      results.remove(receipt);
+      if (receipt.expiresAt > clock) {
+        receipt.queuedFor = receipt.expiresAt;
+        byExpiry.add(receipt);
+      } else {
+        byKey.remove(receipt);
+        results.remove(receipt);
+      }
     }
   }
 

@@ -17,6 +17,9 @@ final class Step<X extends Exception> {
   /** The digest of the request's key, or {@link Envelope#NO_OWNER}. */
   final Id owner;
 
+  /** True if the time to live of a known id begins anew. */
+  final boolean renews;
+
   private final HostedEntry hosted;
   private final HostedTable.Machine<X> machine;
   private boolean applied;
@@ -26,6 +29,7 @@ final class Step<X extends Exception> {
     this.clock = clock;
     this.hosted = read.entry();
     this.owner = read.owner();
+    this.renews = read.renews();
     this.machine = machine;
   }
 

@@ -153,6 +153,11 @@ final class TableState {
     Key key = new Key(entry.position(), id);
     Outcome first = ids.find(key, step.owner, fingerprint);
     if (first != null) {
+      if (step.renews && first.kind() != Kind.MISMATCH) {
+        ids.renew(key, step.owner, clock + keepMillis);
+        // A renewal without commands has no use for the result, which may be large.
+        return entry.body().isEmpty() ? Outcome.at(Kind.DONE, step.entry) : first;
+      }
       return first;
     }
     if (entry instanceof Once && entry.body().isEmpty()) {

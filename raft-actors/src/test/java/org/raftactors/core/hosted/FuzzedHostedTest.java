@@ -41,7 +41,7 @@ class FuzzedHostedTest {
         (Envelope read) ->
             read.quietMillis() > 0
                 ? Envelope.quiet(read.quietMillis())
-                : Envelope.encode(read.entry(), read.owner()),
+                : Envelope.encode(read.entry(), read.owner(), read.renews()),
         bytes -> {
           applyTwiceAndRestore(bytes);
           return Envelope.decode(Payload.of(bytes));
@@ -51,7 +51,10 @@ class FuzzedHostedTest {
                 HostedFormatsTest.ENTRIES.stream()
                     .map(Map.Entry::getKey)
                     .filter(Envelope::canBeOwned)
-                    .map(entry -> new Envelope(entry, new Id(8, 9), 0)))
+                    .map(
+                        entry ->
+                            new Envelope(
+                                entry, new Id(8, 9), 0, entry instanceof HostedEntry.Once)))
             .toList());
   }
 

@@ -114,6 +114,15 @@ class HostedFormatsTest {
   }
 
   @Test
+  void version3_keepsItsBytes() {
+    Once once = new Once(1, ID, 4, 5, A);
+    byte[] renewing = bytes("0302 #8 #9 010400 #1 #2 #3 #4 #5 61");
+    assertThat(Envelope.encode(once, new Id(8, 9), true)).isEqualTo(renewing);
+    assertThat(Envelope.decode(Payload.of(renewing)))
+        .isEqualTo(new Envelope(once, new Id(8, 9), 0, true));
+  }
+
+  @Test
   void version2_keepsItsBytes() {
     Once once = new Once(1, ID, 4, 5, A);
     byte[] owned = bytes("0200 #8 #9 010400 #1 #2 #3 #4 #5 61");
@@ -173,6 +182,10 @@ class HostedFormatsTest {
             "0201 #0",
             "0201 #1 00",
             "0202 #1",
+            "0301 #1",
+            "0300 #8 #9 010400 #1 #2 #3 #4 #5 61",
+            "0202 #8 #9 010400 #1 #2 #3 #4 #5 61",
+            "0302 #8 #9 010904 #1 #2 #3 #4 #5 #6",
             "0200 #0 #0 010400 #1 #2 #3 #4 #5 61",
             "0200 #8 #9 010000 #1 61")) {
       LogEntry entry = log.append(bytes(text));
@@ -185,10 +198,10 @@ class HostedFormatsTest {
 
   @Test
   void laterFormats_areRefusedByName() {
-    Payload later = Payload.of(bytes("030000 #1 61"));
+    Payload later = Payload.of(bytes("040000 #1 61"));
     assertThat(HostedEntry.isNewer(later)).isTrue();
     assertThatThrownBy(() -> HostedEntry.decode(later))
-        .hasMessageContainingAll("version 3", "version 2");
+        .hasMessageContainingAll("version 4", "version 3");
     assertThatThrownBy(() -> Images.restore(bytes("07 00000001 00"), 0))
         .hasMessageContaining("section 7");
   }

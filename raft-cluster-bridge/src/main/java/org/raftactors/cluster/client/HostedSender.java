@@ -169,7 +169,7 @@ public final class HostedSender {
     boolean owned =
         gate.admitsOwners() && Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
     Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
-    route(Request.of(call, entry, owner), known, now);
+    route(Request.of(call, entry, owner, call.scope.renews()), known, now);
     usedAt = now;
   }
 

@@ -13,6 +13,6 @@ import org.raftactors.core.hosted.HostedEntry;
 public record Copy<T>(Request<T> request, HostedEntry entry) {
   /** {@return the bytes to propose} */
   public byte[] encode() {
-    return Envelope.encode(entry, request.owner);
+    return Envelope.encode(entry, request.owner, request.renews);
   }
 }

@@ -21,6 +21,9 @@ public final class Request<T> {
   /** The digest of its key, or {@link Envelope#NO_OWNER}. */
   final Id owner;
 
+  /** True if its copies renew its id. */
+  final boolean renews;
+
   /** Number in the present lane, 0 without one. */
   long number;
 
@@ -33,10 +36,11 @@ public final class Request<T> {
   boolean withdrawn;
 
   Request(@Nullable T tag, HostedEntry entry) {
-    this(tag, entry, Envelope.NO_OWNER);
+    this(tag, entry, Envelope.NO_OWNER, false);
   }
 
-  private Request(@Nullable T tag, HostedEntry entry, Id owner) {
+  private Request(@Nullable T tag, HostedEntry entry, Id owner, boolean renews) {
+    this.renews = renews;
     this.owner = owner;
     this.tag = tag;
     this.entry = entry;
@@ -59,10 +63,11 @@ public final class Request<T> {
    * @param tag the caller's tag
    * @param entry the entry to send
    * @param owner the digest of its key, or {@link Envelope#NO_OWNER}
+   * @param renews true for a request with an id whose copies renew that id
    * @param <T> the caller's tag
    */
-  public static <T> Request<T> of(T tag, HostedEntry entry, Id owner) {
-    return new Request<>(tag, entry, owner);
+  public static <T> Request<T> of(T tag, HostedEntry entry, Id owner, boolean renews) {
+    return new Request<>(tag, entry, owner, renews);
   }
 
   /** {@return position of its key} */

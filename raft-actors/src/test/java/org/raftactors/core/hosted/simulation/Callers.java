@@ -175,7 +175,7 @@ final class Callers implements Listener<Call> {
 
   private Call submit(Sender sender, Call call) {
     oracle.begun(call);
-    Request<Call> request = Request.of(call, call.entry(), call.owner());
+    Request<Call> request = Request.of(call, call.entry(), call.owner(), false);
     sender.channel(request.position()).adopt(request);
     pending.add(new Pending(call, sender, request));
     return call;
