@@ -101,6 +101,11 @@ public interface StateMachine<C, Q, R> {
    * complete them. A result in an atomic batch, or with a session, a request id or a ticket, is
    * encoded before this call.
    *
+   * <p>A batch ends early when its results take a few mebibytes. A result that waits for this call
+   * counts with the memory that its command has allocated, or like the results of the previous
+   * batch. What this call adds to the results is not known before the batch ends, so keep that
+   * small.
+   *
    * @param index the log index of the batch's last entry
    */
   default void endBatch(long index) {}

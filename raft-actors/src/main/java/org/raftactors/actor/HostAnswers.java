@@ -28,6 +28,7 @@ import org.raftactors.core.membership.Fence;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,8 @@ final class HostAnswers<Q, R> {
 
   private static final Logger logger = LoggerFactory.getLogger(HostAnswers.class);
 
+  private static final long NOT_MEASURED = Long.MAX_VALUE;
+
   private final ThrottledLog repeated = new ThrottledLog(logger);
   private final PartitionId partition;
   private final String label;
@@ -60,11 +63,15 @@ final class HostAnswers<Q, R> {
   private final ProposalAnswers proposals;
   private final ReadAnswers reads;
   private final boolean completesResults;
+  private final ProcessEnvironment process;
   private List<Prepared> prepared = new ArrayList<>();
   private Fence fence = Fence.INITIAL;
 
   /** The mean size of the results in the last batch whose results were encoded after its end. */
   private int usualBytes;
+
+  /** The thread's allocations at the last result of this batch that waits for its encoding. */
+  private long allocatedBefore = NOT_MEASURED;
 
   HostAnswers(
       ReplicaBlueprint<?, Q, R> blueprint,
@@ -76,6 +83,7 @@ final class HostAnswers<Q, R> {
     this.queries = blueprint.codecs().query();
     this.results = new ResultWriter<>(blueprint.codecs().result(), system, label);
     this.progress = progress;
+    this.process = ProcessEnvironment.of(system);
     this.completesResults = traits.completesResults();
     LargeMessages large = LargeMessages.get(system);
     this.reads = new ReadAnswers(large);
@@ -93,14 +101,24 @@ final class HostAnswers<Q, R> {
    *
    * @return the size of the encoded result, or an estimate if the encoding has to wait
    */
-  int prepare(Object waiter, @Nullable Object result, LogEntry entry) {
+  long prepare(Object waiter, @Nullable Object result, LogEntry entry) {
     if (completesResults && !(waiter instanceof HostedRequest)) {
       prepared.add(new Prepared(waiter, entry, null, result));
-      return Math.max(usualBytes, evidentSize(result));
+      return Math.max(allocatedSinceLastResult(), Math.max(usualBytes, evidentSize(result)));
     }
     ProposalResult<?> outcome = outcome(waiter, result, entry);
     prepared.add(new Prepared(waiter, entry, outcome, null));
     return encodedSize(outcome);
+  }
+
+  /**
+   * The codec must not see an incomplete result, but a result cannot hold more new memory than its
+   * command has allocated. A batch stays on one thread. Its first result is not measured.
+   */
+  private long allocatedSinceLastResult() {
+    long before = allocatedBefore;
+    allocatedBefore = process.allocatedBytes();
+    return before == NOT_MEASURED ? 0 : allocatedBefore - before;
   }
 
   private static int evidentSize(@Nullable Object result) {
@@ -142,6 +160,7 @@ final class HostAnswers<Q, R> {
         usualBytes = (int) (bytes / encoded);
       }
     } finally {
+      allocatedBefore = NOT_MEASURED;
       prepared = new ArrayList<>(); // a sleeping replica keeps no buffer
       proposals.flush();
     }

@@ -148,6 +148,14 @@ public abstract class ProcessEnvironment implements Extension {
   /** Returns the largest size that the heap can have, in bytes. */
   public abstract long maxHeapBytes();
 
+  /**
+   * Returns the bytes that the calling thread has allocated on the heap so far. It never changes in
+   * a simulation, or if the JVM does not count them.
+   */
+  public long allocatedBytes() {
+    return 0;
+  }
+
   /** Starts a further actor system without user actors, which has this environment. */
   public abstract ActorSystem<Void> newActorSystem(String name, Config config);
 

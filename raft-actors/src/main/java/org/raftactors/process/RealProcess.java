@@ -1,7 +1,9 @@
 package org.raftactors.process;
 
+import com.sun.management.ThreadMXBean;
 import com.typesafe.config.Config;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -17,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -29,6 +32,23 @@ final class RealProcess extends ProcessEnvironment {
   private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
   private final RandomGenerator secureRandom = new SecureRandom();
   private final Executor executor = new CompletableFuture<Void>().defaultExecutor();
+
+  /** Loads the JVM's management classes only if they are needed. */
+  private static final class Allocations {
+    static final LongSupplier COUNTER = find();
+
+    private static LongSupplier find() {
+      try {
+        if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+            && threads.isThreadAllocatedMemorySupported()) {
+          return threads::getCurrentThreadAllocatedBytes;
+        }
+      } catch (LinkageError e) {
+        // The runtime image lacks the module jdk.management.
+      }
+      return () -> 0;
+    }
+  }
 
   private RealProcess() {}
 
@@ -105,6 +125,11 @@ final class RealProcess extends ProcessEnvironment {
   @Override
   public long maxHeapBytes() {
     return Runtime.getRuntime().maxMemory();
+  }
+
+  @Override
+  public long allocatedBytes() {
+    return Allocations.COUNTER.getAsLong();
   }
 
   @Override

@@ -162,6 +162,27 @@ class BatchesTest {
   }
 
   @Test
+  void resultsThatWaitForEndBatch_endTheBatch_whenTheyAreLargeWithoutWarning() {
+    List<byte[]> held = new ArrayList<>();
+    Receipts machine =
+        new StampedReceipts() {
+          @Override
+          public String apply(ApplyContext context, String name) {
+            held.add(new byte[2 << 20]);
+            return super.apply(context, name);
+          }
+        };
+    TestPartition partition = start(machine);
+
+    partition.ref(ONE).tell(batch("a", "b", "c", "d", "e", "f", "g", "h"));
+
+    assertThat(outcomes(8)).extracting(BatchesTest::text).allMatch(text -> text.contains(" of "));
+    assertThat(held).hasSize(8);
+    assertThat(machine.mostWaiting).isBetween(2, 3);
+    partition.stopAll();
+  }
+
+  @Test
   void resultsThatEndBatchCannotChange_areEncodedBeforeTheNextCommand() {
     class Adapter extends StampedReceipts implements FinalResults {}
     for (Receipts machine : List.of(new Receipts(), new Adapter())) {
