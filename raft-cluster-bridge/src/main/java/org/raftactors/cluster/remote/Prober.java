@@ -167,7 +167,7 @@ final class Prober extends AbstractBehavior<Object> {
     contacts.replacement().ifPresent(listener::replaced);
     logProblems();
     reportLoad();
-    fetching = transfer.retry(cluster(), version());
+    fetching = transfer.tick(cluster(), version());
     for (Place place : contacts.nextRound(routes.map())) {
       if (contacts.isSilent(place)) {
         identify(place);

@@ -85,7 +85,7 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
   private Behavior<Command> onFetch(Fetch order) {
     long known = state.routingMap().version();
-    if (!transfer.retry(state.clusterId(), known)) {
+    if (!transfer.tick(state.clusterId(), known)) {
       addresses
           .<Request>service(order.from(), Addresses.NODE + "/" + NAME)
           .tell(new Request(state.clusterId(), known, 0, self));

@@ -9,52 +9,62 @@ import org.raftactors.cluster.state.MapMessage.Request;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemMachine;
 
-/** Collects the parts of one map at a time. It belongs to the actor that receives the parts. */
+/**
+ * Collects the parts of one map at a time. It belongs to the actor that receives the parts, and
+ * counts time in that actor's <b>ticks</b>.
+ *
+ * <p>On a slow link, each needless retry brings another part, which delays all later parts. So the
+ * wait for a part follows the time that the last part took. A transfer whose retries are used up is
+ * <b>stalled</b>. Another transfer may then replace it, but until that happens a late part counts.
+ */
 public final class MapTransfer {
 
   private record Open(ActorRef<MapMessage> lender, long version, ByteArrayOutputStream received) {
 
-    boolean goesOnWith(Part part) {
-      return part.lender().equals(lender)
-          && part.version() == version
-          && part.offset() == received.size();
+    boolean has(Part part) {
+      return part.lender().equals(lender) && part.version() == version;
     }
   }
+
+  private static final int LONGEST_WAIT_TICKS = 64;
 
   private final ActorRef<MapMessage> self;
   private final int mostRetries;
   private @Nullable Open open;
-  private int retries;
+  private long silentTicks;
+  private long waitTicks = 1;
 
   /**
    * Makes a collector without a transfer.
    *
-   * @param mostRetries the retries of one request, after which a transfer is given up
+   * @param mostRetries the retries of one request, after which a transfer is stalled
    */
   public MapTransfer(ActorRef<MapMessage> self, int mostRetries) {
     this.self = self;
     this.mostRetries = mostRetries;
   }
 
-  /** Tells whether some parts of a map have arrived, and others have not. */
+  /** Tells whether some parts of a map have arrived, and the others are still expected. */
   public boolean isOpen() {
-    return open != null;
+    return open != null && silentTicks < (mostRetries + 1) * waitTicks;
   }
 
   /**
-   * Retries the last request of the open transfer, or gives the transfer up.
+   * Lets time pass, and retries the last request if its answer is overdue.
    *
    * @param known the version that the receiver has already
-   * @return false if no transfer is open any more
+   * @return false if no transfer is open, so that the caller may ask a node for its map
    */
-  public boolean retry(String cluster, long known) {
+  public boolean tick(String cluster, long known) {
     Open present = open;
-    if (present != null && present.version() > known && ++retries <= mostRetries) {
-      askForMore(cluster, present);
-      return true;
+    if (present == null || present.version() <= known) {
+      open = null;
+      return false;
     }
-    open = null;
-    return false;
+    if (++silentTicks % waitTicks == 0 && isOpen()) {
+      askForMore(cluster, present);
+    }
+    return isOpen();
   }
 
   /**
@@ -64,14 +74,21 @@ public final class MapTransfer {
    * @return the map, if this was its last part
    */
   public Optional<ClusterMap> add(Part part, String cluster, long known) {
-    if (open == null && part.offset() == 0 && part.version() > known) {
-      open = new Open(part.lender(), part.version(), new ByteArrayOutputStream());
-    }
     Open present = open;
-    if (present == null || !present.goesOnWith(part)) {
+    if (present == null || !present.has(part)) {
+      if (isOpen() || part.offset() != 0 || part.version() <= known) {
+        return Optional.empty();
+      }
+      silentTicks = present == null ? 0 : silentTicks;
+      present = new Open(part.lender(), part.version(), new ByteArrayOutputStream());
+      open = present;
+    }
+    // A duplicate also shows that the lender answers, and how long a part takes.
+    waitTicks = Math.min(LONGEST_WAIT_TICKS, Math.max(silentTicks * 3 / 2 + 1, waitTicks / 2));
+    silentTicks = 0;
+    if (part.offset() != present.received().size()) {
       return Optional.empty();
     }
-    retries = 0;
     present.received().writeBytes(part.bytes());
     if (present.received().size() < part.size()) {
       askForMore(cluster, present);
