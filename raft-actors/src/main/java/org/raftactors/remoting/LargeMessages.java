@@ -296,8 +296,22 @@ public final class LargeMessages implements Extension {
     return true;
   }
 
+  /**
+   * Asks another actor system whether all that was sent to it so far has left the link.
+   *
+   * @param other its address
+   * @return completes with the answer, and fails without one
+   */
+  public CompletionStage<?> whenArrivedAt(Address other) {
+    return receiverAt(other);
+  }
+
   private CompletionStage<Optional<ActorRef<MessagePart>>> receiverBeside(ActorRef<?> asker) {
-    String path = asker.path().address() + "/system/" + RECEIVER;
+    return receiverAt(asker.path().address());
+  }
+
+  private CompletionStage<Optional<ActorRef<MessagePart>>> receiverAt(Address other) {
+    String path = other + "/system/" + RECEIVER;
     return Stages.plain(
             Patterns.ask(
                 Adapter.toClassic(system).actorSelection(path), new Identify(RECEIVER), LOST_AFTER))

@@ -70,6 +70,7 @@ public final class ClientEngine {
             maxRequestBytes,
             BatchReplies.get(system),
             LargeMessages.get(system),
+            new WriteLinks(system, settings.suspectAfter()),
             new Inbox(system.executionContext()),
             system.scheduler(),
             system.executionContext(),

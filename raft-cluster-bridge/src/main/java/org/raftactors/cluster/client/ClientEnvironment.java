@@ -20,6 +20,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param maxRequestBytes the largest command or query that a partition accepts
  * @param replies receiver of the answers to batches
  * @param large sends requests that exceed a frame of remoting
+ * @param links bounds the commands on the way to each node
  * @param inbox queue of the answers to be handled
  * @param scheduler for timers
  * @param executor for what timers do
@@ -33,6 +34,7 @@ record ClientEnvironment(
     int maxRequestBytes,
     BatchReplies replies,
     LargeMessages large,
+    WriteLinks links,
     Inbox inbox,
     Scheduler scheduler,
     ExecutionContextExecutor executor,

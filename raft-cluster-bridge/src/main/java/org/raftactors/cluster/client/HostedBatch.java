@@ -17,6 +17,9 @@ final class HostedBatch {
   /** Id by which its answers find it; 0 if it has none. */
   long id;
 
+  /** Tells its link that it has arrived. The sender's. */
+  Runnable arrived = () -> {};
+
   HostedBatch(List<Copy<HostedCall>> copies, long bytes, ReplicaId to, long sentAt) {
     this.copies = new ArrayList<>(copies);
     this.unanswered = copies.size();

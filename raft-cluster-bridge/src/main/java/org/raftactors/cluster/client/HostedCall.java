@@ -16,6 +16,9 @@ final class HostedCall {
   /** Monotonic nanoseconds. */
   final long deadline;
 
+  /** The time at which half of the time from its arrival to its deadline has passed. */
+  long halfTime;
+
   final Consumer<HostedEnd> receiver;
 
   /** The reason why it was withdrawn; null unless it was. */

@@ -154,6 +154,25 @@ final class HostedCalls implements Listener<HostedCall> {
     due.forEach(channel::giveUp);
   }
 
+  /**
+   * Refuses the calls that were not sent, have used half of their time, and would expire before a
+   * full link could carry them.
+   */
+  void shed(long now, long answerAt, Duration retryAfter) {
+    if (earliestDeadline >= answerAt) {
+      return;
+    }
+    List<Request<HostedCall>> late = new ArrayList<>();
+    open.forEach(
+        (call, request) -> {
+          if (call.deadline < answerAt && call.halfTime <= now && !request.isInDoubt()) {
+            late.add(request);
+          }
+        });
+    rejection = new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), retryAfter);
+    late.forEach(channel::giveUp);
+  }
+
   /** Ends all calls: the node stops. */
   void stop() {
     uncertainty = UnknownReason.STOPPED;

@@ -23,4 +23,12 @@ interface HostedEffects {
 
   /** Tells whether the partition is being split or merged. */
   boolean isReshaping();
+
+  /**
+   * Tells whether the link to a replica takes another message. If not, call {@link
+   * HostedPipeline#advance} when it may, and report who leads while the link is silent.
+   */
+  default boolean hasRoom(ReplicaId to) {
+    return true;
+  }
 }

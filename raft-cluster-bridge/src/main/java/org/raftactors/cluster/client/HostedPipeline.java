@@ -25,7 +25,8 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>It <b>probes</b> with one copy until a leader has answered, and then <b>flows</b>, many copies
  * in a message. A copy that fails <b>stops</b> it until the others are answered; after a pause all
  * open requests go again. So they do after a {@link RetryTimeout} without an answer, or when a
- * later term serves. Overdue answers still count: a slow leader would otherwise never be heard.
+ * later term serves. Overdue answers still count: a slow leader would otherwise never be heard. No
+ * copy leaves while the {@link WriteLink} to the leader is full.
  */
 final class HostedPipeline {
   private static final long NEVER = Long.MAX_VALUE;
@@ -65,8 +66,13 @@ final class HostedPipeline {
   private long resumeAt = NEVER;
   private long gatherUntil = NEVER;
   private long sentAt;
+
+  /** Since then, copies have been waiting for room on the link without a break. */
+  private long heldSince = NEVER;
+
   private long lookedAt;
   private long prunedAt;
+  private long shedAt;
   private long overloadedAt;
   private long catchingUpUntil = Long.MIN_VALUE;
 
@@ -99,6 +105,7 @@ final class HostedPipeline {
     if (calls.isEmpty() && leader.isStale(now)) {
       leader.fallBackTo(effects.nearest());
     }
+    call.halfTime = now + (call.deadline - now) / 2;
     calls.add(call, request);
   }
 
@@ -205,6 +212,8 @@ final class HostedPipeline {
     if (term > leader.term() && (leader.term() != 0 || !leader.isTarget(named))) {
       load.restart(now);
       startOver(named);
+    } else if (term >= leader.term() && waitsOnlyForItsLink() && !leader.isTarget(named)) {
+      startOver(named);
     } else if (term >= leader.term() && !leader.isSure() && !leader.isTarget(named)) {
       leader.hint(named);
       if (stopped && inFlight.isEmpty() && leader.takesShortcutTo(named)) {
@@ -218,6 +227,11 @@ final class HostedPipeline {
   /** Does all that is due. Called after {@link #add}, and when {@link #nextDeadline} has come. */
   void advance(long now) {
     calls.expire(now);
+    if (heldSince != NEVER && now - shedAt >= LOOK) {
+      shedAt = now;
+      calls.shed(
+          now, now + WriteLink.timeWhenFull(suspectAfter), load.retryAfter(calls.size(), now));
+    }
     gatherUntil = NEVER;
     if (calls.isEmpty()) {
       rest();
@@ -245,6 +259,11 @@ final class HostedPipeline {
     }
     long next = Math.min(calls.earliestDeadline(), Math.min(resumeAt, gatherUntil));
     return inFlight.isEmpty() ? next : Math.min(next, Math.min(timeout.dueAt(oldest()), lookAt()));
+  }
+
+  /** Tells whether no answer or timeout would show that the leader was replaced. */
+  boolean waitsOnlyForItsLink() {
+    return heldSince != NEVER && !stopped && inFlight.isEmpty();
   }
 
   private HostedBatch oldest() {
@@ -294,6 +313,7 @@ final class HostedPipeline {
 
   /** Leaves nothing behind that needs a timer or holds a message. */
   private void rest() {
+    heldSince = NEVER;
     if (!inFlight.isEmpty()) {
       startOver(effects.nearest());
     }
@@ -312,7 +332,7 @@ final class HostedPipeline {
   /** Gathers copies as {@link InflightLimit} does: each message costs every replica a write. */
   private void send(long now) {
     int room = Math.min(channel.due(), (leader.isSure() ? window : 1) - copiesInFlight);
-    if (room <= 0) {
+    if (room <= 0 || !mayUseLink(now)) {
       return;
     } else if (copiesInFlight >= InflightLimit.MAX
         && room < copiesInFlight
@@ -323,17 +343,39 @@ final class HostedPipeline {
     List<Copy<HostedCall>> copies = new ArrayList<>();
     List<Payload> entries = new ArrayList<>();
     long bytes = 0;
-    for (Copy<HostedCall> copy; room > 0 && (copy = channel.next()) != null; room--) {
+    boolean hasRoom = true;
+    for (Copy<HostedCall> copy; hasRoom && room > 0 && (copy = channel.next()) != null; room--) {
       Payload entry = Payload.of(copy.encode());
-      if (bytes + entry.length() + ENTRY_OVERHEAD > maxBatchBytes) {
+      long size = (long) entry.length() + ENTRY_OVERHEAD;
+      boolean overflows = bytes + size > maxBatchBytes;
+      if (overflows) {
         drain(copies, entries, bytes, now);
         bytes = 0;
       }
-      bytes += entry.length() + ENTRY_OVERHEAD;
+      bytes += size;
       copies.add(copy);
       entries.add(entry);
+      if (bytes > maxBatchBytes) {
+        drain(copies, entries, bytes, now);
+        bytes = 0;
+      }
+      hasRoom = !overflows || channel.due() == 0 || mayUseLink(now);
     }
     drain(copies, entries, bytes, now);
+    heldSince = channel.due() == 0 ? NEVER : heldSince;
+  }
+
+  /** A link that stays full counts as an overloaded leader, so that the queue stays short. */
+  private boolean mayUseLink(long now) {
+    if (effects.hasRoom(leader.target())) {
+      return true;
+    }
+    heldSince = Math.min(heldSince, now);
+    if (now - heldSince >= SHORT_DEADLINE && leader.isSure()) {
+      load.overloaded();
+      overloadedAt = now;
+    }
+    return false;
   }
 
   private void drain(List<Copy<HostedCall>> copies, List<Payload> entries, long bytes, long now) {

@@ -28,7 +28,7 @@ import org.raftactors.core.sleep.WakeCause;
  * One sender's way to one {@link Owner}: gives a {@link HostedPipeline} its messages and its timer.
  * Guarded by the sender's lock. Without open calls it does no work.
  */
-final class HostedRoute implements HostedEffects {
+final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
 
   final Owner owner;
@@ -159,11 +159,29 @@ final class HostedRoute implements HostedEffects {
     ProposeHosted message = message(batch.id, entries);
     int bytes = entries.size() == 1 ? entries.get(0).length() : environment.maxBatchBytes();
     replica.tell(environment.large().fit(replica, message, bytes));
+    batch.arrived = environment.links().sent(replica, entries);
+  }
+
+  @Override
+  public boolean hasRoom(ReplicaId to) {
+    return environment.links().hasRoom(replica(to).orElse(null), this);
+  }
+
+  @Override
+  public void wake(boolean isSilent) {
+    later(
+        () -> {
+          advance();
+          if (isSilent && pipeline.waitsOnlyForItsLink()) {
+            look(true);
+          }
+        });
   }
 
   private void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results) {
     later(
         () -> {
+          batch.arrived.run();
           pipeline.answered(batch, first, results, environment.now());
           ReplicaId standIn = pipeline.takeStandIn();
           if (standIn != null && !environment.routes().isHere(partition)) {

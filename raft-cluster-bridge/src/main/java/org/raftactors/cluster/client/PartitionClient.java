@@ -222,7 +222,24 @@ final class PartitionClient {
         });
   }
 
-  private final class Effects implements PipelineEffects {
+  private final class Effects implements PipelineEffects, WriteLink.Waiter {
+
+    @Override
+    public boolean hasRoom(ReplicaId to) {
+      return environment.links().hasRoom(owner.replica(environment.routes(), to), this);
+    }
+
+    @Override
+    public void wake(boolean isSilent) {
+      Runnable input =
+          () -> {
+            pipeline.flush(environment.now());
+            if (isSilent && pipeline.waitsOnlyForItsLink()) {
+              look();
+            }
+          };
+      environment.inbox().put(() -> step(input));
+    }
 
     /** One proposal goes as a batch, too: an ask would take an actor and a timer of its own. */
     @Override
@@ -241,6 +258,7 @@ final class PartitionClient {
         ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor(), fence);
         int bytes = commands.size() == 1 ? commands.get(0).length() : environment.maxBatchBytes();
         replica.tell(environment.large().fit(replica, message, bytes));
+        batch.arrived = environment.links().sent(replica, commands);
       }
     }
 
@@ -295,9 +313,12 @@ final class PartitionClient {
     }
 
     private void answered(ProposalBatch batch, int first, List<ProposalResult<byte[]>> results) {
-      environment
-          .inbox()
-          .put(() -> step(() -> pipeline.answered(batch, first, results, environment.now())));
+      Runnable input =
+          () -> {
+            batch.arrived.run();
+            pipeline.answered(batch, first, results, environment.now());
+          };
+      environment.inbox().put(() -> step(input));
     }
   }
 

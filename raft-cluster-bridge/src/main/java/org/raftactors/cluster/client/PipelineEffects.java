@@ -1,9 +1,18 @@
 package org.raftactors.cluster.client;
 
 import org.raftactors.ProposalResult;
+import org.raftactors.core.membership.ReplicaId;
 
 /** Requests of a {@link ProposalPipeline} to its owner. */
 interface PipelineEffects {
+
+  /**
+   * Tells whether the link to a replica takes another message. If not, call {@link
+   * ProposalPipeline#flush} when it may, and report who leads while the link is silent.
+   */
+  default boolean hasRoom(ReplicaId to) {
+    return true;
+  }
 
   /** Send it, and report the answers as they come. */
   void send(ProposalBatch batch);

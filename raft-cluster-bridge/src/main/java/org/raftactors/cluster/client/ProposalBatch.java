@@ -17,6 +17,9 @@ final class ProposalBatch {
   /** Under which its answers come; 0 if it could not be sent. The sender's. */
   long id;
 
+  /** Tells its link that it has arrived. The sender's. */
+  Runnable arrived = () -> {};
+
   ProposalBatch(List<PendingProposal> proposals, ReplicaId to) {
     this.proposals = proposals;
     this.to = to;

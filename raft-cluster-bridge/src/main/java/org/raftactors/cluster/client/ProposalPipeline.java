@@ -30,7 +30,7 @@ import org.raftactors.core.membership.ReplicaId;
  * the old order, followed by what came meanwhile. Where it is not sure who leads, it sends one
  * proposal alone, and the rest only after that was committed: if the supposed leader is dead, the
  * outcome of one is unknown and not that of all. {@link PartitionLoad} holds it back while the
- * leader is overloaded.
+ * leader is overloaded, and a {@link WriteLink} while the link to the leader is full.
  *
  * <p>The proposal that goes alone is the oldest. After an outage under steady load, the oldest
  * proposal always has too little time left for an answer, so the pipeline would never flow again.
@@ -54,6 +54,9 @@ final class ProposalPipeline {
 
   private final PipelineEffects effects;
   private final long maxBatchBytes;
+
+  private final long timeOnAFullLink;
+
   private final LeaderTracker leader;
   private final LeaderSilence silence;
   private final PartitionLoad load = new PartitionLoad();
@@ -84,6 +87,9 @@ final class ProposalPipeline {
   private long tickedAt;
   private boolean trialWasTooOld;
 
+  /** True from the moment at which the link was full until no proposal waits. */
+  private boolean heldByLink;
+
   /**
    * Makes one that has sent nothing.
    *
@@ -99,6 +105,7 @@ final class ProposalPipeline {
       PipelineEffects effects) {
     this.here = here;
     this.maxBatchBytes = WaitingProposals.maxBatchBytes(maxRequestBytes);
+    this.timeOnAFullLink = WriteLink.timeWhenFull(settings.suspectAfter().toNanos());
     this.local = local;
     this.effects = effects;
     RetryPauses pauses = new RetryPauses(settings, random, effects::isReshaping);
@@ -124,6 +131,7 @@ final class ProposalPipeline {
     boolean alone = queued == 0;
     if (alone) {
       load.restart(now);
+      heldByLink = false;
       obstacle = stopped ? obstacle : Rejections.NO_ANSWER;
     } else if (load.refuses(queued, proposal.deadline, now)) {
       complete(proposal, overloaded(now));
@@ -188,7 +196,11 @@ final class ProposalPipeline {
       return;
     }
     leader.sawTerm(term);
-    if (inFlight.isEmpty()) {
+    if (waitsOnlyForItsLink() && !leader.isTarget(named)) {
+      leader.doubt();
+      leader.hint(named);
+      resume(now);
+    } else if (inFlight.isEmpty()) {
       if (stopped && !leader.isTarget(named)) {
         leader.hint(named);
       }
@@ -276,6 +288,11 @@ final class ProposalPipeline {
   /** Sends nothing any more. Answers and deadlines still count. */
   void retire() {
     retired = true;
+  }
+
+  /** Tells whether no answer or timeout would show that the leader was replaced. */
+  boolean waitsOnlyForItsLink() {
+    return heldByLink && !stopped && inFlight.isEmpty() && !waiting.isEmpty();
   }
 
   boolean awaitsAnswers() {
@@ -405,10 +422,30 @@ final class ProposalPipeline {
       trialWasTooOld = false;
       waiting.takeIf(proposal -> proposal.halfTime <= now).forEach(old -> rejectUnsent(old, now));
     }
-    while (!waiting.isEmpty() && maySend(now)) {
+    while (!waiting.isEmpty() && maySend(now) && mayUseLink(now)) {
       int most = leader.isSure() ? Math.max(1, load.room(inFlight.size())) : 1;
       send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), leader.target()), now);
     }
+    heldByLink &= !waiting.isEmpty();
+  }
+
+  /**
+   * Tells whether the link has room, and a proposal is left for it. If a link stays full, the
+   * oldest proposal is always about to expire, and would only waste the link.
+   */
+  private boolean mayUseLink(long now) {
+    if (!effects.hasRoom(leader.target())) {
+      heldByLink = true;
+      return false;
+    }
+    while (heldByLink && !waiting.isEmpty() && isTooOldForAFullLink(waiting.first(), now)) {
+      rejectUnsent(waiting.takeFirst(1, 0).get(0), now);
+    }
+    return !waiting.isEmpty();
+  }
+
+  private boolean isTooOldForAFullLink(PendingProposal proposal, long now) {
+    return proposal.halfTime <= now && proposal.deadline - now < timeOnAFullLink;
   }
 
   private void send(ProposalBatch batch, long now) {
@@ -446,7 +483,8 @@ final class ProposalPipeline {
     if (own != null) {
       complete(proposal, Retries.toReport(own, obstacle));
     } else {
-      complete(proposal, load.holdsBack(inFlight.size()) ? overloaded(now) : obstacle);
+      complete(
+          proposal, heldByLink || load.holdsBack(inFlight.size()) ? overloaded(now) : obstacle);
     }
   }
 

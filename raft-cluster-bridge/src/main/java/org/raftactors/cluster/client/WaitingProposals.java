@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 final class WaitingProposals {
 
   /** Bytes that a command takes in a message besides its own, generously. */
-  private static final int OVERHEAD_BYTES = 32;
+  static final int OVERHEAD_BYTES = 32;
 
   private final TreeMap<Long, PendingProposal> rejected = new TreeMap<>();
   private final ArrayDeque<PendingProposal> fresh = new ArrayDeque<>();
@@ -49,6 +49,11 @@ final class WaitingProposals {
     bytes += size(proposal);
   }
 
+  /** Returns the proposal that leaves next. There must be one. */
+  PendingProposal first() {
+    return rejected.isEmpty() ? fresh.element() : rejected.firstEntry().getValue();
+  }
+
   /**
    * Takes the first ones out: at least one, and no more than fit.
    *
@@ -59,8 +64,7 @@ final class WaitingProposals {
     List<PendingProposal> taken = new ArrayList<>();
     long takenBytes = 0;
     while (!isEmpty() && taken.size() < most) {
-      PendingProposal next =
-          rejected.isEmpty() ? fresh.element() : rejected.firstEntry().getValue();
+      PendingProposal next = first();
       if (!taken.isEmpty() && takenBytes + size(next) > maxBytes) {
         break;
       }

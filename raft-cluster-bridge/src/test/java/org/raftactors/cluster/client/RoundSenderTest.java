@@ -95,6 +95,7 @@ class RoundSenderTest {
         100,
         null,
         null,
+        new WriteLinks(null, LONG),
         new Inbox(task -> {}),
         (Scheduler) scheduler,
         null,
