@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
@@ -72,7 +73,7 @@ final class MachineWatch {
   PartitionStatus status(
       RaftCore core,
       long now,
-      StateMachineRecovery<?, ?, ?> recovery,
+      Supplier<String> stepOfStart,
       SnapshotCoordinator snapshots,
       long readersHoldFrom) {
     boolean isStarting = core.machineCondition(now) == MachineCondition.STARTING;
@@ -80,7 +81,7 @@ final class MachineWatch {
         blueprint.spec(),
         core.status(),
         isStarting ? PartitionStatus.State.RESTORING : PartitionStatus.State.RUNNING,
-        detail(core, now, recovery),
+        detail(core, now, stepOfStart),
         snapshots.progress(),
         divisible,
         snapshots.savedGeneration(),
@@ -88,11 +89,11 @@ final class MachineWatch {
   }
 
   /** Reason for not serving, empty if it serves. */
-  private String detail(RaftCore core, long now, StateMachineRecovery<?, ?, ?> recovery) {
+  private String detail(RaftCore core, long now, Supplier<String> stepOfStart) {
     MachineCondition condition = core.machineCondition(now);
     return switch (condition) {
       case SERVING -> "";
-      case STARTING -> recovery.detail();
+      case STARTING -> stepOfStart.get();
       case MISSING ->
           missing == null
               ? "its state is lost, and it asks the leader for a snapshot"

@@ -313,6 +313,7 @@ final class RunningReplica<C, Q, R> {
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     hosted.machineStarted(machine);
     machineWatch.started(machine.traits());
+    writeChecks.machineStarted(machine.hosted().writes(), now);
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     var surroundings =
@@ -332,7 +333,12 @@ final class RunningReplica<C, Q, R> {
 
   private PartitionStatus publishStatus(long now) {
     PartitionStatus status =
-        machineWatch.status(core, now, recovery, snapshots, logReaders.heldFrom(now));
+        machineWatch.status(
+            core,
+            now,
+            () -> writeChecks.withholding(now).orElseGet(recovery::detail),
+            snapshots,
+            logReaders.heldFrom(now));
     watch.publish(status, now);
     return status;
   }
@@ -361,6 +367,7 @@ final class RunningReplica<C, Q, R> {
 
   /** After each input: does what the core wants, asks for the next write, sets the timer. */
   private void settle(long now) {
+    boolean serviceIsNews = writeChecks.guardStart(now);
     firstElection.stepEnded(now);
     proposalIntake.stepEnded(core, now);
     hosted.stepEnded(now);
@@ -371,7 +378,7 @@ final class RunningReplica<C, Q, R> {
     core.limitTail(tails.share());
     // A sleeper has no later step that would publish this one.
     boolean sleepIsNews = sleep.stepEnded() || core.asleep() != null;
-    if (watch.stepEnded(now) || sleepIsNews) {
+    if (watch.stepEnded(now) || sleepIsNews || serviceIsNews) {
       publishStatus(now);
     }
     if (!writeNextQueued && (core.wantsDrain() || core.wantsWrite())) {

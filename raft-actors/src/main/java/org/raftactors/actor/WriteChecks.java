@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +12,13 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.WriteDigests;
 import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.snapshot.WriteDigest;
 
 /**
  * Connects the {@link WriteComparison} to a running replica, and decides when a leader begins a
  * check: after {@code compare-state-every} entries, at a split or merge, when it falls asleep, and
  * otherwise every ten seconds while a member has not confirmed the last entry. It holds nothing for
- * a state machine that reports no writes.
+ * a state machine that reports no writes. It also runs the {@link StartComparison}.
  */
 final class WriteChecks implements WriteComparison.Shell {
 
@@ -30,6 +32,11 @@ final class WriteChecks implements WriteComparison.Shell {
   private final RaftCore core;
   private final Peers peers;
   private @Nullable WriteComparison comparison;
+
+  /** Null unless a majority may still outvote the state with which this replica has started. */
+  private @Nullable StartComparison start;
+
+  private boolean withheld;
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long checkAt;
   private boolean wasAsleep;
@@ -77,6 +84,47 @@ final class WriteChecks implements WriteComparison.Shell {
     return comparison;
   }
 
+  /** Takes the digest of the state with which the state machine starts. */
+  void machineStarted(WriteDigest writes, long now) {
+    if (writes.hasBegun()) {
+      start = new StartComparison(comparison(now), now);
+    }
+  }
+
+  /**
+   * Tells the core whether the state machine may serve. Called after each input.
+   *
+   * @return true if that has changed
+   */
+  boolean guardStart(long now) {
+    if (start == null) {
+      return false;
+    }
+    boolean before = withheld;
+    if (comparison(now).mayBeOutvoted()) {
+      withheld = start.withholds(core.leader() != null, now);
+      if (start.asks(now) && allCompare()) {
+        comparison(now).check();
+      }
+    } else {
+      withheld = false;
+      start = null;
+    }
+    core.withholdMachine(withheld);
+    return withheld != before;
+  }
+
+  /** Returns the reason why the state machine must not serve, if it has started and must not. */
+  Optional<String> withholding(long now) {
+    if (!withheld) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        comparison(now).isDisputed()
+            ? WriteAlarms.DISPUTED
+            : "it compares its state with the other voters");
+  }
+
   void stepEnded(long now) {
     WriteComparison present = comparison;
     if (present == null) {
@@ -98,11 +146,14 @@ final class WriteChecks implements WriteComparison.Shell {
 
   /** Only a leader knows the releases of the members. Older releases cannot read these messages. */
   private void check(WriteComparison present, long now) {
-    if (core.role() == Role.LEADER
-        && members().members().stream().noneMatch(peers::isBeforeThirdRelease)) {
+    if (core.role() == Role.LEADER && allCompare()) {
       checkAt = now + CHECK_EVERY_NANOS;
       present.check();
     }
+  }
+
+  private boolean allCompare() {
+    return members().members().stream().noneMatch(peers::isBeforeThirdRelease);
   }
 
   void stop() {

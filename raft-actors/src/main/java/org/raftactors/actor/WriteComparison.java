@@ -6,8 +6,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.message.WriteDigests.Kind;
@@ -16,11 +19,13 @@ import org.raftactors.snapshot.Outvoted;
 /**
  * Compares what the commands have written at this replica and at the other members, and finds the
  * first entry that differs. Belongs to one incarnation. The {@link PartitionParent} stores a
- * verdict against this replica; nothing else is durable.
+ * verdict against this replica; nothing else is durable. After a restart, the {@link
+ * StartComparison} finds a difference again.
  *
- * <p>The leader begins a <em>check</em> with its digest at an index, and each member reports its
- * digest at that index to all others. A replica that sees another digest asks that member for
- * samples of its history, and narrows the range until one entry is left. Then it raises the alarm.
+ * <p>The leader, or a replica that has just started, begins a <em>check</em> with its digest at an
+ * index, and each member reports its digest at that index to all others. A replica that sees
+ * another digest asks that member for samples of its history, and narrows the range until one entry
+ * is left. Then it raises the alarm.
  *
  * <p>The leader's digest counts no more than any other. A replica stops only if a majority of the
  * voters agrees on another digest. Without such a majority nobody is known to be right, so all
@@ -50,6 +55,9 @@ final class WriteComparison {
 
     /** The last digest by which it has differed. */
     long digest;
+
+    /** The index of that digest, or 0. */
+    long digestAt;
   }
 
   private record Heard(ReplicaId from, WriteDigests message) {}
@@ -100,7 +108,49 @@ final class WriteComparison {
     return history.last() > confirmed();
   }
 
-  /** Begins a check of the last applied entry. For the leader. */
+  boolean hasDigest() {
+    return history.last() > 0;
+  }
+
+  /** True if a member has reported an index that this replica has not applied yet. */
+  boolean hasEarlyReports() {
+    return !waiting.isEmpty();
+  }
+
+  /** True if a voter differs, and has not been equal since this replica's start. */
+  boolean isDisputed() {
+    return disputants().findAny().isPresent();
+  }
+
+  private Stream<Peer> disputants() {
+    return shell.members().allVoters().stream()
+        .map(peers::get)
+        .filter(peer -> peer != null && peer.equalAt == 0 && peer.digestAt > 0);
+  }
+
+  /**
+   * True if a majority of the voters may yet agree against the state with which this replica has
+   * started. A voter that has not reported may have any digest.
+   */
+  boolean mayBeOutvoted() {
+    return isMajorityPossible(peer -> peer.digestAt == 0)
+        || disputants()
+            .anyMatch(
+                one ->
+                    isMajorityPossible(
+                        other -> other.digestAt != one.digestAt || other.digest == one.digest));
+  }
+
+  private boolean isMajorityPossible(Predicate<Peer> mayJoin) {
+    return Quorum.reached(
+        shell.members(),
+        voter -> {
+          Peer peer = peers.get(voter);
+          return !voter.equals(self) && (peer == null || (peer.equalAt == 0 && mayJoin.test(peer)));
+        });
+  }
+
+  /** Begins a check of the last applied entry. */
   void check() {
     if (history.last() > 0) {
       report(Kind.CHECK, history.last());
@@ -113,9 +163,12 @@ final class WriteComparison {
       history.dropBefore(Math.min(lastCheck, index)); // members that are absent lose their share
     }
     lastCheck = index;
-    WriteDigests own =
-        new WriteDigests(shell.term(), kind, origin, index, index, List.of(history.at(index)));
+    WriteDigests own = digestAt(kind, index);
     others().forEach(member -> shell.send(member, own));
+  }
+
+  private WriteDigests digestAt(Kind kind, long index) {
+    return new WriteDigests(shell.term(), kind, origin, index, index, List.of(history.at(index)));
   }
 
   private List<ReplicaId> others() {
@@ -158,6 +211,8 @@ final class WriteComparison {
         peer.difference = peer.searching ? peer.difference : null;
         dropConfirmed();
       }
+    } else if (message.kind() == Kind.CHECK) { // The sender compares when it has caught up.
+      shell.send(from, digestAt(Kind.REPORT, history.last()));
     }
   }
 
@@ -165,6 +220,7 @@ final class WriteComparison {
     DigestComparison comparison = votes == null ? new DigestComparison(self) : votes;
     votes = comparison;
     peer.digest = value;
+    peer.digestAt = index;
     comparison.report(self, index, history.at(index), shell.members());
     if (comparison.report(from, index, value, shell.members())
         == DigestComparison.Verdict.SELF_DIFFERS) {

@@ -57,6 +57,16 @@ public abstract class CoreOptions extends CoreQueries {
   }
 
   /**
+   * Lets a state machine that has started still count as starting. It applies entries, but answers
+   * no client.
+   *
+   * @param withhold false to end that
+   */
+  public void withholdMachine(boolean withhold) {
+    state.machine.withhold(withhold);
+  }
+
+  /**
    * Lets this replica sleep. The caller tells the watch each change of {@link #asleep}.
    *
    * @param watch the node that wakes it

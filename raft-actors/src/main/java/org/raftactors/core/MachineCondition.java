@@ -10,7 +10,10 @@ import org.apache.pekko.annotation.InternalApi;
 public enum MachineCondition {
   /** It applies what is committed, and answers. */
   SERVING,
-  /** It is being made, restores a snapshot of its own, or waits for a call of an earlier one. */
+  /**
+   * It is being made, restores a snapshot of its own, waits for a call of an earlier one, or waits
+   * for the comparison of its state.
+   */
   STARTING,
   /** The state that the log stands on is lost: only a snapshot of another replica helps. */
   MISSING,

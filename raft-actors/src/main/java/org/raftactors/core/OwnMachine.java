@@ -14,6 +14,7 @@ final class OwnMachine {
   private boolean missing;
   private boolean installing;
   private boolean blocked;
+  private boolean withheld;
 
   /** Index of an absorption that it lacks the source for, 0 if there is none. */
   private long lackedIndex;
@@ -67,6 +68,10 @@ final class OwnMachine {
     blocked = true;
   }
 
+  void withhold(boolean withholds) {
+    withheld = withholds;
+  }
+
   void lacks(long index) {
     missing = true;
     lackedIndex = index;
@@ -117,6 +122,6 @@ final class OwnMachine {
     } else if (isStalled(now)) {
       return MachineCondition.STALLED;
     }
-    return MachineCondition.SERVING;
+    return withheld ? MachineCondition.STARTING : MachineCondition.SERVING;
   }
 }

@@ -203,7 +203,7 @@ final class ReplicaState {
 
   /** A state machine that is starting may yet find that its state is lost. */
   boolean isStateless() {
-    return isStateMissing() || machine.condition(now) == MachineCondition.STARTING;
+    return isStateMissing() || machine.isStarting();
   }
 
   /** The generation at an index. Below the base only the first one is certain. */

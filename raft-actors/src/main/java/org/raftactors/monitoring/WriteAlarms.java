@@ -10,6 +10,10 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class WriteAlarms implements Extension {
 
+  /** The detail of a replica that does not serve, because a majority may yet outvote it. */
+  public static final String DISPUTED =
+      "its state differs from that of another voter, and no majority has decided which is right";
+
   private static final class Id extends ExtensionId<WriteAlarms> {
     @Override
     public WriteAlarms createExtension(ActorSystem<?> system) {

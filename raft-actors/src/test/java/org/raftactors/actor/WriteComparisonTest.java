@@ -187,6 +187,41 @@ class WriteComparisonTest {
   }
 
   @Test
+  void restartedReplica_mayBeOutvoted_untilAVoterAgreesOrAllDiffer() {
+    lost = sent -> sent.from().equals(third.id);
+    apply(100, third, 50);
+    leader.restart();
+    assertThat(leader.comparison.mayBeOutvoted()).isTrue();
+    check();
+    assertThat(leader.comparison.mayBeOutvoted()).isFalse();
+
+    all.forEach(replica -> replica.apply(200, 150));
+    leader.restart();
+    check();
+    assertThat(leader.comparison.isDisputed()).isTrue();
+    assertThat(leader.comparison.mayBeOutvoted()).isTrue();
+
+    lost = sent -> false;
+    check();
+    assertThat(leader.comparison.mayBeOutvoted()).isFalse();
+  }
+
+  @Test
+  void checkOfAForgottenIndex_isAnsweredForALaterIndex() {
+    apply(100, leader, 50);
+    for (Replica ahead : List.of(second, third)) {
+      ahead.apply(200, NOWHERE);
+      ahead.restart();
+    }
+    check();
+
+    leader.apply(200, NOWHERE);
+    deliver();
+
+    assertThat(leader.stopped).contains("other writes than most replicas");
+  }
+
+  @Test
   void outvotedReplica_stopsWithoutAnswers_whenTheTimeIsUp() {
     lost = sent -> sent.message().kind() == Kind.SAMPLES;
     apply(100, third, 50);

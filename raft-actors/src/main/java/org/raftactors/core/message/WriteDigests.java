@@ -21,7 +21,7 @@ public record WriteDigests(long term, Kind kind, long origin, long from, long to
 
   /** The purpose of a message. The order of the constants is part of the wire format. */
   public enum Kind {
-    /** The leader's digest at one index. Each receiver reports its own digest to all members. */
+    /** The sender's digest at one index. Each receiver reports its own digest to all members. */
     CHECK,
     /** A member's digest at the index of a check. */
     REPORT,

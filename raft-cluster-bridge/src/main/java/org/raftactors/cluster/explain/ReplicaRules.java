@@ -5,6 +5,7 @@ import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.monitoring.Setbacks;
+import org.raftactors.monitoring.WriteAlarms;
 
 /** Finds out what is wrong with one replica and its state machine. */
 record ReplicaRules(Survey survey, Group group, Member member, Findings findings) {
@@ -148,6 +149,11 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
           .remedy(
               "Remove the cause that the message names, such as a disk without room for the"
                   + " restored state. The replica retries by itself, and votes meanwhile.");
+    } else if (status.detail().equals(WriteAlarms.DISPUTED)) {
+      found(Severity.WARNING, Code.REPLICA_STARTING, "does not serve: " + status.detail())
+          .remedy(
+              "Start the other voters, or replace their nodes if they are gone for good. A replica"
+                  + " that differs from their majority then stops, and the others serve.");
     } else if (!status.detail().isEmpty()) {
       found(
               group.leads(member) ? Severity.WARNING : Severity.INFO,

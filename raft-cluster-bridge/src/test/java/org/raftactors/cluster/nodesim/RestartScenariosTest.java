@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -70,6 +72,43 @@ class RestartScenariosTest {
     LeftRows.demandNone(cluster.site);
     cluster.site.machines().forEach(this::restart);
     assertThat(cluster.explain().findings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void differingReplica_neverServes_whenItRestartsBeforeTheVerdict(boolean allRestart) {
+    create(3);
+    Machine odd = cluster.node(1);
+    writeWithBadRelease(odd);
+    cluster.node(3).kill();
+    odd.kill();
+    if (allRestart) {
+      cluster.node(2).kill();
+      cluster.node(2).start();
+    }
+    assertThat(verdicts(odd)).isEmpty();
+    odd.start();
+    cluster.world.runUntil(() -> cluster.site.serving().contains(odd), Duration.ofMinutes(1));
+
+    for (int attempt = 0; attempt < 4; attempt++) {
+      var unused = cluster.transfer(1, partition().value(), "n1");
+      for (ReadLevel level : List.of(ReadLevel.LINEARIZABLE, ReadLevel.stale(Duration.ofDays(1)))) {
+        var read = cluster.ask(odd, node -> odd.process().client().read(KEY, KEY, level));
+        if (!allRestart || read instanceof ReadResult.Answered) {
+          assertThat(read.resultOrThrow()).isEqualTo("a ");
+        }
+      }
+      cluster.pass(4);
+    }
+    assertThat(cluster.ask(odd, node -> node.health()).ready()).isFalse();
+    assertThat(cluster.findings("replica-starting"))
+        .anyMatch(finding -> finding.remedy().startsWith("Start the other voters"));
+
+    cluster.node(3).start();
+    cluster.pass(20);
+
+    assertFailed(odd);
+    assertThat(write(odd, "b").resultOrThrow()).isEqualTo("a b ");
   }
 
   @Test
@@ -266,6 +305,13 @@ class RestartScenariosTest {
    * Lets a bad release write a row and a snapshot. The machine's next start has the good release.
    */
   private Machine outvote(Machine odd) {
+    writeWithBadRelease(odd);
+    cluster.pass(20);
+    assertFailed(odd);
+    return odd;
+  }
+
+  private void writeWithBadRelease(Machine odd) {
     odd.settings().put(DiskLedger.CHANGED, true);
     cluster.start();
     odd.settings().remove(DiskLedger.CHANGED);
@@ -273,9 +319,6 @@ class RestartScenariosTest {
     write(cluster.node(2), "a").resultOrThrow();
     cluster.pass(1);
     snapshot(odd);
-    cluster.pass(20);
-    assertFailed(odd);
-    return odd;
   }
 
   private void assertFailed(Machine at) {

@@ -1,0 +1,57 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import org.raftactors.util.BackOff;
+
+/**
+ * Keeps the state with which a replica has started from its clients until no majority can outvote
+ * that state. The digest of the writes is as durable as the state, so this finds every difference
+ * again that an earlier incarnation has not found, or has not stored.
+ *
+ * <p>A difference keeps the replica from serving until the other voters have decided. Silence does
+ * so only for a short time, because the other state machines may take hours to start. Belongs to
+ * one incarnation, and nothing is durable. Times are monotonic nanoseconds.
+ */
+final class StartComparison {
+
+  /** The time for which silent voters are awaited under a leader. */
+  private static final long WITH_LEADER = Duration.ofSeconds(2).toNanos();
+
+  /** Without a leader, a replica can answer only reads that accept any lag. */
+  private static final long WITHOUT_LEADER = Duration.ofSeconds(10).toNanos();
+
+  private final WriteComparison comparison;
+  private BackOff pause = BackOff.of(Duration.ofMillis(200), Duration.ofSeconds(10));
+  private long askAt;
+  private long patientUntil;
+  private boolean sawLeader;
+
+  StartComparison(WriteComparison comparison, long now) {
+    this.comparison = comparison;
+    this.askAt = now;
+    this.patientUntil = now + WITHOUT_LEADER;
+  }
+
+  /** Tells whether the replica must not serve now. Called after each step, until it is cleared. */
+  boolean withholds(boolean hasLeader, long now) {
+    if (hasLeader && !sawLeader) {
+      sawLeader = true;
+      patientUntil = now + WITH_LEADER;
+      pause = pause.reset();
+      askAt = now;
+    } else if (now - patientUntil < 0 && comparison.hasEarlyReports()) {
+      patientUntil = now + WITH_LEADER; // An answer has come, and this replica is catching up.
+    }
+    return now - patientUntil < 0 || comparison.isDisputed();
+  }
+
+  /** Tells whether to ask the other members for their digests now. */
+  boolean asks(long now) {
+    if (now - askAt < 0 || !comparison.hasDigest() || comparison.hasEarlyReports()) {
+      return false;
+    }
+    askAt = now + pause.pause();
+    pause = pause.doubled();
+    return true;
+  }
+}
