@@ -72,7 +72,20 @@ record MembershipRules(
         .figure("replicas", left)
         .remedy(
             "%s, or keep it with the command `stay %s`."
-                .formatted(standstill.isPresent() ? "Remove that cause" : advice, node.id()));
+                .formatted(standstill.isPresent() ? wayOn() : advice, node.id()));
+  }
+
+  private String wayOn() {
+    boolean hasBadDisk =
+        survey.nodes().stream()
+            .filter(each -> !each.id().equals(node.id()))
+            .flatMap(each -> survey.facts(each.id()).disk().stream())
+            .anyMatch(disk -> disk.verdict().isSlow() || !disk.verdict().takesWrites());
+    return "Remove that cause"
+        + (hasBadDisk
+            ? " (if it is a disk, repair the bad disk or free space on it, add a node, or lower the"
+                + " replication factor)"
+            : "");
   }
 
   private Optional<String> standstill() {

@@ -69,7 +69,9 @@ record PlacementRules(
           .in(group.id())
           .cause(List.of(way, cause))
           .remedy(
-              "Remove that cause; then the move goes on by itself. " + hindrance.get().remedy());
+              "Remove that cause; then the move goes on by itself. "
+                  + besideABadDisk()
+                  + hindrance.get().remedy());
     } else {
       findings
           .info(Code.MOVING, "A replica of %s moves %s".formatted(group.id(), way))
@@ -105,6 +107,29 @@ record PlacementRules(
                     .move()
                     .flatMap(move -> survey.placement().waitOf(move.id()))
                     .map(this::withItsWayOut));
+  }
+
+  /** Names what lets a node leave if the partition would then depend on a bad disk. */
+  private String besideABadDisk() {
+    boolean leaves =
+        group.mapped().replicas().stream()
+            .map(each -> survey.map().node(each.node()))
+            .anyMatch(node -> node != null && node.standing() == NodeStanding.LEAVING);
+    boolean hasBadDisk =
+        group.mapped().replicas().stream()
+            .filter(each -> each.role() == ReplicaRole.VOTER)
+            .flatMap(each -> survey.facts(each.node()).disk().stream())
+            .anyMatch(disk -> disk.verdict().isSlow() || !disk.verdict().takesWrites());
+    if (!leaves || !hasBadDisk) {
+      return "";
+    }
+    boolean canShrink = !group.isSystem() && survey.map().factorOf(group.mapped()) > 1;
+    return "To finish the leave, repair the bad disk or free space on it, or add a node%s. "
+        .formatted(
+            canShrink
+                ? ", or lower the replication factor with the command "
+                    + group.mapped().factorCommand()
+                : "");
   }
 
   /** The way out for a partition whose majority does not come back. */

@@ -275,8 +275,7 @@ public sealed interface MoveStep {
 
   /**
    * A silent or lagging voter gets time to return, but a voter with a bad disk does not. A node
-   * that leaves would be left with a voter that it cannot move, so it waits for each voter that
-   * still stores.
+   * that leaves keeps its voter then, so it waits unless that voter can go in a later move.
    */
   private static boolean isNotAwaited(ClusterMap map, VoterCheck check, MappedReplica voter) {
     Planner.Sight sight = check.sight();
@@ -289,7 +288,20 @@ public sealed interface MoveStep {
         || isLeaving(map, voter)
         || isReplaced(map, voter)
         || (check.progress().overdue() && !ability.stores())
-        || (hasBadDisk && !emptiesALeavingNode(map, check.partition()));
+        || (hasBadDisk
+            && (!emptiesALeavingNode(map, check.partition()) || canSpareAVoter(map, check)));
+  }
+
+  /** Tells whether a further voter can be removed after this move, or can move to a sound node. */
+  private static boolean canSpareAVoter(ClusterMap map, VoterCheck check) {
+    MappedPartition partition = check.partition();
+    Occupancy nodes = new Occupancy(map, check.sight());
+    if (partition.id().equals(ClusterMap.SYSTEM)) {
+      return new SystemPlacement(map, check.sight(), nodes).canSpareAVoter();
+    }
+    return check.present().size() - 1 > map.factorOf(partition)
+        || nodes.without(partition).stream()
+            .anyMatch(node -> !check.sight().isSuspected(node) && nodes.hasRoom(node, partition));
   }
 
   private static boolean hasRunOutOfRoom(

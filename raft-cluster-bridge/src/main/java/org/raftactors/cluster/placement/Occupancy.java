@@ -245,7 +245,7 @@ final class Occupancy {
         : replica.node() + " has been silent for longer than repair-after";
   }
 
-  private boolean isLeaving(NodeId id) {
+  boolean isLeaving(NodeId id) {
     return !staying.contains(id);
   }
 

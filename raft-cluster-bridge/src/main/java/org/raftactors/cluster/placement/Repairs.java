@@ -150,7 +150,15 @@ final class Repairs {
           .orElseGet(
               () -> waits(partition, old, reason, Obstacle.TURN, "its voters are replaced first"));
     }
-    Optional<Intent> moved = toFreeNode(partition, old, reason);
+    // A voter that is not needed would only wait for a copy on a node that is unfit for it.
+    boolean isSurplus =
+        voters(partition).size() > map.factorOf(partition) && nodes.keepsMajority(partition, old);
+    Optional<Intent> moved =
+        isSurplus
+                && old.role() == VOTER
+                && nodes.without(partition).stream().allMatch(sight::isSuspected)
+            ? Optional.empty()
+            : toFreeNode(partition, old, reason);
     if (moved.isPresent()) {
       return moved.get();
     } else if (old.role() == LEARNER || voters(partition).size() > map.factorOf(partition)) {

@@ -93,7 +93,45 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
     }
     return unfit.isEmpty()
         ? offAFullDisk(fit, next, wanted).or(() -> spread(fit, next, wanted))
-        : demote(unfit.get(0));
+        : demote(unfit.get(0))
+            .map(plain -> plain instanceof Intent.Wait ? offABadDisk().orElse(plain) : plain);
+  }
+
+  /**
+   * A leaving node keeps its voter while the other voters would depend on a bad disk. So the voter
+   * on that disk becomes a learner first, if the partition does not need it.
+   */
+  private Optional<Intent> offABadDisk() {
+    if (!canSpareAVoter()) {
+      return Optional.empty();
+    }
+    return voters(map.system()).stream()
+        .filter(voter -> sight.disk(voter.node()).isSlow() || !sight.disk(voter.node()).stores())
+        .map(MappedReplica::node)
+        .flatMap(node -> toLearner(node, node + " " + sight.disk(node).text()).stream())
+        .filter(Intent.Step.class::isInstance)
+        .findFirst();
+  }
+
+  /**
+   * Tells whether the system partition can do without a voter on a node that stays. It keeps all
+   * its voters for as long as other partitions keep a node from leaving.
+   */
+  boolean canSpareAVoter() {
+    long staying =
+        voters(map.system()).stream().filter(each -> !nodes.isLeaving(each.node())).count();
+    boolean hasSoundLearner =
+        map.system().replicas().stream()
+            .anyMatch(
+                each ->
+                    each.role() == LEARNER
+                        && nodes.nodes().contains(each.node())
+                        && Ability.of(ClusterMap.SYSTEM, each, sight) == Ability.SOUND);
+    return hasSoundLearner
+        || (staying > systemVoters(stayingNodes())
+            && map.partitions().all().stream()
+                .flatMap(each -> each.replicas().stream())
+                .noneMatch(each -> nodes.isLeaving(each.node())));
   }
 
   /** A learner with room becomes a voter, and then the voter on a full disk becomes a learner. */
