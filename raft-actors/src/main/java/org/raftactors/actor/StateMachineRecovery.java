@@ -264,6 +264,7 @@ final class StateMachineRecovery<C, Q, R> {
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot open its snapshots", e);
     }
+    snapshots.countIn(monitor.snapshotEffort());
     if (!keep(snapshots)) {
       close(snapshots, blueprint.label());
       failIf(true);

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -195,6 +196,17 @@ public final class Monitor implements Extension {
   public long storedBytes(PartitionId partition) {
     ReplicaMonitor replica = replicas.get(partition);
     return replica == null ? 0 : replica.storedBytes();
+  }
+
+  /**
+   * The counts of a replica's work on snapshots.
+   *
+   * @param partition its partition
+   * @return empty if there is no such replica here
+   */
+  @InternalApi
+  public Optional<SnapshotEffort> snapshotEffort(PartitionId partition) {
+    return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::snapshotEffort);
   }
 
   /**

@@ -34,6 +34,7 @@ public final class ReplicaMonitor {
   private final LongSupplier wallClockMillis;
   private final RecentEvents events = new RecentEvents(EVENTS_KEPT);
   private final ThrottledLog failures;
+  private final SnapshotEffort snapshotEffort = new SnapshotEffort();
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLong leaderChanges = new AtomicLong();
   private final Map<RejectReason, AtomicLong> rejections = new EnumMap<>(RejectReason.class);
@@ -123,6 +124,11 @@ public final class ReplicaMonitor {
    */
   public void stored(long bytes) {
     storedBytes = bytes;
+  }
+
+  /** {@return the counts of the replica's work on snapshots} */
+  public SnapshotEffort snapshotEffort() {
+    return snapshotEffort;
   }
 
   long storedBytes() {

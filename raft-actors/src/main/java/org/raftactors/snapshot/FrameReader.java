@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
+import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.util.Hashes;
 
 /**
@@ -214,5 +215,13 @@ final class FrameReader {
 
   UnusableSnapshotException unusable(String problem) {
     return new UnusableSnapshotException(name, problem);
+  }
+
+  /** Reads and checks all remaining frames, as one pass. */
+  void checkRest(SnapshotEffort effort) throws IOException {
+    effort.begin();
+    while (next()) {
+      effort.advance();
+    }
   }
 }

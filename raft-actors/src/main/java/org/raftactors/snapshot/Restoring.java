@@ -73,7 +73,9 @@ public final class Restoring {
     try (SnapshotStore.Content content = snapshots.content(info)) {
       FrameReader frames = new FrameReader(info.name(), content);
       HostedState hosted = snapshots.hostedState(frames);
-      feed(info.name(), new SnapshotInput(frames, progress, abandoned), machine);
+      snapshots.effort().begin();
+      LongConsumer counted = progress.andThen(bytes -> snapshots.effort().advance());
+      feed(info.name(), new SnapshotInput(frames, counted, abandoned), machine);
       return hosted;
     }
   }

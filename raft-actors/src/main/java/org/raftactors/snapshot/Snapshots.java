@@ -18,6 +18,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.SnapshotEffort;
 
 /**
  * The snapshots of one replica: writes, finds, checks, stages and deletes them. Every method
@@ -50,6 +51,7 @@ public final class Snapshots implements Closeable {
   private final SnapshotStore store;
   private final long keptResultsBytes;
   private final Map<String, UnusableSnapshotException> foundDamaged = new ConcurrentHashMap<>();
+  private volatile SnapshotEffort effort = new SnapshotEffort();
 
   /** For readers that answer no requests, and so need no kept results. */
   Snapshots(ReplicaSpec spec, SnapshotStore store) {
@@ -180,6 +182,15 @@ public final class Snapshots implements Closeable {
     }
   }
 
+  /** Names the counts of all writing, checking and restoring from now on. */
+  public void countIn(SnapshotEffort counts) {
+    effort = counts;
+  }
+
+  SnapshotEffort effort() {
+    return effort;
+  }
+
   /** Deletes the drafts that are of no use: all but the newest that was being received. */
   void cleanUp() throws IOException {
     List<String> drafts = new ArrayList<>(store.drafts());
@@ -291,7 +302,13 @@ public final class Snapshots implements Closeable {
         draft.truncate(0);
         DigestedView whole = DigestedView.of(view);
         HostedView hosted = whole.content() instanceof HostedView both ? both : null;
-        SnapshotOutput out = new SnapshotOutput(draft, header, whole.writes(), hosted, cancelled);
+        effort.begin();
+        BooleanSupplier eachPart =
+            () -> {
+              effort.advance();
+              return cancelled.getAsBoolean();
+            };
+        SnapshotOutput out = new SnapshotOutput(draft, header, whole.writes(), hosted, eachPart);
         view.writeTo(out);
         String hash = out.finish();
         draft.publish(name);
@@ -322,9 +339,7 @@ public final class Snapshots implements Closeable {
   public void verify(SnapshotInfo info) throws IOException {
     try (SnapshotStore.Content content = store.open(info.name())) {
       FrameReader frames = new FrameReader(info.name(), content);
-      while (frames.next()) {
-        // Checks each part.
-      }
+      frames.checkRest(effort);
       if (!frames.hash().equals(info.hash())) {
         throw new UnusableSnapshotException(info.name(), "it is another one now");
       }
@@ -382,6 +397,7 @@ public final class Snapshots implements Closeable {
         sizeBytes,
         hash,
         this::checkOwner,
+        effort,
         () -> foundDamaged.remove(name));
   }
 

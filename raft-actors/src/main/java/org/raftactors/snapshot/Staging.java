@@ -3,6 +3,7 @@ package org.raftactors.snapshot;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.raftactors.monitoring.SnapshotEffort;
 
 /**
  * A snapshot that is being received: a draft that grows from its beginning. What is in it counts
@@ -21,6 +22,7 @@ final class Staging implements Closeable {
   private final long sizeBytes;
   private final String hash;
   private final OwnerCheck owner;
+  private final SnapshotEffort effort;
   private final Runnable published;
   private long syncedAt;
 
@@ -30,12 +32,14 @@ final class Staging implements Closeable {
       long sizeBytes,
       String hash,
       OwnerCheck owner,
+      SnapshotEffort effort,
       Runnable published) {
     this.draft = draft;
     this.name = name;
     this.sizeBytes = sizeBytes;
     this.hash = hash;
     this.owner = owner;
+    this.effort = effort;
     this.published = published;
   }
 
@@ -48,15 +52,16 @@ final class Staging implements Closeable {
       long sizeBytes,
       String hash,
       OwnerCheck owner,
+      SnapshotEffort effort,
       Runnable published)
       throws IOException {
     try {
-      long good = draft.size() == 0 ? 0 : goodPrefix(draft, name);
+      long good = draft.size() == 0 ? 0 : goodPrefix(draft, name, effort);
       if (good < draft.size()) {
         draft.truncate(good);
       }
       draft.expect(sizeBytes);
-      Staging staging = new Staging(draft, name, sizeBytes, hash, owner, published);
+      Staging staging = new Staging(draft, name, sizeBytes, hash, owner, effort, published);
       staging.syncedAt = good;
       return staging;
     } catch (IOException | RuntimeException e) {
@@ -65,7 +70,8 @@ final class Staging implements Closeable {
     }
   }
 
-  private static long goodPrefix(SnapshotStore.Draft draft, String name) throws IOException {
+  private static long goodPrefix(SnapshotStore.Draft draft, String name, SnapshotEffort effort)
+      throws IOException {
     FrameReader frames;
     try {
       frames = new FrameReader(name, draft);
@@ -73,9 +79,7 @@ final class Staging implements Closeable {
       return 0;
     }
     try {
-      while (frames.next()) {
-        // Goes as far as it is good.
-      }
+      frames.checkRest(effort);
     } catch (UnusableSnapshotException e) {
       // That is where the draft ends, or where it is damaged.
     }
@@ -103,9 +107,7 @@ final class Staging implements Closeable {
     try {
       FrameReader frames = new FrameReader(name, draft);
       owner.check(name, frames.header());
-      while (frames.next()) {
-        // Checks each part.
-      }
+      frames.checkRest(effort);
       if (!frames.hash().equals(hash) || draft.size() != sizeBytes) {
         throw new UnusableSnapshotException(name, "it is not the one that was announced");
       }

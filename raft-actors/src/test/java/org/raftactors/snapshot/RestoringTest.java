@@ -17,6 +17,7 @@ import org.raftactors.ApplyContext;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.SnapshotEffort;
 
 /** The newest good snapshot, else an older one, else a word that there is none. */
 class RestoringTest {
@@ -62,6 +63,23 @@ class RestoringTest {
     for (long index : new long[] {10, 20, 30}) {
       Fixtures.write(snapshots, index, Fixtures.state(index, 200_000));
     }
+  }
+
+  @Test
+  void writingCheckingAndRestoring_countEachPart() throws IOException {
+    SnapshotEffort effort = new SnapshotEffort();
+    snapshots.countIn(effort);
+
+    Fixtures.write(snapshots, 40, Fixtures.state(40, 200_000));
+    long written = effort.sample().parts();
+    snapshots.verify(snapshots.list().usable().get(0));
+    long checked = effort.sample().parts();
+    restoreUpTo(40);
+
+    assertThat(written).isGreaterThan(1);
+    assertThat(checked).isGreaterThan(written + 1);
+    assertThat(effort.sample().parts()).isGreaterThan(checked + 1);
+    assertThat(effort.sample().passes()).isEqualTo(3);
   }
 
   private Bytes fresh() {

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.moves;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.raftactors.PartitionStatus;
@@ -66,9 +67,12 @@ final class PolledPlanning implements MoveController.Planning {
   @Override
   public void seen(MappedPartition partition, PartitionStatus status) {
     if (status.role() == Role.LEADER) {
-      placement
-          .moves()
-          .leaderSeen(partition, status, ProcessEnvironment.of(polls.system()).nanoTime());
+      long now = ProcessEnvironment.of(polls.system()).nanoTime();
+      placement.moves().leaderSeen(partition, status, now);
+      List<MappedPartition> idle = placement.moves().toPoll(polls.state().map(), now);
+      if (!idle.isEmpty()) {
+        var unused = polls.efforts(idle).thenAccept(placement.moves()::effortsSeen);
+      }
     } else {
       placement.moves().receiverSeen(status);
     }

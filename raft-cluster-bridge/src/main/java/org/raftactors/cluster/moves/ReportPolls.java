@@ -45,6 +45,16 @@ public record ReportPolls(
             });
   }
 
+  /** Asks the nodes of some partitions for the work of their replicas on snapshots. */
+  public CompletionStage<Reports> efforts(List<MappedPartition> partitions) {
+    return poll(
+        reachable().stream()
+            .filter(node -> partitions.stream().anyMatch(each -> each.replicaOn(node.id()) != null))
+            .toList(),
+        partitions.stream().map(MappedPartition::id).toList(),
+        false);
+  }
+
   /** Load and size of some partitions. Wakes none. */
   public CompletionStage<Map<PartitionId, Usage>> usage(List<MappedPartition> partitions) {
     return usage(reachable(), partitions, new HashMap<>());

@@ -61,7 +61,7 @@ public record Preflight(
       MappedPartition partition = PartitionViews.find(map, remove.partition()).orElseThrow();
       return partition.part().isPresent()
           ? CompletableFuture.completedStage(stillRun(map, partition))
-          : stillAdvances(partition, List.of(), process.nanoTime() + START.toNanos());
+          : awaitsItsPlan(partition);
     }
     return CompletableFuture.completedStage(Optional.empty());
   }
@@ -96,6 +96,39 @@ public record Preflight(
                 refused(
                     Reason.UNREACHABLE,
                     "node " + node + " does not answer: start it, or choose another one"));
+  }
+
+  /** Watches the open plan. No status shows the work on a snapshot, so the nodes are asked, too. */
+  private CompletionStage<Optional<PartitionChange>> awaitsItsPlan(MappedPartition partition) {
+    long end = process.nanoTime() + START.toNanos();
+    if (partition.move().isEmpty()) {
+      return stillAdvances(partition, List.of(), end);
+    }
+    CompletionStage<Reports> before = reports.efforts(List.of(partition));
+    return stillAdvances(partition, List.of(), end)
+        .thenCompose(
+            refusal ->
+                refusal.isPresent()
+                    ? CompletableFuture.completedStage(refusal)
+                    : before.thenCombine(
+                        reports.efforts(List.of(partition)),
+                        (first, last) ->
+                            Optional.of(Wishes.busy(partition))
+                                .filter(busy -> worksOnASnapshot(partition, first, last))));
+  }
+
+  private static boolean worksOnASnapshot(MappedPartition partition, Reports first, Reports last) {
+    return partition.replicas().stream()
+        .map(MappedReplica::node)
+        .anyMatch(
+            node ->
+                first
+                    .effort(partition.id(), node)
+                    .flatMap(
+                        before ->
+                            last.effort(partition.id(), node)
+                                .filter(after -> after.parts() > before.parts()))
+                    .isPresent());
   }
 
   /**

@@ -1,9 +1,11 @@
 package org.raftactors.cluster.placement;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -13,6 +15,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Move;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.SnapshotEffort;
 
 /**
  * Follows the progress of open moves, and remembers the nodes on which a new voter made none. That
@@ -27,7 +30,7 @@ public final class MoveWatch {
   /** A follower keeps up if it has what was committed between one and two of these times ago. */
   private static final long LAG = Duration.ofSeconds(2).toNanos();
 
-  /** A restore does not show its progress, so it gets this many times the usual patience. */
+  /** A restore may compute for long without reading, so it gets this many times the patience. */
   private static final int RESTORE_FACTOR = 10;
 
   private static final int MOST_DOUBLINGS = 8;
@@ -35,11 +38,16 @@ public final class MoveWatch {
   /** A transfer may begin again so often, as under a new leader, and still count as progress. */
   private static final int MOST_RESTARTS = 3;
 
+  /** A node needs two passes over a snapshot for a move. Endless retries are no progress. */
+  private static final int MOST_PASSES = 2 * (1 + MOST_RESTARTS);
+
   /** The time that a move spends with the same members. */
   private static final class Stage {
     final Move move;
     final long membersIndex;
     final Map<ReplicaId, Long> smallestGaps = new HashMap<>();
+    final Map<NodeId, SnapshotEffort.Sample> efforts = new HashMap<>();
+    final Map<NodeId, Long> passes = new HashMap<>();
     long seenAt;
     long idleNanos;
     long dueIndex;
@@ -61,6 +69,17 @@ public final class MoveWatch {
       this.nextDueAt = now + LAG;
     }
 
+    /** Takes a node's counts, and tells whether its work on a snapshot has advanced. */
+    boolean advances(NodeId node, SnapshotEffort.Sample now) {
+      SnapshotEffort.Sample before = efforts.put(node, now);
+      if (before == null || before.equals(now)) {
+        return false;
+      }
+      // The counts begin again when the node restarts.
+      long begun = now.parts() < before.parts() ? 1 : Math.max(0, now.passes() - before.passes());
+      return passes.merge(node, begun, Long::sum) <= MOST_PASSES;
+    }
+
     boolean sharesANodeWith(Stage other) {
       return (sender != null && sender.equals(other.sender))
           || targets.stream().anyMatch(other.targets::contains);
@@ -70,6 +89,7 @@ public final class MoveWatch {
   private final long patienceNanos;
   private final Map<PartitionId, Stage> stages = new HashMap<>();
   private final Map<PartitionId, Map<NodeId, Integer>> failures = new HashMap<>();
+  private @Nullable Long polledAt;
 
   public MoveWatch(Duration repairAfter) {
     this.patienceNanos = Math.max(repairAfter.toNanos(), STALL.toNanos());
@@ -133,14 +153,51 @@ public final class MoveWatch {
       long bytes = receiver.snapshots().receivedBytes();
       if (bytes > stage.receivedBytes) {
         stage.receivedBytes = bytes;
-        stage.idleNanos = 0;
-        stage.smallestGaps.clear(); // The log grows during the transfer.
-        excuseMovesBeside(stage);
+        snapshotAdvances(stage);
       } else if (bytes < stage.receivedBytes && stage.restarts < MOST_RESTARTS) {
         stage.receivedBytes = bytes;
         stage.restarts++;
       }
     }
+  }
+
+  /**
+   * Returns the partitions whose nodes are to be asked now for their work on snapshots. These are
+   * the partitions whose new voters seem to stand still, and they are returned every few seconds.
+   */
+  public synchronized List<MappedPartition> toPoll(ClusterMap map, long now) {
+    if (polledAt != null && now - polledAt < LAG) {
+      return List.of();
+    }
+    polledAt = now;
+    return stages.entrySet().stream()
+        .filter(each -> each.getValue().idleNanos >= LAG && !each.getValue().targets.isEmpty())
+        .flatMap(each -> Stream.ofNullable(map.partition(each.getKey())))
+        .filter(partition -> partition.move().isPresent())
+        .limit(NodeReport.MOST_ASKED)
+        .toList();
+  }
+
+  /** Takes the answers. The leader's work counts only while a follower awaits its snapshot. */
+  public synchronized void effortsSeen(Reports reports) {
+    stages.forEach(
+        (id, stage) -> {
+          List<NodeId> nodes = new ArrayList<>(stage.targets);
+          if (stage.needsSnapshot && stage.sender != null) {
+            nodes.add(stage.sender);
+          }
+          for (NodeId node : nodes) {
+            if (reports.effort(id, node).filter(now -> stage.advances(node, now)).isPresent()) {
+              snapshotAdvances(stage);
+            }
+          }
+        });
+  }
+
+  private void snapshotAdvances(Stage stage) {
+    stage.idleNanos = 0;
+    stage.smallestGaps.clear(); // The log grows meanwhile.
+    excuseMovesBeside(stage);
   }
 
   /** A node sends and receives only a few snapshots at a time, so other moves may have to wait. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.monitoring.StateSize;
 
 /**
@@ -95,11 +96,14 @@ public record NodeReport(
    * @param size empty unless the node leads the partition
    * @param storedBytes the disk space of the leader's state machine, beside snapshots and log; 0
    *     from other nodes, and from release 0.2.0
+   * @param effort the work of the node's replica on snapshots; only in answers to polls that do not
+   *     ask for the busiest and largest partitions, and never from releases up to 0.3.0
    */
   public record Figures(
       PartitionId partition,
       double requests,
       List<Long> quantiles,
       Optional<StateSize> size,
-      long storedBytes) {}
+      long storedBytes,
+      Optional<SnapshotEffort.Sample> effort) {}
 }

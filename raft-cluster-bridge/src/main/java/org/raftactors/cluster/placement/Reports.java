@@ -11,6 +11,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.NodeReport.Figures;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.monitoring.StateSize;
 
 /** The answers to one poll of the nodes. Immutable. */
@@ -81,6 +82,15 @@ public final class Reports {
   /** The disk space that a partition's state machine takes, or 0 if no leader has told it. */
   long storedBytes(PartitionId partition) {
     return figures(partition).stream().mapToLong(Figures::storedBytes).max().orElse(0);
+  }
+
+  /** The work of a node's replica on snapshots, if the node has told it. */
+  public Optional<SnapshotEffort.Sample> effort(PartitionId partition, NodeId node) {
+    return of(node).stream()
+        .flatMap(report -> report.partitions().stream())
+        .filter(each -> each.partition().equals(partition))
+        .flatMap(each -> each.effort().stream())
+        .findFirst();
   }
 
   /** Tells whether the requests of all clients were counted. */

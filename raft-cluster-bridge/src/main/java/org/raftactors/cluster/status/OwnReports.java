@@ -22,6 +22,7 @@ import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.monitoring.StateStoreSample.Condition;
@@ -122,7 +123,10 @@ final class OwnReports {
                         traffic.requests(id),
                         busiest.contains(id) ? traffic.quantiles(id) : List.of(),
                         size(id),
-                        storedBytes(id)))
+                        storedBytes(id),
+                        poll.outstanding()
+                            ? Optional.empty()
+                            : monitor.snapshotEffort(id).map(SnapshotEffort::sample)))
             .toList(),
         largest.size() > NodeReport.LARGEST ? largest.get(NodeReport.LARGEST).getValue() : 0,
         largest.stream()

@@ -3,10 +3,12 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -14,8 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.nodesim.judges.VoterChanges;
@@ -26,6 +30,8 @@ import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.SnapshotEffort;
 
 /** A node answers, although its disk hangs, fails, or is slow or full. */
 @Tag("long")
@@ -197,6 +203,44 @@ class BadDisksTest {
     awaitVoters("n1", "n3");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "slow, add a node",
+    "low, add a node",
+    "slow, lower the replication factor",
+    "low, lower the replication factor",
+    "slow, repair the bad disk",
+    "low, free space"
+  })
+  void leaveBesideABadDisk_finishes_byEachAdviceOfExplain(String disk, String advice) {
+    start(0, Map.of());
+    if (disk.equals("slow")) {
+      slowDown(2);
+    } else {
+      cluster.node(2).room().ofTheStore().setFreeSpace(Room.RESERVE * 3 / 4);
+      cluster.pass(10);
+    }
+    cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n3")));
+    cluster.pass(15);
+    List<Finding> waits = new ArrayList<>(cluster.findings("move-waits"));
+    waits.addAll(cluster.findings("node-leaving"));
+
+    switch (advice) {
+      case "add a node" -> NodeCall.join(cluster.site, null);
+      case "lower the replication factor" ->
+          cluster.ask(cluster.node(1), node -> node.cluster().replicate(1));
+      case "repair the bad disk" ->
+          cluster.node(2).device().syncTime(Duration.ofMillis(1), Duration.ofMillis(2));
+      default -> cluster.node(2).room().ofTheStore().setFreeSpace(4 * Room.RESERVE);
+    }
+
+    BooleanSupplier hasLeft = () -> map().node(new NodeId("n3")).standing() == NodeStanding.GONE;
+    assertThat(cluster.world.runUntil(hasLeft, Duration.ofMinutes(2)))
+        .as(() -> cluster.explain().findings().toString())
+        .isTrue();
+    assertThat(waits).hasSize(2).allMatch(finding -> finding.remedy().contains(advice));
+  }
+
   @Test
   void namedPartition_isRemoved_whenItsMoveIsStuck() {
     start(0, Map.of());
@@ -246,6 +290,60 @@ class BadDisksTest {
         cluster.ask(cluster.node(1), node -> node.cluster().partitions().remove("audit"));
 
     assertThat(answer.toString()).contains("BUSY");
+  }
+
+  /** A restore takes no virtual time. So a cut holds the move, and the test counts the parts. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void move_isNeitherGivenUpNorRemoved_whileItsSnapshotAdvances(boolean removes) {
+    start(1, removes ? Map.of() : SOON);
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().create("audit", 1));
+    cluster.pass(5);
+    PartitionId id = new PartitionId(4);
+    String director = cluster.explain().partitions().get(0).leader().orElseThrow().value();
+    Machine asked = cluster.node(1);
+    Machine target = cluster.node(director.equals("n2") ? 3 : 2);
+    cluster
+        .site
+        .network()
+        .add(Network.Fault.cut(Set.of(cluster.node(4).name()), Set.of(target.name())));
+    cluster.ask(
+        asked,
+        node ->
+            node.cluster().partitions().move(id, new NodeId("n4"), new NodeId(target.nodeId())));
+    AtomicBoolean restores = new AtomicBoolean(true);
+    cluster.world.every(
+        Duration.ofSeconds(1),
+        () ->
+            Monitor.get(target.process().system())
+                .snapshotEffort(id)
+                .filter(effort -> restores.get())
+                .ifPresent(SnapshotEffort::advance));
+    cluster.pass(3);
+
+    if (removes) {
+      Supplier<PartitionChange> remove =
+          () -> cluster.ask(asked, node -> node.cluster().partitions().remove("audit"));
+      assertThat(remove.get().toString()).contains("BUSY");
+      restores.set(false);
+      assertThat(remove.get()).isInstanceOf(PartitionChange.Done.class);
+    } else {
+      cluster.pass(40);
+      assertThat(map().partition(id).move()).isPresent();
+      restores.set(false);
+      await(() -> map().partition(id).move().isEmpty());
+    }
+  }
+
+  @Test
+  void snapshotOfAReplica_isCountedByItsMonitor() {
+    start(0, Map.of());
+    PartitionId id = new PartitionId(1);
+
+    cluster.ask(cluster.node(1), node -> node.takeSnapshot(id, Duration.ofSeconds(10)));
+
+    Monitor monitor = Monitor.get(cluster.node(1).process().system());
+    assertThat(monitor.snapshotEffort(id).orElseThrow().sample().passes()).isPositive();
   }
 
   private void hangAllFounders() {
@@ -328,6 +426,8 @@ class BadDisksTest {
   }
 
   private void await(BooleanSupplier condition) {
-    assertThat(cluster.world.runUntil(condition, Duration.ofSeconds(45))).isTrue();
+    assertThat(cluster.world.runUntil(condition, Duration.ofSeconds(45)))
+        .as(() -> cluster.explain().findings().toString())
+        .isTrue();
   }
 }

@@ -25,7 +25,8 @@ class ReportsTest {
             requests,
             List.of(),
             Optional.ofNullable(size),
-            size == null ? 0 : 7);
+            size == null ? 0 : 7,
+            Optional.empty());
     return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node, 3L * node, false);
   }
 
@@ -57,7 +58,8 @@ class ReportsTest {
                         0.1,
                         quantiles,
                         Optional.of(new StateSize(most, most, true)),
-                        most))
+                        most,
+                        Optional.empty()))
             .toList();
 
     assertThat(

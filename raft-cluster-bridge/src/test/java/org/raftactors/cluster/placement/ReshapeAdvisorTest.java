@@ -86,7 +86,8 @@ class ReshapeAdvisorTest {
                         Optional.of(
                             new StateSize(
                                 200 + (onlyInRows ? 0 : sizes.getOrDefault(id, 0L)), 0, divisible)),
-                        onlyInRows ? sizes.getOrDefault(id, 0L) : 0))
+                        onlyInRows ? sizes.getOrDefault(id, 0L) : 0,
+                        Optional.empty()))
             .toList();
     return new Reports(
         List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0, false)), complete);

@@ -11,16 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Objections;
 import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.SnapshotEffort;
 
 /** Plans that could not end are refused or not begun, and those that are open have a way out. */
 class WaysBackTest {
@@ -337,6 +341,31 @@ class WaysBackTest {
       fleet.moves.receiverSeen(log(id).status(0, snapshots));
       pass(1);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, SNAPSHOT, false, true",
+    "4, PROBE, false, true",
+    "1, PROBE, false, false",
+    "2, SNAPSHOT, false, false",
+    "1, SNAPSHOT, true, false"
+  })
+  void move_outlastsRepairAfter_whileItsOwnSnapshotAdvances(
+      int worker, String state, boolean beginsAgain, boolean lasts) {
+    fleet.join("");
+    beginSlowMove(1, 4);
+    log(1).laggingState = state;
+
+    for (long parts = 1; parts <= 200; parts++) {
+      var effort = Optional.of(new SnapshotEffort.Sample(beginsAgain ? parts : 1, parts));
+      var figures = new NodeReport.Figures(p(1), 0, List.of(), Optional.empty(), 0, effort);
+      var report = new NodeReport(node(worker), true, 1, true, List.of(figures), 0, 0, false);
+      fleet.moves.effortsSeen(new Reports(List.of(report), true));
+      pass(1);
+    }
+
+    assertThat(fleet.partition(1).move().isPresent()).isEqualTo(lasts);
   }
 
   @Test
