@@ -249,8 +249,8 @@ final class EntityMove {
     } else if (first > 0 && first <= highest && !route.acceptsDeletedEvents().test(id)) {
       throw new JournalException(
           ("%s names %d as the highest number, but its replay ends at event %d. If the journal"
-               + " lags, run the move again. If those events are gone for good, use the option"
-               + " acceptDeletedEvents")
+                  + " lags, run the move again. If those events are gone for good, use the option"
+                  + " acceptDeletedEvents")
               .formatted(source, highest, copiedTo),
           null);
     }
