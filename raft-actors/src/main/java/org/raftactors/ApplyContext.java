@@ -74,6 +74,25 @@ public interface ApplyContext {
   }
 
   /**
+   * The key that has sent this command with {@code Rows.send}. No caller can set it, so a state
+   * machine can use it to refuse commands that only other keys may send, such as a credit.
+   *
+   * @return empty for the command of a caller or a timer
+   */
+  default Optional<String> sender() {
+    return Optional.empty();
+  }
+
+  /**
+   * The key that the {@link #sender} has sent this command to.
+   *
+   * @return empty for the command of a caller or a timer
+   */
+  default Optional<String> target() {
+    return Optional.empty();
+  }
+
+  /**
    * The number of commands in this entry. Those of an atomic batch are applied one after the other,
    * with no other call between them.
    *

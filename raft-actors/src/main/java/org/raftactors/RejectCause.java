@@ -88,6 +88,22 @@ public final class RejectCause {
           "The request is too large or unreadable. The replica named no precise cause, so"
               + " see its log.");
 
+  /** The command would send a message, but too many messages wait for keys near its target. */
+  public static final RejectCause MESSAGE_BACKLOG_FULL =
+      passing(
+          "message-backlog-full",
+          RejectReason.OVERLOADED,
+          "The command would send a message, but too many messages of its partition wait for keys"
+              + " near that target. The command had no effect.");
+
+  /** The command would send a message of more than 64 KiB. */
+  public static final RejectCause MESSAGE_TOO_LARGE =
+      lasting(
+          "message-too-large",
+          RejectReason.TOO_LARGE,
+          "The command would send a message that has more than 64 KiB, together with both keys."
+              + " The command had no effect.");
+
   /** The command exceeds raft-actors.partition.max-entry-bytes. */
   public static final RejectCause COMMAND_TOO_LARGE =
       lasting(

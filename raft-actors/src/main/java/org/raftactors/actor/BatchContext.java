@@ -23,4 +23,7 @@ public interface BatchContext extends ApplyContext {
    *     off the heap before the next command of the same entry
    */
   boolean holds(long bytes);
+
+  /** Returns false if nobody could retry the command, because a timer or a key has sent it. */
+  boolean hasCaller();
 }

@@ -5,6 +5,7 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.post.Declined;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,7 @@ final class CommandCalls<C, R> {
             entry.position());
       }
       return result;
-    } catch (KeyNotOwnedException e) {
+    } catch (KeyNotOwnedException | Declined e) {
       progress.returned();
       throw e; // refuses the entry, and is no failure
     } catch (Throwable e) {

@@ -25,9 +25,12 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
 import org.slf4j.Logger;
@@ -170,7 +173,10 @@ final class HostAnswers<Q, R> {
   @SuppressWarnings({"unchecked", "NullAway"})
   private ProposalResult<?> outcome(Object waiter, @Nullable Object result, LogEntry entry) {
     Object value = result;
-    if (waiter instanceof HostedRequest) {
+    if (result instanceof Declined declined) {
+      RejectCause cause = declined.rejection();
+      return Answers.rejected(cause, null, Duration.ofSeconds(cause.retryCanHelp() ? 1 : 0));
+    } else if (waiter instanceof HostedRequest) {
       value = ((Outcome) result).encode();
     } else if (result instanceof NotOwned refusal) {
       return rejection(refusal);
@@ -224,6 +230,7 @@ final class HostAnswers<Q, R> {
    *
    * @param read the query
    * @param machine answers it
+   * @param post answers it instead, if it is a {@link Packet}; null if there are no letters
    * @param position of the last entry that the state machine has applied
    * @param notOwned describes a key that the state machine has refused
    * @return a {@link ReadResult}, or a {@link org.raftactors.WrongGeneration}
@@ -232,6 +239,7 @@ final class HostAnswers<Q, R> {
   Object query(
       Read read,
       StateMachine<?, Q, R> machine,
+      @Nullable Post post,
       LogPosition position,
       Function<KeyNotOwnedException, NotOwned> notOwned) {
     if (!fence.admits(read.generation())) {
@@ -243,6 +251,12 @@ final class HostAnswers<Q, R> {
     boolean decoded = false;
     try {
       Payload payload = read.query();
+      if (Packet.isQuery(payload.bytes(), payload.offset(), payload.length())) {
+        Packet asked = Packet.decode(payload.bytes(), payload.offset(), payload.length());
+        Packet answer =
+            new Packet(Packet.Kind.ANSWER, post == null ? List.of() : post.query(asked));
+        return new ReadResult.Answered<>(answer.encode(), tokenOf(position));
+      }
       Q query = queries.decode(payload.bytes(), payload.offset(), payload.length());
       decoded = true;
       return new ReadResult.Answered<>(query(machine, query, read), tokenOf(position));

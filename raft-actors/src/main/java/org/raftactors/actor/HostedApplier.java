@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,10 +16,13 @@ import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
 import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.snapshot.HostedState;
 import org.slf4j.LoggerFactory;
@@ -44,6 +48,7 @@ final class HostedApplier<C, R> {
   private final UnansweredRequests.Progress progress;
   private final CommandCheck check;
   private final ReplicaLookup lookup;
+  private final Tenancy tenancy;
   private final ResultBudget.Share memory;
   private final TableBudget.Share rows;
   private HostedState state;
@@ -61,6 +66,7 @@ final class HostedApplier<C, R> {
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
+    this.tenancy = start.tenancy();
     this.label = start.blueprint().label();
     this.alarms = WriteAlarms.get(system);
     this.check = new CommandCheck(start.blueprint(), repeated);
@@ -136,7 +142,7 @@ final class HostedApplier<C, R> {
     return readable;
   }
 
-  /** Applies a plain command. Returns its result, or the {@link NotOwned} of its refusal. */
+  /** Applies a plain command. Returns its result, a {@link NotOwned}, or a {@link Declined}. */
   @Nullable Object applyPlain(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, C command) {
     try {
@@ -145,7 +151,15 @@ final class HostedApplier<C, R> {
       return result;
     } catch (KeyNotOwnedException e) {
       return refuse(entry, e, false);
+    } catch (Declined e) {
+      decline(entry);
+      return e;
     }
+  }
+
+  private void decline(LogEntry entry) {
+    state.declined(entry);
+    changed = true;
   }
 
   private void noteWrites(EntryContext at, LogEntry entry) {
@@ -175,30 +189,69 @@ final class HostedApplier<C, R> {
     return reason;
   }
 
-  Outcome apply(
+  /** Applies a hosted entry. Returns its {@link Outcome}, or a {@link Declined}. */
+  Object apply(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws Undecodable {
     if (HostedEntry.isNewer(entry.payload())) {
       throw new Undecodable(entry);
     }
     changed = true;
-    Outcome outcome =
-        state.apply(
-            entry,
-            hosted -> {
-              try {
-                byte[] encoded = apply(machine, at, entry, hosted, waiter);
-                noteWrites(at, entry);
-                return encoded;
-              } catch (KeyNotOwnedException e) {
-                throw new EntryRefused(refuse(entry, e, hosted instanceof HostedEntry.Fire));
-              }
-            });
+    Outcome outcome;
+    try {
+      outcome = state.apply(entry, hosted -> applyAdmitted(machine, at, entry, hosted, waiter));
+    } catch (Declined e) {
+      decline(entry);
+      return e;
+    }
     byte[] result = outcome.result();
     if (result != null && result.length > SMALL_RESULT_BYTES) {
       trimResults();
     }
     return outcome;
+  }
+
+  private byte @Nullable [] applyAdmitted(
+      StateMachine<C, ?, R> machine,
+      EntryContext at,
+      LogEntry entry,
+      HostedEntry hosted,
+      @Nullable Object waiter)
+      throws Undecodable {
+    Packet packet = hosted.body().packet();
+    if (packet != null) {
+      List<C> commands = commands(entry, hosted.body(), waiter);
+      int verdict =
+          Post.take(
+              tenancy.post(),
+              at,
+              packet,
+              i -> calls.apply(machine, at.of(hosted.body(), i), entry, commands.get(i)));
+      if (verdict == Post.DONE) {
+        noteWrites(at, entry);
+      } else if (!commands.isEmpty()) {
+        decline(entry);
+      }
+      return ByteBuffer.allocate(Integer.BYTES).putInt(verdict).array();
+    }
+    boolean ofTimer = hosted instanceof HostedEntry.Fire;
+    try {
+      byte[] encoded = apply(machine, ofTimer ? at.withoutCaller() : at, entry, hosted, waiter);
+      noteWrites(at, entry);
+      return encoded;
+    } catch (KeyNotOwnedException e) {
+      throw new EntryRefused(refuse(entry, e, ofTimer));
+    } catch (Declined e) {
+      if (!ofTimer) {
+        throw e;
+      }
+      // A timer that left no trace would be due for ever.
+      repeated.error(
+          "{} has dropped the timer of entry {}. {}", label, entry.position(), e.getMessage());
+      NotOwned reason = new NotOwned(0, hosted.position());
+      state.refused(entry, reason);
+      throw new EntryRefused(reason);
+    }
   }
 
   /** Encodes each result at once: the next command may change the object. */

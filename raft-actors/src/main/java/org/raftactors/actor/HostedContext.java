@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.post.Letter;
 
 /**
  * The {@link ApplyContext} of one command of a hosted entry.
@@ -58,6 +59,25 @@ record HostedContext(
   @Override
   public Optional<String> typeName() {
     return Optional.of(body.commands().get(placeInEntry).type()).filter(name -> !name.isEmpty());
+  }
+
+  @Override
+  public Optional<String> sender() {
+    return letter().map(Letter::from);
+  }
+
+  @Override
+  public Optional<String> target() {
+    return letter().map(Letter::to);
+  }
+
+  private Optional<Letter> letter() {
+    return Optional.ofNullable(body.packet()).map(packet -> packet.letters().get(placeInEntry));
+  }
+
+  @Override
+  public boolean hasCaller() {
+    return body.packet() == null && ofEntry.hasCaller();
   }
 
   @Override

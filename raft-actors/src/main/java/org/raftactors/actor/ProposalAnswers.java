@@ -80,7 +80,8 @@ final class ProposalAnswers {
     long size = BYTES_BESIDES_RESULT;
     if (result instanceof Committed<byte[]> committed) {
       size += committed.result().length;
-    } else if (result instanceof Rejection no && no.cause().equals(RejectCause.KEY_NOT_OWNED)) {
+    } else if (result instanceof Rejection no
+        && (large != null || no.cause().equals(RejectCause.KEY_NOT_OWNED))) {
       size += BYTES_OF_REFUSAL;
     }
     if (!isNext(command) || size > MAX_BYTES - bytes) {

@@ -93,6 +93,7 @@ final class StateMachineHost<C, Q, R> {
   private final HostViews views;
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
+  private final HostPost post;
   private final Surroundings replica;
   private final MachineFacts facts;
   private final BatchBudget.Share produced;
@@ -135,6 +136,7 @@ final class StateMachineHost<C, Q, R> {
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
+    this.post = new HostPost(actor, shell, start, tasks, replica.leads());
     this.replica = replica;
     this.produced = BatchBudget.get(actor.getSystem()).join();
     this.facts = new MachineFacts(blueprint, replica.stored());
@@ -305,6 +307,7 @@ final class StateMachineHost<C, Q, R> {
   private void reshape(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     LogEntry entry = batch.entries().get(0);
     Attachment attachment = Attachment.of(entry);
+    post.stop();
     if (attachment == null || attachment instanceof Attachment.Seal) {
       pass(entry);
       reshaped(machine, batch);
@@ -438,6 +441,7 @@ final class StateMachineHost<C, Q, R> {
     answers.tellProposers();
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
     facts.batchEnded(machine, Math.max(bytes, produced.end()));
+    post.batchEnded(source.fence().sealed());
   }
 
   private void onQuery(Read read) {
@@ -449,7 +453,8 @@ final class StateMachineHost<C, Q, R> {
       answers.tellReader(
           read, Answers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
     } else {
-      answers.tellReader(read, answers.query(read, machine, position, hosted::notOwned));
+      answers.tellReader(
+          read, answers.query(read, machine, tenancy.post(), position, hosted::notOwned));
     }
   }
 
@@ -466,6 +471,7 @@ final class StateMachineHost<C, Q, R> {
   private void onStop() {
     produced.end();
     hosted.stop();
+    post.stop();
     try {
       views.withdraw();
     } finally { // whatever its closing throws: the next incarnation waits for this
@@ -479,6 +485,7 @@ final class StateMachineHost<C, Q, R> {
       throw new StateMachineFailure(
           label + " is at " + position + " and is to go back to " + install.position());
     }
+    post.stop();
     stateMachine = null; // its memory is needed for the other
     lacked = null;
     reshaper.installing();

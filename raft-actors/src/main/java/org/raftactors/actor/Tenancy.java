@@ -16,6 +16,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.post.Post;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,7 @@ final class Tenancy {
   private @Nullable Tenancy before;
   private @Nullable StateMachine<?, ?, ?> machine;
   private volatile @Nullable ResultStore results;
+  private volatile @Nullable Post post;
   private @Nullable TrackedView view;
   private boolean open;
   private volatile boolean left;
@@ -258,6 +260,16 @@ final class Tenancy {
     return results;
   }
 
+  /** Notes the post of the state machine that is being made. */
+  void attach(Post letters) {
+    post = letters;
+  }
+
+  /** Returns the post of the present state machine, to be called only within a use. */
+  @Nullable Post post() {
+    return post;
+  }
+
   /** Takes an instance that another replica has made as its first. Only within a use. */
   synchronized void inherit(StateMachine<?, ?, ?> first) {
     machine = first;
@@ -292,6 +304,7 @@ final class Tenancy {
     StateMachine<?, ?, ?> present = machine;
     machine = null;
     results = null;
+    post = null;
     return present;
   }
 

@@ -1,14 +1,15 @@
 package org.raftactors.actor;
 
+import org.raftactors.Codec;
 import org.raftactors.KeySpace;
-import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
 import org.raftactors.StorageFailure;
+import org.raftactors.post.Post;
 
 /** The context that the factory gets from one incarnation of a replica. */
 record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boolean isForOwnInstance)
-    implements ReplicaContext {
+    implements Post.Context {
 
   /** Makes the context for a temporary instance, or for deleting the storage. */
   TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy) {
@@ -19,6 +20,18 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
   public void keepResultsIn(ResultStore results) {
     if (isForOwnInstance) {
       tenancy.keepResultsIn(results);
+    }
+  }
+
+  @Override
+  public Codec<?> commands() {
+    return blueprint.codecs().command();
+  }
+
+  @Override
+  public void attach(Post post) {
+    if (isForOwnInstance) {
+      tenancy.attach(post);
     }
   }
 

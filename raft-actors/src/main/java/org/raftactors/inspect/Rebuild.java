@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -23,6 +25,8 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.ReadOnlySnapshots;
@@ -43,6 +47,7 @@ final class Rebuild<C, Q, R> {
   private final ReadOnlySnapshots files;
   private final Codec<C> commands;
   private final StateMachine<C, Q, R> machine;
+  private final @Nullable Post post;
   private final BatchBudget.Share batch = BatchBudget.withoutNode();
   private HostedState hosted;
   private LogPosition position = LogPosition.ZERO;
@@ -53,7 +58,9 @@ final class Rebuild<C, Q, R> {
       ReplicaData replica,
       ReadOnlySnapshots files,
       Codec<C> commands,
-      StateMachine<C, Q, R> machine) {
+      StateMachine<C, Q, R> machine,
+      @Nullable Post post) {
+    this.post = post;
     this.replica = replica;
     this.files = files;
     this.commands = commands;
@@ -111,20 +118,11 @@ final class Rebuild<C, Q, R> {
         throw new UncheckedIOException(
             failure("a later release wrote the entry at index " + entry.index(), null));
       }
-      hosted.apply(
-          entry,
-          admitted -> {
-            apply(entry, admitted.body());
-            return null;
-          });
     } else {
       hosted.pass(entry);
       reshape(entry);
     }
-    if (entry.kind() == EntryKind.COMMAND) {
-      Payload payload = entry.payload();
-      apply(entry, Body.of(new Command("", payload.bytes(), payload.offset(), payload.length())));
-    }
+    applyCommands(entry);
     position = entry.position();
     timestampMillis = entry.timestampMillis();
     batchBytes += entry.sizeBytes();
@@ -141,34 +139,56 @@ final class Rebuild<C, Q, R> {
     }
   }
 
-  private void apply(LogEntry entry, Body body) {
-    for (int i = 0; i < body.commands().size(); i++) {
-      Command bytes = body.commands().get(i);
-      ApplyContext context =
-          new EntryContext(
-                  replica.partition(),
-                  hosted.fence().generation(),
-                  hosted.ownedKeys(replica::initialRange),
-                  entry,
-                  batch)
-              .of(body, i);
-      C command =
-          call(
-              "the codec cannot read",
-              entry,
-              () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
-      if (!call("the state machine cannot apply", entry, () -> accepts(context, command))) {
-        return; // the state machine has undone the whole entry
+  private void applyCommands(LogEntry entry) {
+    try {
+      if (entry.kind() == EntryKind.COMMAND) {
+        Payload bytes = entry.payload();
+        Command command = new Command("", bytes.bytes(), bytes.offset(), bytes.length());
+        apply(entry, Body.of(command), false);
+      } else if (entry.kind() == EntryKind.HOSTED) {
+        hosted.apply(
+            entry,
+            admitted -> {
+              apply(entry, admitted.body(), admitted instanceof HostedEntry.Fire);
+              return null;
+            });
       }
+    } catch (Declined e) {
+      // The state machine has undone the whole entry, and the table has no record of it.
     }
   }
 
-  private boolean accepts(ApplyContext context, C command) {
+  private void apply(LogEntry entry, Body body, boolean ofTimer) {
+    EntryContext at =
+        new EntryContext(
+            replica.partition(),
+            hosted.fence().generation(),
+            hosted.ownedKeys(replica::initialRange),
+            entry,
+            batch);
+    IntConsumer apply =
+        place -> {
+          Command bytes = body.commands().get(place);
+          C command =
+              call(
+                  "the codec cannot read",
+                  entry,
+                  () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
+          ApplyContext context = (ofTimer ? at.withoutCaller() : at).of(body, place);
+          call("the state machine cannot apply", entry, () -> machine.apply(context, command));
+        };
     try {
-      machine.apply(context, command);
-      return true;
+      if (body.packet() != null) {
+        Post.take(post, at, body.packet(), apply);
+      } else {
+        IntStream.range(0, body.commands().size()).forEach(apply);
+      }
     } catch (KeyNotOwnedException e) {
-      return false;
+      // The state machine has undone the whole entry.
+    } catch (Declined e) {
+      if (!ofTimer) {
+        throw e;
+      }
     }
   }
 
@@ -210,6 +230,8 @@ final class Rebuild<C, Q, R> {
   private <T> T call(String problem, LogEntry entry, Supplier<T> application) {
     try {
       return application.get();
+    } catch (KeyNotOwnedException | Declined e) {
+      throw e;
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw new UncheckedIOException(

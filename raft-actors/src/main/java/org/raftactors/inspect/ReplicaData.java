@@ -21,6 +21,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.post.OfflinePost;
 import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -37,17 +38,6 @@ public final class ReplicaData {
   private final List<SnapshotInfo> snapshots;
   private final Supplier<Optional<KeyRange>> initialRange;
   private final Supplier<KeySpace> clusterSpace;
-
-  /** Reads the key space only for a factory that asks for it. */
-  private record Context(ReplicaSpec spec, Supplier<KeySpace> space) implements ReplicaContext {
-    @Override
-    public KeySpace keySpace() {
-      return space.get();
-    }
-
-    @Override
-    public void restart(Throwable cause) {}
-  }
 
   private ReplicaData(
       ReplicaData other,
@@ -324,7 +314,8 @@ public final class ReplicaData {
       throw impossible(index, "the log does not reach there");
     }
     Optional<SnapshotInfo> start = startFor(index);
-    return new Rebuild<>(this, files, commands, factory.create(new Context(spec, this::keySpace)))
+    OfflinePost context = new OfflinePost(spec, this::keySpace, commands);
+    return new Rebuild<>(this, files, commands, factory.create(context), context.post())
         .run(start, index);
   }
 

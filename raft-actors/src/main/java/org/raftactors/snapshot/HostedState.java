@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.RejectCause;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.Envelope;
@@ -24,6 +25,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.post.Declined;
 
 /**
  * A replica's table of sessions, request ids, tickets and timers, its key range, and the part of
@@ -123,6 +125,13 @@ public final class HostedState {
     if (entry.kind() != EntryKind.HOSTED) { // the table has noted a hosted entry
       skipRefused(entry);
     }
+  }
+
+  /** Notes that the present entry had no effect, and that the table has no record of it. */
+  public void declined(LogEntry entry) {
+    writes = writes.refused(partition.value(), entry.index());
+    refused.addDeclined(entry.index());
+    skipRefused(entry);
   }
 
   private void skipRefused(LogEntry entry) {
@@ -226,7 +235,8 @@ public final class HostedState {
   }
 
   /**
-   * Applies a hosted entry. If the machine throws, this state must not be used for more.
+   * Applies a hosted entry. If the machine throws anything but {@link Declined}, this state must
+   * not be used for more.
    *
    * @param entry the next entry
    * @param machine gets its commands, if they count
@@ -256,7 +266,9 @@ public final class HostedState {
    */
   public void replay(LogEntry entry, byte @Nullable [] result) {
     OptionalLong refusedKey = refused.positionAt(entry.index());
-    if (entry.kind() != EntryKind.HOSTED) {
+    if (refused.isDeclined(entry.index())) {
+      replayDeclined(entry);
+    } else if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
       refusedKey.ifPresent(position -> skipRefused(entry));
     } else if (refusedKey.isPresent()) {
@@ -270,6 +282,23 @@ public final class HostedState {
     } else {
       lastIndex = entry.index();
       table.replay(entry);
+    }
+  }
+
+  private void replayDeclined(LogEntry entry) {
+    skipRefused(entry);
+    if (entry.kind() != EntryKind.HOSTED) {
+      pass(entry);
+      return;
+    }
+    try {
+      apply(
+          entry,
+          hosted -> {
+            throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
+          });
+    } catch (Declined expected) {
+      // The table has stopped at the same point as when the entry was applied.
     }
   }
 

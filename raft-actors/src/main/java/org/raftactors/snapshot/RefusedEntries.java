@@ -1,7 +1,6 @@
 package org.raftactors.snapshot;
 
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -21,7 +20,7 @@ public final class RefusedEntries {
   public static final int MAX_ENTRIES = 60;
 
   /** The position of the refused key by the entry's index. Null while there is none. */
-  private @Nullable NavigableMap<Long, Long> positions;
+  private @Nullable NavigableMap<Long, OptionalLong> positions;
 
   private long completeAfter;
 
@@ -36,15 +35,24 @@ public final class RefusedEntries {
 
   /** Returns the position of the key for which an entry was refused, if the entry is listed. */
   public OptionalLong positionAt(long index) {
-    Long position = positions == null ? null : positions.get(index);
-    return position == null ? OptionalLong.empty() : OptionalLong.of(position);
+    OptionalLong none = OptionalLong.empty();
+    return positions == null ? none : positions.getOrDefault(index, none);
+  }
+
+  /** Tells whether an entry was declined, which names no key. It is stored as its negated index. */
+  boolean isDeclined(long index) {
+    return positions != null && OptionalLong.empty().equals(positions.get(index));
+  }
+
+  void addDeclined(long index) {
+    add(-index, 0);
   }
 
   void add(long index, long position) {
     if (positions == null) {
       positions = new TreeMap<>();
     }
-    positions.put(index, position);
+    positions.put(Math.abs(index), index < 0 ? OptionalLong.empty() : OptionalLong.of(position));
     if (positions.size() > MAX_ENTRIES) {
       forgetThrough(positions.firstKey());
     }
@@ -64,9 +72,9 @@ public final class RefusedEntries {
 
   void writeTo(ByteBuffer out) {
     if (positions != null) {
-      for (Map.Entry<Long, Long> each : positions.entrySet()) {
-        out.putLong(each.getKey()).putLong(each.getValue());
-      }
+      positions.forEach(
+          (index, position) ->
+              out.putLong(position.isPresent() ? index : -index).putLong(position.orElse(0)));
     }
   }
 

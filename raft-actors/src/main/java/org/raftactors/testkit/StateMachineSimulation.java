@@ -3,6 +3,7 @@ package org.raftactors.testkit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   private @Nullable Function<? super M, ?> digest;
   private @Nullable SequentialModel<?, Operation<C, Q>, R> model;
   private Plan.@Nullable Keys<C, Q> keys;
+  private BiConsumer<M, List<C>> atRest = (machine, commands) -> {};
   private Plan.Prefix first = Plan.Prefix.ALL;
   private long firstSeed = 1;
   private long seeds = 100;
@@ -131,7 +133,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
       LongFunction<? extends SimulatedStorage<C, Q, R>> storages,
       LoadGenerator<C, Q> load) {
     StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> simulation =
-        of(codecs, () -> new OfflineStorage<>(storages.apply(0)).create(), load);
+        of(codecs, () -> new OfflineStorage<>(storages.apply(0), codecs.command()).create(), load);
     simulation.storages = storages;
     return simulation;
   }
@@ -271,6 +273,21 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   }
 
   /**
+   * Adds a check of the state at the end of each run, when all faults are over and all messages
+   * between keys have been delivered. A ledger can check its sum here.
+   *
+   * @param check gets the state machine of a replica, which it may only query, and the commands of
+   *     clients that were applied, in their order. It throws if the state is wrong. Compute what it
+   *     expects from these commands, since faults and the search for the smallest failing run leave
+   *     commands out
+   * @return this
+   */
+  public StateMachineSimulation<C, Q, R, M> atRest(BiConsumer<? super M, ? super List<C>> check) {
+    atRest = atRest.andThen(check);
+    return this;
+  }
+
+  /**
    * Checks that the same commands have the same results on every replica, after every restart, and
    * once more at the end in a fresh instance, which must also answer the same queries the same way
    * and end in the same state. Compared are the bytes of the result codec.
@@ -389,7 +406,8 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
             first,
             features,
             keys,
-            storages);
+            storages,
+            atRest);
     SimulationReport sum = SimulationReport.EMPTY;
     try (SimulatedSystem system = SimulatedSystem.start()) {
       Run.RunResult last = null;

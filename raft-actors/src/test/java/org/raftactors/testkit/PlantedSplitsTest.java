@@ -201,7 +201,7 @@ class PlantedSplitsTest {
         .hasMessageContainingAll("violates splitsAndMerges", bug.message)
         .matches(
             failure ->
-                String.valueOf(failure.getMessage()).contains("use an outbox")
+                String.valueOf(failure.getMessage()).contains("or an outbox")
                     == (bug == Bug.CHANGES_A_SECOND_KEY),
             "blames a command only if it changes a second key");
   }

@@ -2,15 +2,19 @@ package org.raftactors.core.hosted;
 
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
 
 /**
  * The commands of an entry. They are applied one after the other, with nothing between.
  *
  * @param commands at least one in a list, otherwise at most one
  * @param list true if the result is a {@link ResultList}
+ * @param packet what a relay asks for; a delivery has one letter for each command
  */
 @InternalApi
-public record Body(List<Command> commands, boolean list) {
+public record Body(List<Command> commands, boolean list, @Nullable Packet packet) {
 
   /** No command: the entry applies nothing, and only asks for what is recorded. */
   public static final Body NONE = new Body(List.of(), false);
@@ -26,7 +30,30 @@ public record Body(List<Command> commands, boolean list) {
     if (list ? commands.isEmpty() : commands.size() > 1) {
       throw new IllegalArgumentException(
           list ? "a list needs at least one command" : commands.size() + " commands need a list");
+    } else if (packet != null && !fits(packet, commands)) {
+      throw new IllegalArgumentException(
+          "the packet " + packet.kind() + " cannot go with " + commands.size() + " commands");
     }
+  }
+
+  private static boolean fits(Packet packet, List<Command> commands) {
+    return packet.kind().isCommand()
+        && commands.size() == (packet.kind() == Packet.Kind.DELIVER ? packet.letters().size() : 0);
+  }
+
+  /** Makes a body without a packet. */
+  public Body(List<Command> commands, boolean list) {
+    this(commands, list, null);
+  }
+
+  /** Returns the body of a relay's entry. Only a delivery carries the commands of its letters. */
+  public static Body carrying(Packet.Kind kind, List<Letter> letters) {
+    List<Command> commands =
+        kind == Packet.Kind.DELIVER
+            ? letters.stream().map(letter -> Command.of(letter.body())).toList()
+            : List.of();
+    Packet packet = new Packet(kind, letters.stream().map(Letter::mark).toList());
+    return new Body(commands, !commands.isEmpty(), packet);
   }
 
   /**
@@ -47,8 +74,8 @@ public record Body(List<Command> commands, boolean list) {
     return new Body(commands, true);
   }
 
-  /** {@return true if there is no command} */
+  /** {@return true if there is neither a command nor a packet} */
   public boolean isEmpty() {
-    return commands.isEmpty();
+    return commands.isEmpty() && packet == null;
   }
 }

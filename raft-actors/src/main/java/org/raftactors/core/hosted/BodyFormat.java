@@ -20,7 +20,7 @@ final class BodyFormat {
   private BodyFormat() {}
 
   static int flags(Body body) {
-    if (body.isEmpty()) {
+    if (body.commands().isEmpty()) {
       return NO_COMMAND;
     }
     int flags = body.list() ? LIST : 0;

@@ -14,6 +14,7 @@ import org.raftactors.core.hosted.HostedEntry.Plain;
 import org.raftactors.core.hosted.HostedEntry.Prepare;
 import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Packet;
 
 /**
  * The bytes of a hosted entry of version 1, which an {@link Envelope} may hold: version, operation
@@ -90,9 +91,13 @@ final class EntryFormat {
   private static byte[] bytes(int room, HostedEntry entry, byte operation, long... fields) {
     Body body = entry.body();
     int flags = BodyFormat.flags(body);
-    int header = 3 + Long.BYTES * (1 + fields.length);
+    Packet packet = body.packet();
+    int header = 3 + Long.BYTES * (1 + fields.length) + (packet == null ? 0 : 2 + packet.size());
     ByteBuffer out =
         ByteBuffer.allocate(room + header + BodyFormat.size(body, flags)).position(room);
+    if (packet != null) {
+      packet.writeTo(out.put(Envelope.NEWEST_VERSION).put(Envelope.RELAYED));
+    }
     out.put(VERSION).put(operation).put((byte) flags).putLong(entry.position());
     for (long field : fields) {
       out.putLong(field);
@@ -124,6 +129,17 @@ final class EntryFormat {
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("a hosted entry is cut off", e);
     }
+  }
+
+  /** Only an operator's reset needs an id, because its verdict must survive a retry. */
+  static HostedEntry with(Packet packet, HostedEntry entry) {
+    Body body = new Body(entry.body().commands(), entry.body().list(), packet);
+    if (entry instanceof Once e && packet.kind() == Packet.Kind.RESET) {
+      return new Once(e.position(), e.id(), e.fingerprint(), e.ttlMillis(), body);
+    } else if (entry instanceof Plain) {
+      return new Plain(entry.position(), body);
+    }
+    throw new IllegalArgumentException("the packet " + packet.kind() + " is in a wrong entry");
   }
 
   /** Reads a payload, and returns null if it is malformed. */

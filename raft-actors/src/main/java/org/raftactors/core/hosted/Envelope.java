@@ -7,6 +7,7 @@ import org.raftactors.core.hosted.HostedEntry.Once;
 import org.raftactors.core.hosted.HostedEntry.Plain;
 import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Packet;
 
 /**
  * Version 2 of a hosted entry, which replicas read from release 0.3.0 on. It begins with the
@@ -20,7 +21,9 @@ import org.raftactors.core.log.Payload;
  * without any entry, so the gap before it counts in full up to that duration.
  *
  * <p>Version 3 needs format level 5. Its <b>renewing</b> entry is laid out like an owned entry, and
- * holds a request with an id whose time to live begins anew if the id is known.
+ * holds a request with an id whose time to live begins anew if the id is known. Its <b>relayed</b>
+ * entry continues with a {@link Packet} of messages between keys, and an entry of version 1 with
+ * their commands.
  *
  * @param entry the request; for a quiet entry, a request that does nothing
  * @param owner {@link #NO_OWNER} unless the entry is owned
@@ -37,6 +40,8 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis, boolean re
 
   static final byte VERSION = 2;
   static final byte NEWEST_VERSION = 3;
+
+  static final byte RELAYED = 3;
 
   private static final byte OWNED = 0;
   private static final byte QUIET = 1;
@@ -126,6 +131,9 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis, boolean re
     Buffers.available(in, 2 + Long.BYTES);
     in.get();
     byte kind = in.get();
+    if (version == NEWEST_VERSION && kind == RELAYED) {
+      return new Envelope(EntryFormat.with(Packet.read(in), EntryFormat.read(in)), NO_OWNER, 0);
+    }
     long first = in.getLong();
     if (version == VERSION && kind == QUIET && first > 0 && !in.hasRemaining()) {
       return new Envelope(NOTHING, NO_OWNER, first);

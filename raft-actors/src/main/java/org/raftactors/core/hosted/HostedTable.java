@@ -61,7 +61,8 @@ public final class HostedTable {
      *
      * @param entry an entry with at least one command
      * @return the encoded result, which nobody changes afterwards; null if it is lost
-     * @throws X if the commands are not applied; the table must then see no later entry
+     * @throws X if the commands are not applied. The table keeps no record of them, and may see
+     *     later entries only if every replica has thrown
      * @throws EntryRefused if the commands have no effect on any replica; the table goes on
      */
     byte @Nullable [] apply(HostedEntry entry) throws X;

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
+import org.raftactors.core.post.Letter;
 
 /**
  * The entries that replicas have applied, each as the first of them did. Every later replica, and
@@ -18,6 +19,8 @@ final class AppliedLog {
 
   /**
    * A command, where it stands, and what came out of it; as bytes, which is what leaves a replica.
+   *
+   * @param message the keys and the command, if another key has sent it
    */
   @SuppressWarnings("ArrayRecordComponent") // compared by hand
   record Entry(
@@ -27,7 +30,8 @@ final class AppliedLog {
       byte[] command,
       byte[] result,
       Progress progress,
-      String by) {}
+      String by,
+      @Nullable Letter message) {}
 
   /** A state was restored as that of an index, and the last command in it has a lower one. */
   private record Gap(String who, long from, long to) {
@@ -195,7 +199,13 @@ final class AppliedLog {
             command,
             result,
             progress,
-            who);
+            who,
+            context
+                .sender()
+                .map(
+                    from ->
+                        Letter.none(from, context.target().orElseThrow()).followedBy(0, command))
+                .orElse(null));
     Entry known = entries.putIfAbsent(entry.index(), entry);
     if (known == null) {
       firsts.accept(entry.index());

@@ -24,6 +24,7 @@ final class Checks {
   static final String REPLICAS_AGREE = "replicasAgree";
   static final String DETERMINISTIC_APPLY = "deterministicApply";
   static final String SNAPSHOT_ROUND_TRIP = "snapshotRoundTrip";
+  static final String AT_REST = "atRest";
   static final String SPLITS_AND_MERGES = "splitsAndMerges";
 
   private Checks() {}

@@ -3,6 +3,7 @@ package org.raftactors.testkit.actors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.StateMachine;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.post.Letter;
 import org.raftactors.testkit.Fault;
 import org.raftactors.testkit.Feature;
 
@@ -29,6 +31,10 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final Findings findings;
   private final Config config;
   private final AppliedLog log;
+
+  /** The time at which the first replica has applied each index. */
+  final Map<Long, Long> appliedAt = new HashMap<>();
+
   private final States<C, Q, R, M> states;
   private final Staleness staleness;
   private final SleepWatches sleepWatches;
@@ -70,7 +76,10 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
         new AppliedLog(
             findings,
             plan.deterministicApply(),
-            index -> staleness.applied(index, system.loop().now()));
+            index -> {
+              staleness.applied(index, system.loop().now());
+              appliedAt.put(index, system.loop().now());
+            });
     this.states = new States<>(plan, load.questions(), log, findings);
     this.sleepWatches = new SleepWatches(this, randoms.of("sleep"));
     List<ReplicaId> ids =
@@ -102,11 +111,13 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
   private static String settings(
       Plan<?, ?, ?, ?> plan, Conditions conditions, Load<?, ?> load, RandomGenerator random) {
     boolean hosted = !HostedClient.waysOf(plan).isEmpty();
+    boolean maySend = plan.storages() != null;
     return String.join(
         "\n",
         conditions.settings(load.largestCommand() + (hosted ? HostedClient.OVERHEAD_BYTES : 0)),
         "raft-actors.partition {",
-        "hosted-entries = " + hosted,
+        "hosted-entries = " + (hosted || maySend),
+        maySend ? "max-entry-bytes = " + (load.largestCommand() + 2 * Letter.MAX_WEIGHT) : "",
         "lease-reads = " + plan.uses(Feature.LEASE_READS),
         random.nextInt(4) == 0 ? "kept-results-bytes = 300" : "",
         "}");

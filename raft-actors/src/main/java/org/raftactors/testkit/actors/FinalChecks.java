@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.testkit.Operation;
@@ -42,6 +43,17 @@ final class FinalChecks<C, Q, R, M extends StateMachine<C, Q, R>> {
         }
       }
     }
+    List<C> ofCallers =
+        cluster.log().entries().stream()
+            .filter(entry -> entry.message() == null)
+            .map(
+                entry -> plan.codecs().command().decode(entry.command(), 0, entry.command().length))
+            .toList();
+    try {
+      plan.atRest().accept(Objects.requireNonNull(cluster.nodes().get(0).machine()), ofCallers);
+    } catch (AssertionError | RuntimeException e) {
+      findings.violated(Checks.AT_REST, e.toString());
+    }
     if (plan.deterministicApply()) {
       applyAgain();
     }
@@ -50,7 +62,8 @@ final class FinalChecks<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
     SequentialModel<?, Operation<C, Q>, R> model = plan.model();
     if (model != null) {
-      Verdict linearizable = LinearizabilityChecker.check(model, history.operations());
+      Verdict linearizable =
+          LinearizabilityChecker.check(model, history.operations(cluster.appliedAt));
       if (!linearizable.passed()) {
         findings.violated(Checks.LINEARIZABLE, linearizable.toString());
       }

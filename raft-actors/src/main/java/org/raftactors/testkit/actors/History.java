@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.ProposalResult;
@@ -225,7 +226,9 @@ final class History<C, Q, R> {
     }
     Map<Bytes, Long> applied = new HashMap<>();
     for (AppliedLog.Entry entry : log.entries()) {
-      applied.merge(new Bytes(entry.command()), 1L, Long::sum);
+      if (entry.message() == null) {
+        applied.merge(new Bytes(entry.command()), 1L, Long::sum);
+      }
     }
     applied.forEach(
         (command, times) -> {
@@ -239,8 +242,12 @@ final class History<C, Q, R> {
         });
   }
 
-  /** The operations to be explained: all but stale reads and those without effect. */
-  List<org.raftactors.testkit.linearizability.Operation<Operation<C, Q>, R>> operations() {
+  /**
+   * The operations to be explained: all but stale reads and those without effect. A delivered
+   * message counts as an operation at the time at which the first replica has applied it.
+   */
+  List<org.raftactors.testkit.linearizability.Operation<Operation<C, Q>, R>> operations(
+      Map<Long, Long> appliedAt) {
     List<org.raftactors.testkit.linearizability.Operation<Operation<C, Q>, R>> seen =
         new ArrayList<>();
     for (Recorded<C, Q> record : records) {
@@ -255,6 +262,19 @@ final class History<C, Q, R> {
                 answer == null
                     ? null
                     : codecs.result().decode(answer.result(), 0, answer.result().length)));
+      }
+    }
+    for (AppliedLog.Entry entry : log.entries()) {
+      if (entry.message() != null) {
+        long time = Objects.requireNonNull(appliedAt.get(entry.index()));
+        C command = codecs.command().decode(entry.command(), 0, entry.command().length);
+        seen.add(
+            new org.raftactors.testkit.linearizability.Operation<>(
+                -entry.index(),
+                time,
+                time,
+                new Operation.Command<>(command),
+                codecs.result().decode(entry.result(), 0, entry.result().length)));
       }
     }
     return seen;

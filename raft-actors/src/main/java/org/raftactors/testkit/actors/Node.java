@@ -28,6 +28,7 @@ import org.raftactors.actor.ReplicaEnvironment;
 import org.raftactors.actor.Tenancies;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.post.Post;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -216,7 +217,9 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
       @Override
       public StateMachine<C, Q, R> create(ReplicaContext replica) {
         return observer.apply(
-            (M) stored.create(new ObservedContext(replica, cluster::storageKeepsResults)));
+            (M)
+                stored.create(
+                    new ObservedContext((Post.Context) replica, cluster::storageKeepsResults)));
       }
 
       @Override

@@ -1,12 +1,23 @@
 package org.raftactors.testkit.actors;
 
+import org.raftactors.Codec;
 import org.raftactors.KeySpace;
-import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
+import org.raftactors.post.Post;
 
 /** The context of a replica, which tells when the storage offers to keep results. */
-record ObservedContext(ReplicaContext real, Runnable keepsResults) implements ReplicaContext {
+record ObservedContext(Post.Context real, Runnable keepsResults) implements Post.Context {
+
+  @Override
+  public Codec<?> commands() {
+    return real.commands();
+  }
+
+  @Override
+  public void attach(Post post) {
+    real.attach(post);
+  }
 
   @Override
   public ReplicaSpec spec() {

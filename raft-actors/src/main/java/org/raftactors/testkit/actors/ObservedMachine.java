@@ -2,6 +2,7 @@ package org.raftactors.testkit.actors;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -33,7 +34,10 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     }
   }
 
-  /** Hides the type name, by which the simulation tells equal commands apart. */
+  /**
+   * Hides the type name, by which the simulation tells equal commands apart. It also lifts the
+   * bound on waiting messages, which the checks could not reproduce in a fresh instance.
+   */
   private record Unnamed(ApplyContext context) implements BatchContext {
     @Override
     public long index() {
@@ -58,6 +62,21 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     @Override
     public RandomGenerator random() {
       return context.random();
+    }
+
+    @Override
+    public Optional<String> sender() {
+      return context.sender();
+    }
+
+    @Override
+    public Optional<String> target() {
+      return context.target();
+    }
+
+    @Override
+    public boolean hasCaller() {
+      return false;
     }
 
     @Override

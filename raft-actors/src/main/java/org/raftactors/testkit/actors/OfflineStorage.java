@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
@@ -14,6 +15,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.post.OfflinePost;
 import org.raftactors.testkit.SimulatedStorage;
 
 /**
@@ -29,6 +31,7 @@ public final class OfflineStorage<C, Q, R> {
   private static final byte[] NO_DIGEST = new byte[0];
 
   private final SimulatedStorage<C, Q, R> storage;
+  private final Codec<C> commands;
   private StateMachineFactory<C, Q, R> factory;
   private long partitions;
 
@@ -36,8 +39,10 @@ public final class OfflineStorage<C, Q, R> {
    * Starts a process over empty storage.
    *
    * @param storage that nothing else uses
+   * @param commands encodes the messages that the instances send, which nobody delivers
    */
-  public OfflineStorage(SimulatedStorage<C, Q, R> storage) {
+  public OfflineStorage(SimulatedStorage<C, Q, R> storage, Codec<C> commands) {
+    this.commands = commands;
     this.storage = storage;
     this.factory = storage.start(() -> 0);
   }
@@ -50,7 +55,7 @@ public final class OfflineStorage<C, Q, R> {
   public StateMachine<C, Q, R> create() {
     ReplicaId self = new ReplicaId(1);
     var spec = new ReplicaSpec("simulation", new PartitionId(++partitions), self, List.of(self));
-    return open(ReplicaContext.of(spec, States.ALL_KEYS.space()));
+    return open(new OfflinePost(spec, States.ALL_KEYS::space, commands));
   }
 
   private StateMachine<C, Q, R> open(ReplicaContext context) {

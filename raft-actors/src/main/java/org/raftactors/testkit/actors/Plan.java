@@ -1,6 +1,8 @@
 package org.raftactors.testkit.actors;
 
+import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -36,6 +38,7 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * @param keys of the operations if the state is split and merged at the end, else null
  * @param storages makes the storage of a node from a seed, which then makes the state machines of
  *     its replica; null if {@code machines} does
+ * @param atRest checks the state at the end, and throws if it is wrong
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -58,7 +61,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
     Prefix first,
     Set<Feature> features,
     @Nullable Keys<C, Q> keys,
-    @Nullable LongFunction<? extends SimulatedStorage<C, Q, R>> storages) {
+    @Nullable LongFunction<? extends SimulatedStorage<C, Q, R>> storages,
+    BiConsumer<M, List<C>> atRest) {
 
   /**
    * A plan with plain proposals and reads alone.
@@ -112,7 +116,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         first,
         Set.of(),
         null,
-        null);
+        null,
+        (machine, commands) -> {});
   }
 
   /**
@@ -164,7 +169,8 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         prefix,
         features,
         keys,
-        storages);
+        storages,
+        atRest);
   }
 
   boolean uses(Feature feature) {

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
+import org.raftactors.post.Posts;
 import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationFailure;
@@ -202,12 +204,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
       findings.violated(Checks.LIVENESS, "the clients do not finish although all is healed");
     }
     serveWithoutOne(limit);
-    statuses.forget();
-    if (!loop.runUntil(() -> isDisturbed() || statuses.hasConverged(), limit)) {
-      findings.violated(
-          Checks.LIVENESS,
-          "the replicas do not come to rest although all is healed; they say" + statuses);
-    }
+    converge(limit);
     if (!loop.runUntil(() -> isDisturbed() || unanswered() == null, limit)) {
       findings.violated(Checks.ONE_ANSWER, "there is no answer to " + unanswered());
     }
@@ -216,6 +213,29 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
         findings.violated(Checks.LIVENESS, follower + " gets no further although all is healed");
       }
     }
+  }
+
+  /** A new leader may find messages, whose delivery makes the replicas differ again. */
+  private void converge(long limit) {
+    Posts posts = Posts.get(Adapter.toTyped(system.classic()));
+    int applied;
+    do {
+      if (!system.loop().runUntil(() -> isDisturbed() || posts.backlog().messages() == 0, limit)) {
+        findings.violated(
+            Checks.LIVENESS,
+            "messages between keys still wait although all is healed. Keys answer each other"
+                + " without end, or the codec cannot read a command: "
+                + posts.backlog());
+      }
+      applied = cluster.log().entries().size();
+      statuses.forget();
+      if (!system.loop().runUntil(() -> isDisturbed() || statuses.hasConverged(), limit)) {
+        findings.violated(
+            Checks.LIVENESS,
+            "the replicas do not come to rest although all is healed; they say" + statuses);
+      }
+    } while (!isDisturbed()
+        && (posts.backlog().messages() > 0 || applied < cluster.log().entries().size()));
   }
 
   /** A majority goes on without the replica whose state machine hangs, which then starts again. */

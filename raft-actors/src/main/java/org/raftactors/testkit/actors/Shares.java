@@ -44,8 +44,8 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
   private static final String CROSSING =
       "a command changes the state of another key, or a query reads it: the command %s of key"
           + " \"%s\" changes the answer to a query of key \"%s\". The two keys can be in different"
-          + " partitions, so give state that changes together one key, or use an outbox and a"
-          + " second command for the other key. The check then found: ";
+          + " partitions, so give state that changes together one key, or send the other key a"
+          + " command with Rows.send or an outbox. The check then found: ";
 
   private static final String SECOND_KEY =
       "a request touches a second key: the %s %s of key \"%s\" touches the key \"%s\". A cluster"
@@ -82,10 +82,15 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
   /** Starts a storage for all parts, or returns null if the state machines have no such storage. */
   @Nullable OfflineStorage<C, Q, R> storage(RandomGenerator random) {
     var storages = plan.storages();
-    return storages == null ? null : new OfflineStorage<>(storages.apply(random.nextLong()));
+    return storages == null
+        ? null
+        : new OfflineStorage<>(storages.apply(random.nextLong()), plan.codecs().command());
   }
 
   String keyOf(AppliedLog.Entry entry) {
+    if (entry.message() != null) {
+      return entry.message().to();
+    }
     byte[] bytes = entry.command();
     return keys.ofCommand().apply(plan.codecs().command().decode(bytes, 0, bytes.length));
   }

@@ -16,10 +16,13 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.actor.EntryContext;
+import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
 import org.raftactors.stream.LogFeed;
 
 /** Applies what the replicas have applied in other instances, and compares instances. */
@@ -137,9 +140,15 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
             EntryKind.COMMAND,
             Payload.of(bytes));
     C command = plan.codecs().command().decode(bytes, 0, bytes.length);
+    EntryContext context =
+        new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry).withoutCaller();
+    Letter message = entry.message();
     R result =
         machine.apply(
-            new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry), command);
+            message == null
+                ? context
+                : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0),
+            command);
     return plan.codecs().result().encode(result);
   }
 

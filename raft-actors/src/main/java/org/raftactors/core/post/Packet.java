@@ -1,0 +1,143 @@
+package org.raftactors.core.post;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A command, query or answer about letters. Its bytes are the kind (byte), the number of letters
+ * (int), and for each letter both keys, four longs and the body. A key is its length (int) and its
+ * UTF-16 units, and a body is its length (int) and its bytes. A query or an answer begins with
+ * {@link #PREFIX}, which is neither text nor CBOR, and ends with the version 1.
+ */
+public record Packet(Kind kind, List<Letter> letters) {
+
+  /** The meaning of a packet. The ordinal is part of the format. */
+  public enum Kind {
+    /** Offers letters to their targets. The entry has the command of each letter. */
+    DELIVER,
+    /** Deletes the letters up to each mark at their senders. */
+    SETTLE,
+    /** Holds back each letter, and the later letters of its pair. */
+    STALL,
+    /** Settles up to each mark, and ends the stall of its pair. */
+    RESUME,
+    /** Replaces the target's mark by the second letter, if it matches the first letter. */
+    RESET,
+    /** Asks for the last letter that each sender has sent, after the given pair if there is one. */
+    LIST_SENT,
+    /** Asks in the same way for the last letter that each target has received. */
+    LIST_RECEIVED,
+    /** Asks in the same way for the letters at which pairs have stalled. */
+    LIST_STALLED,
+    /** Asks the target of each pair for its mark. */
+    MARKS,
+    /** Asks the sender of each pair for the first letter that a target with this mark lacks. */
+    NEXT,
+    /** Answers a query. */
+    ANSWER;
+
+    public boolean isCommand() {
+      return compareTo(RESET) <= 0;
+    }
+  }
+
+  private static final byte[] PREFIX =
+      ByteBuffer.allocate(16).putLong(0xff52616674506f73L).putLong(0x74fe9d41c6e2b801L).array();
+
+  /** Checks the number of letters. */
+  public Packet {
+    letters = List.copyOf(letters);
+    if (kind == Kind.RESET ? letters.size() != 2 : kind.isCommand() && letters.isEmpty()) {
+      throw new IllegalArgumentException(kind + " cannot have " + letters.size() + " letters");
+    }
+  }
+
+  /** Tells whether the bytes of a query are a packet, and not a query of the application. */
+  public static boolean isQuery(byte[] bytes, int offset, int length) {
+    return length > PREFIX.length
+        && Arrays.equals(bytes, offset, offset + PREFIX.length, PREFIX, 0, PREFIX.length);
+  }
+
+  /** Encodes a query or an answer. */
+  public byte[] encode() {
+    return writeTo(ByteBuffer.allocate(PREFIX.length + size()).put(PREFIX)).array();
+  }
+
+  /** Decodes a query or an answer, or throws an {@link IllegalArgumentException}. */
+  public static Packet decode(byte[] bytes, int offset, int length) {
+    if (!isQuery(bytes, offset, length)) {
+      throw new IllegalArgumentException(length + " bytes are no packet of version 1");
+    }
+    return read(ByteBuffer.wrap(bytes, offset + PREFIX.length, length - PREFIX.length));
+  }
+
+  /** Returns the number of bytes that {@link #writeTo} writes. */
+  public int size() {
+    return 5 + letters.stream().mapToInt(letter -> (int) letter.weight() - 128 + 44).sum();
+  }
+
+  @SuppressWarnings("EnumOrdinal")
+  public ByteBuffer writeTo(ByteBuffer out) {
+    out.put((byte) kind.ordinal()).putInt(letters.size());
+    for (Letter letter : letters) {
+      putKey(out, letter.from());
+      putKey(out, letter.to());
+      out.putLong(letter.number()).putLong(letter.sentAt());
+      out.putLong(letter.previous()).putLong(letter.hash());
+      out.putInt(letter.body().length).put(letter.body());
+    }
+    return out;
+  }
+
+  private static void putKey(ByteBuffer out, String key) {
+    out.putInt(key.length()).asCharBuffer().put(key);
+    out.position(out.position() + 2 * key.length());
+  }
+
+  /** Reads what {@link #writeTo} has written, or throws an {@link IllegalArgumentException}. */
+  public static Packet read(ByteBuffer in) {
+    try {
+      Kind kind = Kind.values()[in.get()];
+      List<Letter> letters = new ArrayList<>();
+      for (int left = count(in); left > 0; left--) {
+        letters.add(
+            new Letter(
+                key(in),
+                key(in),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                body(in)));
+      }
+      return new Packet(kind, letters);
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new IllegalArgumentException("a packet of messages is malformed", e);
+    }
+  }
+
+  private static String key(ByteBuffer in) {
+    char[] units = new char[count(in)];
+    in.asCharBuffer().get(units);
+    in.position(in.position() + 2 * units.length);
+    return new String(units);
+  }
+
+  private static byte[] body(ByteBuffer in) {
+    int length = count(in);
+    byte[] body = length == 0 ? Letter.NO_BODY : new byte[length];
+    in.get(body);
+    return body;
+  }
+
+  private static int count(ByteBuffer in) {
+    int count = in.getInt();
+    if (count < 0 || count > Math.min(in.remaining(), Letter.MAX_WEIGHT)) {
+      throw new BufferUnderflowException();
+    }
+    return count;
+  }
+}

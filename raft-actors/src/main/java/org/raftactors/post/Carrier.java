@@ -1,0 +1,24 @@
+package org.raftactors.post;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.raftactors.KeyRange;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+
+/**
+ * Takes packets to the partition that owns a key. No method blocks. A stage fails with {@link
+ * Declined} if the request had no effect, and with another exception if that is not known.
+ */
+public interface Carrier {
+
+  /** Returns all keys of the partition that owns a key at present. */
+  KeyRange rangeOf(String key);
+
+  /** Proposes an entry with a packet, and gives the verdict of {@link Post#take}. */
+  CompletionStage<Integer> propose(String key, Body body);
+
+  /** Reads linearizably. */
+  CompletionStage<List<Letter>> read(String key, Packet query);
+}

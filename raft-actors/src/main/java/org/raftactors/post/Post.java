@@ -1,0 +1,87 @@
+package org.raftactors.post;
+
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.KeyRange;
+import org.raftactors.ReplicaContext;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+
+/** The letters and marks that a state machine stores. Called on the state machine's thread. */
+public interface Post {
+
+  /** The verdict on a packet that has been applied. */
+  int DONE = -1;
+
+  /** The verdict on a packet that does not fit the marks or the keys of its partition. */
+  int MISFIT = -2;
+
+  /** The context through which a state machine offers its post, also from within a wrapper. */
+  interface Context extends ReplicaContext {
+    /** Returns the codec of the application's commands. */
+    Codec<?> commands();
+
+    /** Notes the post of the instance that is being created. */
+    void attach(Post post);
+  }
+
+  /**
+   * The letters that wait to be settled.
+   *
+   * @param oldestMillis the log time of the oldest letter; {@link Long#MAX_VALUE} without letters
+   */
+  record Backlog(long messages, long stalledPairs, long oldestMillis) {
+    public static final Backlog NONE = new Backlog(0, 0, Long.MAX_VALUE);
+
+    /** Returns how long the oldest letter has waited, or 0. */
+    public long ageMillis(long now) {
+      return now - Math.min(now, oldestMillis);
+    }
+  }
+
+  /** Some letters, and the letter after which their scan continues; null at its end. */
+  record Page(List<Letter> letters, @Nullable Letter last) {}
+
+  /** Tells whether a command may be applied. Changes nothing. */
+  boolean admits(ApplyContext context, Packet command);
+
+  /** Applies a command that was admitted. The application has applied a delivery before. */
+  void apply(ApplyContext context, Packet command);
+
+  /** Answers a query. */
+  List<Letter> query(Packet query);
+
+  /** Finds letters to some keys that are not stalled, in a short time and in the pairs' order. */
+  Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight);
+
+  /** Hands over the letters that became due since the last call; null if only a scan finds all. */
+  @Nullable List<Letter> takeDue();
+
+  /** Returns null as long as the state has neither sent nor received a letter. */
+  @Nullable Backlog backlog();
+
+  /**
+   * Applies the packet of an entry as a whole, or not at all.
+   *
+   * @param commands gives the command at a place of the entry to the state machine
+   * @return {@link #DONE}, {@link #MISFIT}, or the place of the command that was refused
+   */
+  static int take(@Nullable Post post, ApplyContext context, Packet packet, IntConsumer commands) {
+    if (post == null || !post.admits(context, packet)) {
+      return MISFIT;
+    }
+    for (int i = 0; packet.kind() == Packet.Kind.DELIVER && i < packet.letters().size(); i++) {
+      try {
+        commands.accept(i);
+      } catch (KeyNotOwnedException | Declined e) {
+        return i; // The state machine has undone the whole entry.
+      }
+    }
+    post.apply(context, packet);
+    return DONE;
+  }
+}

@@ -1,0 +1,82 @@
+package org.raftactors.post;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.process.ProcessEnvironment;
+
+/** What the relays of an actor system share. Thread-safe; nothing is durable. */
+public final class Posts implements Extension {
+
+  private static final ExtensionId<Posts> ID =
+      new ExtensionId<>() {
+        @Override
+        public Posts createExtension(ActorSystem<?> system) {
+          return new Posts(ProcessEnvironment.of(system).maxHeapBytes() / 32);
+        }
+      };
+
+  final Map<Relay, Post.Backlog> backlogs = new ConcurrentHashMap<>();
+
+  /** The weight of the letters that relays hold on the heap. */
+  final AtomicLong held = new AtomicLong();
+
+  private final long budget;
+  private final Set<String> outboxFields = new ConcurrentSkipListSet<>();
+  private final AtomicLong misfitPairs = new AtomicLong();
+  private volatile Function<ReplicaSpec, @Nullable Carrier> carriers = replica -> null;
+
+  Posts(long budget) {
+    this.budget = budget;
+  }
+
+  public static Posts get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  boolean isFull() {
+    return held.get() >= budget;
+  }
+
+  /** Lets a node carry the letters of its replicas. It gives null for any other replica. */
+  public void carryBy(Function<ReplicaSpec, @Nullable Carrier> node) {
+    carriers = node;
+  }
+
+  /** Tells the node that a replica has letters or marks. Returns null if it is not the node's. */
+  public @Nullable Carrier carrierOf(ReplicaSpec replica) {
+    return carriers.apply(replica);
+  }
+
+  /** Sums up the backlogs of the partitions that are led from here. */
+  public Post.Backlog backlog() {
+    return backlogs.entrySet().stream()
+        .filter(each -> each.getKey().leads())
+        .map(Map.Entry::getValue)
+        .reduce(
+            Post.Backlog.NONE,
+            (one, other) ->
+                new Post.Backlog(
+                    one.messages() + other.messages(),
+                    one.stalledPairs() + other.stalledPairs(),
+                    Math.min(one.oldestMillis(), other.oldestMillis())));
+  }
+
+  /** Returns the number of pairs whose numbers do not fit, which the node's audit sets. */
+  public AtomicLong misfitPairs() {
+    return misfitPairs;
+  }
+
+  /** Returns the names of the fields in which a state machine on disk keeps an outbox. */
+  public Set<String> outboxFields() {
+    return outboxFields;
+  }
+}

@@ -1,0 +1,418 @@
+package org.raftactors.post;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyRange;
+import org.raftactors.RejectReason;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.process.Stages;
+import org.raftactors.util.BackOff;
+
+/**
+ * Delivers and settles the letters of one partition, while it is led from here and has letters. It
+ * belongs to the state machine's thread, and nothing here is durable.
+ *
+ * <p>Each target partition has a lane with one request in flight, so a target delays no other.
+ * Normally a lane gets its letters from the batch that has sent them, and reads nothing. After any
+ * failure or overflow it <i>lags</i>: it forgets its queue, scans the stored letters, and asks the
+ * target for its marks before it delivers them.
+ */
+public final class Relay {
+
+  /**
+   * The replica around a relay. It runs callbacks on the state machine's thread, or else closes the
+   * relay.
+   */
+  public interface Host {
+    /** May be called on any thread. */
+    boolean leads();
+
+    void when(CompletionStage<Runnable> next);
+
+    void after(Duration delay, Runnable next);
+
+    /** Reports that a pair has stalled. */
+    void stalled(Letter letter, String reason);
+  }
+
+  private static final int MOST_LETTERS = 512;
+  private static final long HEAVIEST_QUEUE = 1 << 20;
+  private static final BackOff PAUSES = BackOff.of(Duration.ofMillis(10), Duration.ofSeconds(2));
+
+  private final Host host;
+  private final Post post;
+  private final Carrier carrier;
+  private final Posts shared;
+  private final KeyRange allKeys;
+  private final int mostDelivered;
+  private final long heaviestEntry;
+  private final Map<KeyRange, Lane> lanes = new LinkedHashMap<>();
+  private final Letters delivered = new Letters();
+  private BackOff settlePause = PAUSES;
+  private boolean settling;
+  private boolean closed;
+
+  /**
+   * Makes a relay that has nothing to do yet.
+   *
+   * @param takesBatches false if an entry may have only one command
+   */
+  public Relay(
+      Host host,
+      Post post,
+      Carrier carrier,
+      Posts shared,
+      boolean takesBatches,
+      int maxEntryBytes) {
+    this.host = host;
+    this.post = post;
+    this.carrier = carrier;
+    this.shared = shared;
+    this.allKeys = new KeyRange(carrier.rangeOf("").space(), 0, -1);
+    this.mostDelivered = takesBatches ? MOST_LETTERS : 1;
+    this.heaviestEntry = Math.min(Letter.MAX_WEIGHT, maxEntryBytes);
+  }
+
+  /**
+   * Goes on after a batch.
+   *
+   * @param due the letters that this relay does not know yet; null if it must scan for them
+   */
+  public void batchEnded(@Nullable List<Letter> due, Post.Backlog backlog) {
+    shared.backlogs.put(this, backlog);
+    if (due == null) {
+      laneOf(allKeys).lag().step();
+      return;
+    }
+    Set<Lane> touched = new LinkedHashSet<>();
+    due.forEach(letter -> touched.add(laneOf(carrier.rangeOf(letter.to())).add(letter)));
+    touched.forEach(Lane::step);
+  }
+
+  /** Ignores all answers from now on. */
+  public void close() {
+    closed = true;
+    shared.backlogs.remove(this);
+    delivered.clear();
+    lanes.values().forEach(Lane::forget);
+  }
+
+  boolean leads() {
+    return host.leads();
+  }
+
+  /** While the lane of all keys looks for targets, any target may have letters that wait. */
+  private Lane laneOf(KeyRange range) {
+    boolean lagging = lanes.containsKey(allKeys);
+    return lanes.computeIfAbsent(range, any -> new Lane(range, lagging));
+  }
+
+  private <T> void when(CompletionStage<T> work, Consumer<T> next, Consumer<Throwable> failed) {
+    host.when(
+        work.handle(
+            (result, failure) ->
+                whileOpen(
+                    failure == null ? () -> next.accept(result) : () -> failed.accept(failure))));
+  }
+
+  private Runnable whileOpen(Runnable next) {
+    return () -> {
+      if (!closed) {
+        next.run();
+      }
+    };
+  }
+
+  private void settle() {
+    if (settling || delivered.letters.isEmpty()) {
+      return;
+    }
+    settling = true;
+    List<Letter> marks = delivered.first(MOST_LETTERS);
+    when(
+        carrier.propose(marks.get(0).from(), Body.carrying(Kind.SETTLE, marks)),
+        done -> {
+          delivered.remove(marks.size());
+          settlePause = PAUSES;
+          settling = false;
+          settle();
+        },
+        failure -> {
+          host.after(settlePause.duration(), whileOpen(this::settleByScanning));
+          settlePause = settlePause.doubled();
+        });
+  }
+
+  private void settleByScanning() {
+    delivered.clear();
+    settling = false;
+    laneOf(allKeys).lag().step();
+  }
+
+  /** A queue whose weight counts towards the bound of the node. */
+  private final class Letters {
+    final ArrayDeque<Letter> letters = new ArrayDeque<>();
+    long weight;
+
+    void add(Letter letter) {
+      letters.add(letter);
+      weigh(letter.weight());
+    }
+
+    /** Returns the letters for one entry, which is at least one letter unless there is none. */
+    List<Letter> first(int limit) {
+      List<Letter> first = new ArrayList<>();
+      long sum = 0;
+      for (Letter letter : letters) {
+        sum += letter.weight();
+        if (first.size() == limit || (sum > heaviestEntry && !first.isEmpty())) {
+          break;
+        }
+        first.add(letter);
+      }
+      return first;
+    }
+
+    void remove(int count) {
+      for (int i = 0; i < count; i++) {
+        weigh(-letters.remove().weight());
+      }
+    }
+
+    void clear() {
+      remove(letters.size());
+    }
+
+    boolean isFull() {
+      return weight >= HEAVIEST_QUEUE || (weight > 0 && shared.isFull());
+    }
+
+    private void weigh(long more) {
+      weight += more;
+      shared.held.addAndGet(more);
+    }
+  }
+
+  /** The way to one partition. A lane whose range is not a partition's passes its letters on. */
+  private final class Lane {
+    private final KeyRange range;
+    private final Letters queue = new Letters();
+    private final Letters inFlight = new Letters();
+    private boolean lagging;
+    private boolean busy;
+    private boolean scanning;
+    private @Nullable Letter cursor;
+
+    /** The first letters of the queue, which the last scan may have delivered. */
+    private int doubtful;
+
+    /** Is 1 after a failure, so that a target that is down holds little memory. */
+    private int limit = mostDelivered;
+
+    private BackOff pause = PAUSES;
+
+    Lane(KeyRange range, boolean lagging) {
+      this.range = range;
+      this.lagging = lagging;
+    }
+
+    Lane add(Letter letter) {
+      if (lagging || queue.isFull()) {
+        return lag();
+      }
+      queue.add(letter);
+      return this;
+    }
+
+    Lane lag() {
+      lagging = true;
+      queue.clear();
+      return this;
+    }
+
+    void forget() {
+      queue.clear();
+      inFlight.clear();
+    }
+
+    void step() {
+      if (busy) {
+        return;
+      }
+      busy = true;
+      if (delivered.isFull()) {
+        rest(); // Marks must not pile up while this partition is slow.
+      } else if (scanning || lagging) {
+        scan();
+      } else if (queue.letters.isEmpty()) {
+        lanes.remove(range);
+      } else {
+        List<Letter> letters = queue.first(limit);
+        queue.remove(letters.size());
+        send(letters, doubtful > 0);
+        doubtful = Math.max(0, doubtful - letters.size());
+      }
+    }
+
+    private void next() {
+      inFlight.clear();
+      busy = false;
+      step();
+    }
+
+    private void rest() {
+      host.after(pause.duration(), whileOpen(this::next));
+      pause = pause.doubled();
+    }
+
+    private void failed() {
+      lag().forget();
+      scanning = false;
+      limit = 1;
+      rest();
+    }
+
+    private void scan() {
+      if (!scanning) {
+        lagging = false;
+        cursor = null;
+      }
+      Post.Page page = post.scan(range, cursor, shared.isFull() ? 1 : limit, heaviestEntry);
+      cursor = page.last();
+      scanning = cursor != null;
+      doubtful = queue.letters.size();
+      List<Letter> own = new ArrayList<>();
+      Set<Lane> others = new LinkedHashSet<>();
+      for (Letter letter : page.letters()) {
+        KeyRange target = carrier.rangeOf(letter.to());
+        var unused = target.equals(range) ? own.add(letter) : others.add(laneOf(target).lag());
+      }
+      others.forEach(Lane::step);
+      if (own.isEmpty()) {
+        host.when(completedStage(whileOpen(this::next))); // Commands come in between.
+      } else {
+        send(own, true);
+      }
+    }
+
+    private void send(List<Letter> letters, boolean mayHaveArrived) {
+      letters.forEach(inFlight::add);
+      if (!mayHaveArrived) {
+        deliver(letters, this::succeeded);
+        return;
+      }
+      List<Letter> pairs = letters.stream().map(Letter::none).distinct().toList();
+      List<Letter> oldest = nextAfter(pairs);
+      when(
+          carrier.read(pairs.get(0).to(), new Packet(Kind.MARKS, pairs)),
+          marks -> compare(letters, oldest, marks),
+          failure -> failed());
+    }
+
+    private List<Letter> nextAfter(List<Letter> marks) {
+      return post.query(new Packet(Kind.NEXT, marks));
+    }
+
+    /**
+     * Settles the letters that have arrived, and delivers the others. A mark that no letter follows
+     * is wrong, unless another relay has settled letters since the target was asked.
+     *
+     * @param oldest the first letter of each pair that waited when the target was asked
+     */
+    private void compare(List<Letter> letters, List<Letter> oldest, List<Letter> marks) {
+      List<Letter> next = nextAfter(marks);
+      Map<List<String>, Letter> reached = new LinkedHashMap<>();
+      List<Letter> misfits = new ArrayList<>();
+      for (int i = 0; i < marks.size(); i++) {
+        Letter mark = marks.get(i);
+        if (next.get(i).follows(mark)) {
+          reached.put(mark.pair(), mark);
+          if (mark.number() >= oldest.get(i).number()) {
+            delivered.add(mark);
+          }
+        } else if (nextAfter(List.of(mark.none())).get(0).matches(oldest.get(i))) {
+          misfits.add(oldest.get(i));
+        }
+      }
+      settle();
+      List<Letter> due = new ArrayList<>();
+      for (Letter letter : letters) {
+        Letter mark = reached.get(letter.pair());
+        if (mark != null && letter.follows(mark)) {
+          reached.put(letter.pair(), letter);
+          due.add(letter);
+        } else if (mark == null || letter.number() > mark.number()) {
+          lag();
+        }
+      }
+      if (!misfits.isEmpty()) {
+        stall(misfits, "its target has another number than the sender expects");
+      } else if (!due.isEmpty()) {
+        deliver(due, this::succeeded);
+      } else if (lagging) {
+        rest();
+      } else {
+        succeeded();
+      }
+    }
+
+    private void deliver(List<Letter> letters, Runnable then) {
+      when(
+          carrier.propose(letters.get(0).to(), Body.carrying(Kind.DELIVER, letters)),
+          verdict -> {
+            if (verdict == Post.DONE) {
+              letters.forEach(letter -> delivered.add(letter.mark()));
+              settle();
+              then.run();
+            } else if (verdict == Post.MISFIT) {
+              failed();
+            } else {
+              stall(List.of(letters.get(verdict)), "its target has refused the command");
+            }
+          },
+          failure -> {
+            int half = letters.size() / 2;
+            if (!(Stages.cause(failure) instanceof Declined no)
+                || no.rejection().reason() != RejectReason.TOO_LARGE) {
+              failed();
+            } else if (half == 0) {
+              stall(letters, "its target has rejected the command as " + no.rejection());
+            } else { // The rejection does not say which command is to blame.
+              List<Letter> rest = letters.subList(half, letters.size());
+              deliver(letters.subList(0, half), () -> deliver(rest, then));
+            }
+          });
+    }
+
+    private void succeeded() {
+      limit = mostDelivered;
+      pause = PAUSES;
+      next();
+    }
+
+    private void stall(List<Letter> letters, String reason) {
+      when(
+          carrier.propose(letters.get(0).from(), Body.carrying(Kind.STALL, letters)),
+          done -> {
+            letters.forEach(letter -> host.stalled(letter, reason));
+            scanning = false;
+            lag().next();
+          },
+          failure -> failed());
+    }
+  }
+}
