@@ -52,13 +52,13 @@ class PlantedStateBugsTest {
         bug(
             "snapshot-forgets-the-clock",
             "rows/FrozenRows.java",
-            "writer.header(keySpace, clock, seed);",
-            "writer.header(keySpace, seed == null ? 0 : clock, seed);"),
+            "writer.header(keySpace, clock, seed, version);",
+            "writer.header(keySpace, seed == null ? 0 : clock, seed, version);"),
         bug(
             "split-forgets-the-clock",
             "rows/FrozenRows.java",
-            "writer.header(keySpace, clock, seed);",
-            "writer.header(keySpace, seed == null ? clock : 0, seed);"),
+            "writer.header(keySpace, clock, seed, version);",
+            "writer.header(keySpace, seed == null ? clock : 0, seed, version);"),
         bug(
             "merge-keeps-the-clock-of-the-survivor",
             "rows/RowsMachine.java",

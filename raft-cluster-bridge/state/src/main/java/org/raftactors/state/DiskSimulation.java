@@ -23,6 +23,10 @@ public final class DiskSimulation {
    * commands of their own key, so it does not suit a state machine that stores or returns the value
    * of {@link DiskState#clock}.
    *
+   * <p>The replicas deliver the commands of {@link Rows#send} with the real relay, and a run ends
+   * only when no message waits. {@link StateMachineSimulation#atRest} can then check the sum of a
+   * ledger. The simulation has one partition, and no bound on the waiting messages.
+   *
    * @param codecs of the state machine
    * @param machine serves all replicas and all seeds
    * @param load makes what the clients do

@@ -1,13 +1,18 @@
 package org.raftactors.state;
 
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.monitoring.StateStoreSample;
+import org.raftactors.post.Posts;
 import org.raftactors.state.rows.DiskMachineFactory;
+import org.raftactors.state.store.FieldCheck;
 import org.raftactors.state.store.SharedDatabase;
 import org.raftactors.state.store.Stores;
 import org.raftactors.state.store.TemporaryFactory;
@@ -26,7 +31,8 @@ public final class StateStore implements Extension, AutoCloseable {
   private static final class Id extends AbstractExtensionId<StateStore> {
     @Override
     public StateStore createExtension(ExtendedActorSystem system) {
-      return new StateStore(Stores.of(system), false);
+      return new StateStore(
+          Stores.of(system), false, Posts.get(Adapter.toTyped(system)).outboxFields());
     }
   }
 
@@ -34,8 +40,10 @@ public final class StateStore implements Extension, AutoCloseable {
 
   private final SharedDatabase database;
   private final boolean temporary;
+  private final Set<String> outboxFields;
 
-  private StateStore(SharedDatabase database, boolean temporary) {
+  private StateStore(SharedDatabase database, boolean temporary, Set<String> outboxFields) {
+    this.outboxFields = outboxFields;
     this.database = database;
     this.temporary = temporary;
   }
@@ -66,12 +74,13 @@ public final class StateStore implements Extension, AutoCloseable {
    * @throws java.io.UncheckedIOException if the folder cannot be made
    */
   public static StateStore temporary(Path directory) {
-    return new StateStore(Stores.temporary(directory), true);
+    return new StateStore(Stores.temporary(directory), true, ConcurrentHashMap.newKeySet());
   }
 
   /**
    * Makes the factory of the state machines that keep their rows in this store. Several
-   * applications of a node may each have a factory of the same store.
+   * applications of a node may each have a factory of the same store. The log warns of each field
+   * of the machine that can hold state.
    *
    * @param machine applies the commands and answers the queries of all replicas
    * @param <C> commands
@@ -80,6 +89,7 @@ public final class StateStore implements Extension, AutoCloseable {
    * @return the factory for the application
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> factory(DiskMachine<C, Q, R> machine) {
+    outboxFields.addAll(FieldCheck.warnOfState(machine));
     return temporary
         ? new TemporaryFactory<>(database, machine)
         : new DiskMachineFactory<>(database, machine);

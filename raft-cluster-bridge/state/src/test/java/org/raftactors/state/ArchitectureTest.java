@@ -31,7 +31,7 @@ class ArchitectureTest {
   /** The files of the public API, as the root pom lists them for the Javadoc. */
   private static final Set<String> API = publicFiles();
 
-  /** The internal types that exist for storage adapters. */
+  /** The internal types that exist for storage adapters, besides the packages of the post. */
   private static final Set<String> HOOKS =
       Set.of(
           BatchContext.class.getName(),
@@ -79,6 +79,7 @@ class ArchitectureTest {
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
         && !HOOKS.contains(type.getName())
+        && !type.getPackageName().endsWith(".post")
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
   }

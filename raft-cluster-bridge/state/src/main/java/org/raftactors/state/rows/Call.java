@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
+import org.raftactors.post.Declined;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.storage.Reader;
@@ -15,17 +16,23 @@ import org.raftactors.state.storage.Reader;
 /** The state as one command or query sees it, for the time of that call. */
 final class Call implements DiskState {
 
+  /** Stores a message. */
+  interface Sender {
+    void send(String from, String to, Object command);
+  }
+
   /** Listing keys steps over this many rows of a key before it seeks the next key. */
   private static final int ROWS_BEFORE_SEEK = 16;
 
   final Access access;
   final Reader reader;
-  private final KeySpace keySpace;
-  private final Spaces spaces;
+  final KeySpace keySpace;
+  final Spaces spaces;
   private final Predicate<String> owned;
   private final @Nullable Overlay writes;
   private long clock;
-  private @Nullable KeyNotOwnedException refusal;
+  private @Nullable RuntimeException refusal;
+  private Sender sender = (from, to, command) -> {};
 
   /** The thread of the call, or null after the call. No other thread can find itself here. */
   private @Nullable Thread thread;
@@ -53,8 +60,8 @@ final class Call implements DiskState {
   }
 
   /**
-   * Calls the application. A failure of the storage, and after it a wrong key, decides the outcome,
-   * whatever the application has made of those exceptions.
+   * Calls the application. A failure of the storage, and after it a wrong key or a declined
+   * message, decides the outcome, whatever the application has made of those exceptions.
    */
   <R> R run(Function<DiskState, R> application) {
     access.check();
@@ -107,7 +114,21 @@ final class Call implements DiskState {
       refusal = Objects.requireNonNullElse(refusal, refused);
       throw refused;
     }
-    return new KeyRows(this, prefixOf(key));
+    return new KeyRows(this, key, prefixOf(key));
+  }
+
+  void sendBy(Sender post) {
+    sender = post;
+  }
+
+  void send(String from, String to, Object command) {
+    writes();
+    try {
+      sender.send(from, to, command);
+    } catch (Declined e) {
+      refusal = Objects.requireNonNullElse(refusal, e);
+      throw e;
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.post.Post;
 import org.raftactors.state.DiskMachine;
 
 /**
@@ -58,7 +59,11 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
         replica.keepResultsIn(results);
       }
       StoredState stored = new StoredState(catalog, name, found, keySpace, results);
-      return new RowsMachine<>(machine, leases, replica, access, stored);
+      RowsMachine<C, Q, R> made = new RowsMachine<>(machine, leases, replica, access, stored);
+      if (replica instanceof Post.Context host) {
+        host.attach(made.post());
+      }
+      return made;
     } catch (Throwable e) {
       access.close();
       throw e;

@@ -33,17 +33,19 @@ final class FrozenRows implements AutoCloseable {
   void writeTo(OutputStream out, @Nullable UUID seed) throws IOException {
     access.check();
     SnapshotWriter writer = new SnapshotWriter(out);
-    writer.header(keySpace, clock, seed);
     Reader reader = new OverlayReader(view, overlay);
-    for (Extent extent : spaces.extents()) {
-      try {
+    try {
+      boolean hasMessages = LetterRows.hasMarks(reader, spaces);
+      int version = hasMessages ? SnapshotWriter.WITH_MESSAGES : SnapshotWriter.VERSION;
+      writer.header(keySpace, clock, seed, version);
+      for (Extent extent : hasMessages ? Section.ofAll(spaces.extents()) : spaces.extents()) {
         byte[] from = extent.start();
         while (from != null) {
           from = writeSome(reader, from, extent.end(), writer);
         }
-      } catch (StorageFailure e) {
-        throw access.failed(e);
       }
+    } catch (StorageFailure e) {
+      throw access.failed(e);
     }
     writer.end();
   }

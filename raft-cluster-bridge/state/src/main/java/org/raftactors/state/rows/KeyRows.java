@@ -1,6 +1,7 @@
 package org.raftactors.state.rows;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,11 @@ import org.raftactors.state.storage.Reader;
 final class KeyRows implements Rows {
 
   private final Call call;
+  private final String key;
   private final byte[] prefix;
 
-  KeyRows(Call call, byte[] prefix) {
+  KeyRows(Call call, String key, byte[] prefix) {
+    this.key = key;
     this.call = call;
     this.prefix = prefix;
   }
@@ -61,6 +64,11 @@ final class KeyRows implements Rows {
     if (Layout.isBefore(start, end)) {
       writes.deleteRange(start, end);
     }
+  }
+
+  @Override
+  public void send(String to, Object command) {
+    call.send(key, Objects.requireNonNull(to, "to"), Objects.requireNonNull(command, "command"));
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.raftactors.state.rows;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -15,6 +16,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.BatchContext;
 import org.raftactors.actor.FinalResults;
+import org.raftactors.post.Post;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 
@@ -30,6 +32,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private final KeySpace keySpace;
   private final Access access;
   private final StoredState stored;
+  private final RowsPost post;
   private @Nullable OpenBatch batch;
 
   /** The keys that queries may read. It is null until the replica has told them. */
@@ -47,17 +50,31 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     this.keySpace = replica.keySpace();
     this.access = access;
     this.stored = stored;
+    this.post = new RowsPost(replica, this::read, this::write);
+  }
+
+  Post post() {
+    return post;
   }
 
   @Override
   public R apply(ApplyContext context, C command) {
+    return write(context, call -> machine.apply(context, command, call));
+  }
+
+  private <T> T write(ApplyContext context, Function<Call, T> command) {
     OpenBatch open = openBatch();
     open.beginCommand(context.placeInEntry() == 0);
+    if (context.placeInEntry() == 0) {
+      post.endEntry();
+    }
     Call call = call(context::owns, open.rows);
-    R result;
+    call.sendBy((from, to, message) -> post.send(call, context, from, to, message));
+    T result;
     try {
-      result = call.run(state -> machine.apply(context, command, state));
+      result = call.run(state -> command.apply(call));
     } catch (Throwable e) {
+      post.undoEntry();
       open.undoEntry(access);
       throw e;
     }
@@ -81,9 +98,13 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
 
   @Override
   public R query(Q query) {
+    return read(call -> machine.query(query, call));
+  }
+
+  private <T> T read(Function<Call, T> query) {
     KeyRange range = owned;
-    return call(key -> range == null || range.contains(key), null)
-        .run(state -> machine.query(query, state));
+    Call call = call(key -> range == null || range.contains(key), null);
+    return call.run(state -> query.apply(call));
   }
 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {
@@ -162,6 +183,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     if (batch != null) {
       throw new IllegalStateException("a state machine cannot restore a snapshot within a batch");
     }
+    post.rowsReplaced();
     Restore rows = Restore.read(access, keySpace, in.state());
     try {
       stored.advance(
@@ -185,6 +207,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   @Override
   public StateMachine<C, Q, R> split(KeyRange moving) {
     checkReshape(moving);
+    post.rowsReplaced();
     Catalog catalog = access.catalog();
     OpenBatch open = openBatch();
     Spaces moved = Spaces.of(catalog.newSpace()).with(moving.first(), moving.last(), open.spaces);
@@ -217,6 +240,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
               + " replica, and whose last batch has ended. A wrapper must unwrap that instance");
     }
     source.access.check();
+    post.rowsReplaced();
     OpenBatch open = openBatch();
     Spaces theirs = source.spaces();
     // Neither side has rows in the extents that it gives up, unless a snapshot held foreign keys.
@@ -252,7 +276,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     return access.get(
         () -> {
           long bytes = 0;
-          for (Extent extent : spaces().extents()) {
+          for (Extent extent : Section.ofAll(spaces().extents())) {
             bytes += access.catalog().database().approximateBytes(extent.start(), extent.end());
           }
           return bytes;

@@ -38,10 +38,10 @@ final class SnapshotParser {
     }
     try {
       int version = in.readUnsignedByte();
-      if (version != SnapshotWriter.VERSION) {
+      if (version != SnapshotWriter.VERSION && version != SnapshotWriter.WITH_MESSAGES) {
         throw new IOException(
-            "the snapshot's rows have format version %d, but this release reads only version %d"
-                .formatted(version, SnapshotWriter.VERSION));
+            "the snapshot's rows have format version %d, but this release reads only up to version %d"
+                .formatted(version, SnapshotWriter.WITH_MESSAGES));
       }
       int keySpace = in.readInt();
       long clock = in.readLong();
@@ -70,11 +70,17 @@ final class SnapshotParser {
       throws IOException {
     byte[] prefix = null;
     byte[] previous = new byte[0];
+    Section section = Section.ROWS;
     try {
       for (int tag = in.readByte(); tag != SnapshotWriter.END; tag = in.readByte()) {
         if (tag == SnapshotWriter.KEY) {
           byte[] key = bytes(Rows.MAX_KEY_BYTES);
-          prefix = Layout.prefix(space, keySpace.position(Text.decode(key, 0, key.length)), key);
+          long position = keySpace.position(Text.decode(key, 0, key.length));
+          prefix = Layout.prefix(section.of(space), position, key);
+        } else if (tag == SnapshotWriter.SECTION) {
+          section =
+              Section.numbered(in.readByte()).orElseThrow(() -> damaged("a section is unknown"));
+          prefix = null;
         } else if (tag == SnapshotWriter.ROW && prefix != null) {
           byte[] address = Layout.join(prefix, bytes(Rows.MAX_NAME_BYTES));
           if (ordered && !Layout.isBefore(previous, address)) {

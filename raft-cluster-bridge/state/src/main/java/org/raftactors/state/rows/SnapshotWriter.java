@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * header: "RAFTROWS", version (1 byte), key space (4), clock (8), 0 or 1 and a seed's id (16), CRC
  * key:    1, length, key. It stands before the key's first row
  * row:    2, length, name, length, value
+ * section: 3, number of the {@link Section} of the rows that follow. Only in version 2
  * end:    0, CRC
  * </pre>
  *
@@ -27,9 +28,11 @@ final class SnapshotWriter {
   static final long MAGIC = 0x52414654524f5753L;
 
   static final int VERSION = 1;
+  static final int WITH_MESSAGES = 2;
   static final int END = 0;
   static final int KEY = 1;
   static final int ROW = 2;
+  static final int SECTION = 3;
 
   private final OutputStream out;
   private final ByteBuffer buffer = ByteBuffer.allocate(16 * 1024);
@@ -41,8 +44,8 @@ final class SnapshotWriter {
     this.out = out;
   }
 
-  void header(int keySpace, long clock, @Nullable UUID seed) throws IOException {
-    buffer.putLong(MAGIC).put((byte) VERSION).putInt(keySpace).putLong(clock);
+  void header(int keySpace, long clock, @Nullable UUID seed, int version) throws IOException {
+    buffer.putLong(MAGIC).put((byte) version).putInt(keySpace).putLong(clock);
     buffer.put((byte) (seed == null ? 0 : 1));
     if (seed != null) {
       buffer.putLong(seed.getMostSignificantBits()).putLong(seed.getLeastSignificantBits());
@@ -54,6 +57,10 @@ final class SnapshotWriter {
     int name = Layout.nameOffset(address);
     // Spaces follow each other in any order, so an address may be lower than the one before.
     if (Layout.spaceOf(address) != space || Arrays.compareUnsigned(address, afterKey) >= 0) {
+      if (Section.numberOf(Layout.spaceOf(address)) != Section.numberOf(space)) {
+        putByte(SECTION);
+        putByte(Section.numberOf(Layout.spaceOf(address)));
+      }
       space = Layout.spaceOf(address);
       afterKey = Layout.afterKey(address);
       putByte(KEY);

@@ -37,7 +37,7 @@ final class Sweep {
     for (Extent named : readRecords()) {
       gaps.add(named.start());
       gaps.add(named.end());
-      highestSpace = Math.max(highestSpace, named.space());
+      highestSpace = Math.max(highestSpace, Section.ROWS.of(named.space()));
     }
     gaps.add(Layout.rowsEnd());
     // The last opening may have deleted rows without giving back their space. The search does not
@@ -94,7 +94,7 @@ final class Sweep {
           unreadable.add(records.key());
         } else {
           replicas.add(Layout.replicaOf(records.key()));
-          named.addAll(record.spaces().extents());
+          named.addAll(Section.ofAll(record.spaces().extents()));
         }
       }
     }
@@ -117,7 +117,7 @@ final class Sweep {
       long last = Layout.isBefore(end, Layout.end(space, -1)) ? Layout.positionOf(end) - 1 : -1;
       Extent orphan = new Extent(space, Layout.positionOf(row), last);
       orphans.add(orphan);
-      highestSpace = Math.max(highestSpace, space);
+      highestSpace = Math.max(highestSpace, Section.ROWS.of(space));
       from = orphan.end();
     }
   }

@@ -74,7 +74,7 @@ final class Write implements AutoCloseable {
 
   /** Deletes extents for good, and has their disk space given back after the write. */
   void drop(List<Extent> extents) {
-    for (Extent extent : extents) {
+    for (Extent extent : Section.ofAll(extents)) {
       if (deleteRows(extent.start(), extent.end()) > 0) {
         freed.add(extent);
       }

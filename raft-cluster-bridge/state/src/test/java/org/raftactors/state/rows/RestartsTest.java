@@ -241,7 +241,7 @@ class RestartsTest {
     node.crash(Integer.MAX_VALUE);
     node.start(1);
 
-    assertThat(node.database.steps).isLessThan(10);
+    assertThat(node.database.steps).isLessThan(20);
     assertThat(node.database.writes).isZero();
   }
 

@@ -37,6 +37,8 @@ final class TestReplica {
   long room = Long.MAX_VALUE;
 
   long mostHeld;
+  long millis;
+  boolean hasCaller = true;
 
   TestReplica(StateMachine<Step, Step, Object> machine) {
     this.machine = machine;
@@ -51,6 +53,12 @@ final class TestReplica {
       result = machine.apply(new Context(place, commands.size()), commands.get(place));
     }
     return result;
+  }
+
+  /** Returns the context of an entry without commands. */
+  BatchContext nextEntry() {
+    index++;
+    return new Context(0, 1);
   }
 
   Object call(Step command) {
@@ -167,7 +175,7 @@ final class TestReplica {
 
     @Override
     public Instant timestamp() {
-      return Instant.EPOCH;
+      return Instant.ofEpochMilli(millis);
     }
 
     @Override
@@ -189,6 +197,11 @@ final class TestReplica {
     public boolean holds(long bytes) {
       mostHeld = Math.max(mostHeld, bytes);
       return bytes <= room;
+    }
+
+    @Override
+    public boolean hasCaller() {
+      return hasCaller;
     }
 
     @Override

@@ -1,0 +1,104 @@
+package org.raftactors.state.rows;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.post.Letter;
+import org.raftactors.state.storage.Reader;
+
+/**
+ * The letters and marks of a partition during one call. A mark of a received letter is a row of the
+ * target, and all others are rows of the sender.
+ *
+ * <pre>
+ * name:  length of the other key (4 bytes), other key, number of a waiting letter or else 0 (8)
+ * value: number, time, previous hash, hash (8 bytes each), the command of a waiting letter
+ * </pre>
+ */
+record LetterRows(Call call) {
+
+  private static final int MARK_BYTES = 4 * Long.BYTES;
+
+  /** Tells whether a state has ever sent or received a letter. */
+  static boolean hasMarks(Reader reader, Spaces spaces) {
+    return Stream.of(Section.SENT, Section.RECEIVED)
+        .flatMap(section -> spaces.extents().stream().map(section::of))
+        .anyMatch(
+            extent -> {
+              try (Reader.Cursor rows = reader.cursor(extent.start(), extent.end(), false)) {
+                return rows.next();
+              }
+            });
+  }
+
+  /** Reads the row of a letter's pair, or the waiting letter with its number. */
+  @Nullable Letter get(Section section, Letter like) {
+    byte[] address = address(section, like);
+    byte[] value = call.access.<byte @Nullable []>get(() -> call.reader.get(address));
+    return value == null ? null : decode(like.from(), like.to(), value);
+  }
+
+  /** Reads the mark of a pair, which begins as {@link Letter#none}. */
+  Letter mark(Section section, Letter pair) {
+    return Objects.requireNonNullElseGet(get(section, pair), pair::none);
+  }
+
+  void put(Section section, Letter letter) {
+    byte[] body = section == Section.WAITING ? letter.body() : new byte[0];
+    ByteBuffer value = ByteBuffer.allocate(MARK_BYTES + body.length);
+    value.putLong(letter.number()).putLong(letter.sentAt());
+    value.putLong(letter.previous()).putLong(letter.hash()).put(body);
+    call.writes().put(address(section, letter), value.array());
+  }
+
+  void delete(Section section, Letter letter) {
+    call.writes().delete(address(section, letter));
+  }
+
+  /** Visits the rows of a section after a letter, or all rows, until the visitor returns false. */
+  void visit(Section section, @Nullable Letter after, Predicate<Letter> visitor) {
+    byte[] start = after == null ? null : Layout.after(address(section, after));
+    List<Extent> extents = call.spaces.within(start == null ? 0 : Layout.positionOf(start), -1);
+    call.access.run(
+        () -> {
+          boolean goesOn = true;
+          for (int i = 0; goesOn && i < extents.size(); i++) {
+            Extent extent = section.of(extents.get(i));
+            byte[] from = i == 0 && start != null ? start : extent.start();
+            try (Reader.Cursor rows = call.reader.cursor(from, extent.end(), false)) {
+              while (goesOn && rows.next()) {
+                goesOn = visitor.test(decode(section, rows.key(), rows.value()));
+              }
+            }
+          }
+        });
+  }
+
+  private byte[] address(Section section, Letter letter) {
+    boolean ofTarget = section == Section.RECEIVED;
+    String key = ofTarget ? letter.to() : letter.from();
+    byte[] other = Text.encode(ofTarget ? letter.from() : letter.to());
+    long position = call.keySpace.position(key);
+    ByteBuffer name = ByteBuffer.allocate(Integer.BYTES + other.length + Long.BYTES);
+    name.putInt(other.length).put(other).putLong(section == Section.WAITING ? letter.number() : 0);
+    long space = section.of(call.spaces.spaceOf(position));
+    return Layout.join(Layout.prefix(space, position, Text.encode(key)), name.array());
+  }
+
+  private static Letter decode(Section section, byte[] address, byte[] value) {
+    String key = Layout.keyOf(address);
+    int start = Layout.nameOffset(address) + Integer.BYTES;
+    String other = Text.decode(address, start, address.length - Long.BYTES);
+    return section == Section.RECEIVED ? decode(other, key, value) : decode(key, other, value);
+  }
+
+  private static Letter decode(String from, String to, byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value);
+    byte[] body = Arrays.copyOfRange(value, MARK_BYTES, value.length);
+    return new Letter(from, to, in.getLong(), in.getLong(), in.getLong(), in.getLong(), body);
+  }
+}

@@ -1,0 +1,349 @@
+package org.raftactors.state.rows;
+
+import static org.raftactors.state.rows.Section.RECEIVED;
+import static org.raftactors.state.rows.Section.SENT;
+import static org.raftactors.state.rows.Section.STALLED;
+import static org.raftactors.state.rows.Section.WAITING;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.KeyRange;
+import org.raftactors.RejectCause;
+import org.raftactors.ReplicaContext;
+import org.raftactors.actor.BatchContext;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
+
+/**
+ * The rules by which a partition sends, receives and settles letters. Everything durable is in
+ * {@link LetterRows}, and is written with the batch. Belongs to the {@link RowsMachine}.
+ */
+final class RowsPost implements Post {
+
+  interface Reads {
+    <T> T read(Function<Call, T> query);
+  }
+
+  interface Writes {
+    <T> T write(ApplyContext context, Function<Call, T> command);
+  }
+
+  private static final int MOST_SCANNED = 2_000;
+  private static final long HEAVIEST_DUE = 1 << 20;
+
+  private final ReplicaContext replica;
+  private final Reads reads;
+  private final Writes writes;
+
+  /** Lacks the letters of the open entry. Null until it is needed. */
+  private @Nullable BacklogCount count;
+
+  private final ArrayList<BacklogCount.Item> ofEntry = new ArrayList<>(0);
+
+  /** The letters for {@link #takeDue}; null if they were too many, or a stall has ended. */
+  private @Nullable List<Letter> due = new ArrayList<>(0);
+
+  private int dueBeforeEntry;
+  private long dueWeight;
+
+  RowsPost(ReplicaContext replica, Reads reads, Writes writes) {
+    this.replica = replica;
+    this.reads = reads;
+    this.writes = writes;
+  }
+
+  /** The bound leaves out the open entry, so that a command can send any number of messages. */
+  @SuppressWarnings("unchecked") // The codec throws at a command of another type.
+  void send(Call call, ApplyContext context, String from, String to, Object command) {
+    if (!(replica instanceof Post.Context host)) {
+      throw new IllegalStateException(
+          "Rows.send needs the context of a running replica, which a wrapper of the factory must"
+              + " pass on unchanged. Test a state machine that sends with DiskSimulation");
+    }
+    LetterRows rows = new LetterRows(call);
+    byte[] body = ((Codec<Object>) host.commands()).encode(command);
+    Letter last = rows.mark(SENT, Letter.none(from, to));
+    Letter letter = last.followedBy(context.timestamp().toEpochMilli(), body);
+    BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace);
+    boolean hasCaller =
+        context instanceof BatchContext batch ? batch.hasCaller() : context.sender().isEmpty();
+    if (letter.weight() > Letter.MAX_WEIGHT) {
+      throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
+    } else if (!count(rows).hasRoomFor(item) && hasCaller) {
+      throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
+    }
+    rows.put(SENT, letter);
+    rows.put(WAITING, letter);
+    ofEntry.add(item);
+    dueWeight += letter.weight();
+    if (dueWeight > HEAVIEST_DUE) {
+      due = null;
+    } else if (due != null && !isHeldBack(rows, letter)) {
+      due.add(letter);
+    }
+  }
+
+  /** Makes the letters of the entry before final. */
+  void endEntry() {
+    if (count != null) {
+      ofEntry.forEach(count::add);
+    }
+    ofEntry.clear();
+    dueBeforeEntry = due == null ? 0 : due.size();
+  }
+
+  void undoEntry() {
+    ofEntry.clear();
+    if (due != null) {
+      due.subList(dueBeforeEntry, due.size()).clear();
+    }
+  }
+
+  /** Notes a restore, a split or a merge. */
+  void rowsReplaced() {
+    count = null;
+    due = null;
+    ofEntry.clear();
+  }
+
+  private BacklogCount count(LetterRows rows) {
+    if (count == null) {
+      Call call = rows.call();
+      BacklogCount counted = new BacklogCount();
+      counted.used = call.access.get(() -> LetterRows.hasMarks(call.reader, call.spaces));
+      if (counted.used) {
+        rows.visit(
+            WAITING,
+            null,
+            letter -> {
+              counted.add(BacklogCount.Item.of(letter, call.keySpace));
+              return true;
+            });
+        rows.visit(STALLED, null, mark -> ++counted.stalledPairs > 0);
+      }
+      count = counted;
+    }
+    return count;
+  }
+
+  private boolean isHeldBack(LetterRows rows, Letter letter) {
+    Letter stall = count(rows).stalledPairs == 0 ? null : rows.get(STALLED, letter);
+    return stall != null && stall.number() <= letter.number();
+  }
+
+  @Override
+  public boolean admits(ApplyContext context, Packet command) {
+    List<Letter> letters = command.letters();
+    boolean atTarget = command.kind() == Packet.Kind.DELIVER || command.kind() == Packet.Kind.RESET;
+    if (!letters.stream().allMatch(each -> context.owns(atTarget ? each.to() : each.from()))) {
+      return false;
+    }
+    return !atTarget
+        || reads.read(
+            call -> {
+              LetterRows rows = new LetterRows(call);
+              Letter first = letters.get(0);
+              Map<List<String>, Letter> marks = new HashMap<>();
+              Predicate<Letter> isNext =
+                  letter -> {
+                    Letter last = marks.put(letter.pair(), letter);
+                    return letter.follows(last != null ? last : rows.mark(RECEIVED, letter));
+                  };
+              return command.kind() == Packet.Kind.RESET
+                  ? rows.mark(RECEIVED, first).matches(first)
+                  : letters.stream().allMatch(isNext);
+            });
+  }
+
+  @Override
+  public void apply(ApplyContext context, Packet command) {
+    writes.write(
+        context,
+        call -> {
+          LetterRows rows = new LetterRows(call);
+          count(rows).used = true;
+          for (Letter letter : command.letters()) {
+            switch (command.kind()) {
+              case DELIVER, RESET -> rows.put(RECEIVED, letter);
+              case STALL -> stall(rows, letter);
+              default -> settle(rows, letter, command.kind() == Packet.Kind.RESUME);
+            }
+          }
+          return command;
+        });
+  }
+
+  private static @Nullable Letter waiting(LetterRows rows, Letter mark) {
+    Letter letter = rows.get(WAITING, mark);
+    return letter != null && letter.matches(mark) ? letter : null;
+  }
+
+  private void stall(LetterRows rows, Letter mark) {
+    if (waiting(rows, mark) != null && !isHeldBack(rows, mark)) {
+      count(rows).stalledPairs += rows.get(STALLED, mark) == null ? 1 : 0;
+      rows.put(STALLED, mark);
+    }
+  }
+
+  /** A mark that matches a letter proves that the target has all letters before it, too. */
+  private void settle(LetterRows rows, Letter mark, boolean resumes) {
+    Letter letter = waiting(rows, mark);
+    boolean endsStall = resumes || (letter != null && isHeldBack(rows, letter));
+    while (letter != null) {
+      rows.delete(WAITING, letter);
+      count(rows).remove(BacklogCount.Item.of(letter, rows.call().keySpace));
+      letter = letter.number() == 1 ? null : rows.get(WAITING, letter.before());
+    }
+    if (endsStall) {
+      count(rows).stalledPairs -= rows.get(STALLED, mark) == null ? 0 : 1;
+      rows.delete(STALLED, mark);
+      due = null;
+    }
+  }
+
+  @Override
+  public List<Letter> query(Packet query) {
+    return reads.read(
+        call -> {
+          LetterRows rows = new LetterRows(call);
+          List<Letter> asked = query.letters();
+          Letter after = asked.isEmpty() ? null : asked.get(0);
+          return switch (query.kind()) {
+            case LIST_SENT -> list(rows, SENT, after);
+            case LIST_RECEIVED -> list(rows, RECEIVED, after);
+            case LIST_STALLED -> list(rows, STALLED, after);
+            case MARKS ->
+                asked.stream()
+                    .map(each -> rows.mark(RECEIVED, owned(call, each.to(), each)))
+                    .toList();
+            case NEXT -> nextOfEach(rows, asked);
+            default -> throw new IllegalArgumentException(query.kind() + " is no query");
+          };
+        });
+  }
+
+  private static Letter owned(Call call, String key, Letter letter) {
+    if (!call.owns(key)) {
+      throw new KeyNotOwnedException(key);
+    }
+    return letter;
+  }
+
+  private static List<Letter> list(LetterRows rows, Section section, @Nullable Letter after) {
+    Filling page = new Filling(Integer.MAX_VALUE, Letter.MAX_WEIGHT);
+    rows.visit(section, after, page::add);
+    return page.letters;
+  }
+
+  /** Only the first letter keeps its command, which bounds the size of the answer. */
+  private static List<Letter> nextOfEach(LetterRows rows, List<Letter> marks) {
+    List<Letter> next = new ArrayList<>();
+    for (Letter mark : marks) {
+      Letter letter = next(rows, owned(rows.call(), mark.from(), mark));
+      next.add(next.isEmpty() ? letter : letter.mark());
+    }
+    return next;
+  }
+
+  /**
+   * Finds the first letter that a target with this mark lacks. If the sender was restored to an
+   * earlier time, the letters from before that time are not later than the mark, and the letters
+   * that use its numbers again are later.
+   */
+  private static Letter next(LetterRows rows, Letter mark) {
+    Letter[] next = {rows.mark(SENT, mark).unsent()};
+    if (!next[0].follows(mark)) {
+      Letter following = rows.get(WAITING, mark.unsent());
+      if (following != null && following.follows(mark)) {
+        return following;
+      }
+      rows.visit(
+          WAITING,
+          mark.none(),
+          letter -> {
+            boolean ofPair = letter.pair().equals(mark.pair());
+            boolean seen = letter.number() <= mark.number() && letter.sentAt() <= mark.sentAt();
+            next[0] = ofPair && !seen ? letter : next[0];
+            return ofPair && seen;
+          });
+    }
+    return next[0];
+  }
+
+  @Override
+  public Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight) {
+    return reads.read(
+        call -> {
+          LetterRows rows = new LetterRows(call);
+          count(rows);
+          Filling page = new Filling(limit, weight);
+          rows.visit(
+              WAITING,
+              after,
+              letter ->
+                  (targets.contains(letter.to()) && !isHeldBack(rows, letter))
+                      ? page.add(letter)
+                      : page.pass(letter));
+          return new Page(page.letters, page.isFull ? page.last : null);
+        });
+  }
+
+  /** A page that is being filled. It takes at least one letter. */
+  private static final class Filling {
+    final List<Letter> letters = new ArrayList<>();
+    @Nullable Letter last;
+    boolean isFull;
+    private final int limit;
+    private long room;
+    private long passed;
+
+    Filling(int limit, long weight) {
+      this.limit = limit;
+      this.room = weight;
+    }
+
+    boolean add(Letter letter) {
+      room -= letter.weight();
+      isFull = !letters.isEmpty() && (room < 0 || letters.size() == limit);
+      if (!isFull) {
+        letters.add(letter);
+        last = letter.mark();
+      }
+      return !isFull;
+    }
+
+    boolean pass(Letter letter) {
+      last = letter.mark();
+      passed += 1 + letter.body().length / 1024;
+      isFull = passed >= MOST_SCANNED;
+      return !isFull;
+    }
+  }
+
+  @Override
+  public @Nullable List<Letter> takeDue() {
+    List<Letter> taken = due;
+    due = new ArrayList<>(0);
+    dueWeight = 0;
+    endEntry();
+    ofEntry.trimToSize();
+    return taken;
+  }
+
+  @Override
+  public @Nullable Backlog backlog() {
+    endEntry();
+    BacklogCount counted = count != null ? count : reads.read(call -> count(new LetterRows(call)));
+    return counted.used ? counted.backlog() : null;
+  }
+}

@@ -1,0 +1,56 @@
+package org.raftactors.state.rows;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the rows of messages apart from the rows of the application. The section is in the four
+ * highest bits of an address's space. Each extent covers its positions in all sections, so splits
+ * and merges move the messages of a key with its rows.
+ */
+enum Section {
+  /** The rows of the application. */
+  ROWS(0),
+  /** The letters that a key has sent, until they are settled. */
+  WAITING(1),
+  /** The mark of the last letter that a key has sent to each target. */
+  SENT(2),
+  /** The mark of the last letter that a key has received from each sender. */
+  RECEIVED(3),
+  /** The mark of the first letter that a key holds back from a target. */
+  STALLED(4);
+
+  private static final int SHIFT = 60;
+  private static final List<Section> ALL = Arrays.asList(values());
+
+  private final long number;
+
+  Section(int number) {
+    this.number = number;
+  }
+
+  static Optional<Section> numbered(int number) {
+    return ALL.stream().filter(section -> section.number == number).findFirst();
+  }
+
+  static int numberOf(long space) {
+    return (int) (space >>> SHIFT);
+  }
+
+  /** Moves a space of any section into this section. */
+  long of(long space) {
+    return (number << SHIFT) | (space & ((1L << SHIFT) - 1));
+  }
+
+  Extent of(Extent extent) {
+    return new Extent(of(extent.space()), extent.first(), extent.last());
+  }
+
+  /** Lists the extents in each section, one section after the other. */
+  static List<Extent> ofAll(List<Extent> extents) {
+    return extents.isEmpty()
+        ? extents
+        : ALL.stream().flatMap(section -> extents.stream().map(section::of)).toList();
+  }
+}
